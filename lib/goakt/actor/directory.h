@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace goakt {
 
@@ -32,6 +33,13 @@ class Directory {
 
   // Finds the actor of that name on any node. Errors: actor_not_found, and those of the store.
   virtual void resolve(std::string_view name, std::function<void(Result<Pid>)> done) = 0;
+
+  // Like resolve(), but searches the other datacenters if this cluster has no actor of that name.
+  // NAME@DATACENTER searches only that one.
+  virtual void discover(std::string_view name, std::function<void(Result<Pid>)> done) {
+    resolve(name, std::move(done));
+  }
+
   // Returns a handle for the name. Its messages go to the actor that has the name when they are
   // sent, in order; they wait while the name is being resolved. If there is no such actor, they
   // become dead letters, and asks fail with actor_not_found. Error: invalid_argument if no actor

@@ -5,6 +5,7 @@
 #include "goakt/base/result.h"
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,16 @@ enum class Placement : std::uint8_t {
   least_load,  // the member with the fewest actors
 };
 
+// Selects the datacenters that match all members that are not empty.
+struct DatacenterSelector {
+  std::string name = {};  // the name or the id
+  std::string region = {};
+  std::string zone = {};
+  std::map<std::string, std::string> labels = {};
+
+  bool empty() const { return name.empty() && region.empty() && zone.empty() && labels.empty(); }
+};
+
 // Options of ActorSystem::spawn_on.
 struct SpawnOnOptions {
   Placement placement = Placement::round_robin;
@@ -27,6 +38,10 @@ struct SpawnOnOptions {
   // Only members that have `actor.role`, if it is set, are chosen. With `actor.singleton`, it is
   // the oldest one, whatever the other options say.
   KindOptions actor = {};
+  // If it is not empty, the actor runs in an active datacenter that matches: in this one if
+  // possible. In another one, a random member runs it. Errors: datacenter_record_not_found,
+  // datacenter_not_ready, datacenter_stale_records.
+  DatacenterSelector datacenter = {};
 };
 
 // Spawns actors on the members of a cluster. Implemented by cluster/. Thread-safe.

@@ -155,7 +155,7 @@ Result<Pid> ActorSystem::actor_of(std::string_view name) const {
   };
 
   const auto resolved = std::make_shared<Resolved>();
-  directory->resolve(name, [resolved](Result<Pid> pid) {
+  directory->discover(name, [resolved](Result<Pid> pid) {
     if (pid) resolved->pid = *pid;
     resolved->completion.finish(pid ? Status() : unexpected(std::move(pid).error()));
   });

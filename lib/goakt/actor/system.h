@@ -147,7 +147,8 @@ class GOAKT_API ActorSystem {
   //
   // In a cluster that has common names, finds top-level actors on all nodes, and children on this
   // one by PARENT/NAME. The call may then block while the name is being resolved: in handlers, use
-  // ctx.tell and ctx.ask with the name instead. Errors: also those of Directory::resolve.
+  // ctx.tell and ctx.ask with the name instead. For other datacenters and further errors, see
+  // Directory::discover.
   Result<Pid> actor_of(std::string_view name) const;
   // Returns true if an actor of that name exists, system actors included.
   bool actor_exists(std::string_view name) const;

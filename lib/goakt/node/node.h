@@ -38,6 +38,10 @@ class Membership;
 class Relocator;
 }  // namespace goakt::cluster
 
+namespace goakt::datacenter {
+class Datacenters;
+}
+
 namespace goakt::discovery {
 class PeerFinder;
 }
@@ -63,6 +67,7 @@ struct SpawnRequest {
   Placement placement = Placement::local;
   std::string node = {};   // the id or remoting address of the member, instead of `placement`
   bool if_absent = false;  // succeed if an actor of that name and kind exists
+  DatacenterSelector datacenter = {};  // see SpawnOnOptions
 
   // The exact name of the new actor: NAME, or PARENT/NAME.
   std::string full_name() const { return parent.empty() ? name : parent + "/" + name; }
@@ -166,6 +171,9 @@ class GOAKT_API Node {
   // Starts the actors of nodes that have left again. Null if the cluster has no common names.
   cluster::Relocator* relocator() const { return relocator_.get(); }
 
+  // The connection to the clusters of other datacenters. Null unless datacenter.enabled is set.
+  datacenter::Datacenters* datacenters() const { return datacenters_.get(); }
+
   // This node's part of the distributed map. Null if the cluster has none.
   dmap::MapService* map() const;
 
@@ -256,6 +264,7 @@ class GOAKT_API Node {
   const std::unique_ptr<AuditLog> audit_log_;  // declared before remoting, which writes to it
   std::unique_ptr<ActorSystem> system_;
   std::unique_ptr<Remoting> remoting_;
+  std::shared_ptr<datacenter::Datacenters> datacenters_;  // set by create()
   const std::shared_ptr<cluster::ActorPlacer> placer_;
   std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;  // if the cluster has common names
   std::unique_ptr<SharedStore> store_;                           // set by start() in a cluster
