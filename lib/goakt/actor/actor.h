@@ -8,6 +8,8 @@
 #include <cstddef>
 #include <memory>
 #include <new>
+#include <optional>
+#include <string>
 #include <string_view>
 
 namespace goakt {
@@ -76,6 +78,14 @@ class GOAKT_API Actor {
 
   // Called after the last message, in the actor's own turn, exactly once per stop.
   virtual Status post_stop(Context&) { return {}; }
+
+  // Called before post_stop when the actor moves to another node. Returns the state that travels
+  // with it, or nothing if it starts there without state. After an exception the actor stays.
+  virtual std::optional<std::string> save_snapshot() const { return std::nullopt; }
+
+  // Called on the new object before pre_start, with the result of save_snapshot(). After an error
+  // the actor does not start there, and continues on its former node.
+  virtual Status restore_snapshot(std::string_view /*snapshot*/) { return {}; }
 };
 
 }  // namespace goakt

@@ -48,6 +48,9 @@ class Directory {
   // Forgets where the actors of a node were, HOST:PORT, because it has left the cluster.
   virtual void forget_node(std::string_view node) = 0;
 
+  // Forgets where the actor of that name was, because it has moved.
+  virtual void forget_name(std::string_view /*name*/) {}
+
   // One run of a schedule that several nodes may have.
   struct Run {
     std::string reference;  // of the schedule

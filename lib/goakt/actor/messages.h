@@ -27,6 +27,8 @@ struct Terminated {
   static constexpr bool kControl = true;
   std::string path;
   WallTime terminated_at;
+  // The new address of an actor that has moved to another node. Empty if it has ended.
+  std::string moved_to = {};
 };
 
 // Notifies a parent that a child has failed and its supervisor escalates the failure. The child

@@ -58,6 +58,11 @@ Pid RemoteAccess::find(std::string_view parent, std::string_view name) const {
   return found;
 }
 
+bool RemoteAccess::is_starting(std::string_view name) const {
+  const auto found = system_.names.find_child(*system_.user, name);
+  return found && found.cell->has(internal::kStarting);
+}
+
 Result<Pid> RemoteAccess::make_pid(Address address, std::shared_ptr<RemoteRoute> route) const {
   const std::string_view name = address.name();
   if (name.empty() || name.size() > names::kMaxLength)

@@ -29,7 +29,13 @@ class System;
 }
 
 // Commands for an actor on another node.
-enum class RemoteCommand : std::uint8_t { stop, restart, reinstate };
+enum class RemoteCommand : std::uint8_t {
+  stop,
+  restart,
+  reinstate,
+  // Ends when all earlier tells are in the actor's mailbox, wherever it has moved meanwhile.
+  flush,
+};
 
 // The outbound side of remoting for one peer. Implemented by remoting/. Must be thread-safe.
 class RemoteRoute {
@@ -88,6 +94,11 @@ class GOAKT_API RemoteAccess {
   // finds system actors and actors that are suspended or stopping. Returns an empty handle if there
   // is none.
   Pid find(std::string_view parent, std::string_view name) const;
+  // Returns true if the top-level actor of that name is starting, so that find() will soon find it.
+  bool is_starting(std::string_view name) const;
+  // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
+  // empty one.
+  Pid find_moved(std::string_view name) const;
 
   // Creates a handle to an actor on another node. Its messages go to `route`. The handle is not
   // released before the end of the system, so keep one per address. Error: invalid_argument if no

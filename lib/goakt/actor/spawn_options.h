@@ -33,6 +33,8 @@ struct Singleton {
   int max_retries = 5;
 };
 
+struct Arrival;
+
 // Options of one actor. Where an option is not set, that of the system applies; role and reentrancy
 // are inherited from the parent.
 struct SpawnOptions {
@@ -56,6 +58,8 @@ struct SpawnOptions {
   bool unique = false;
   // Set by ActorSystem::spawn_singleton.
   std::optional<Singleton> singleton = {};
+  // Set by the cluster for an actor that moves here from another node (move.h).
+  std::shared_ptr<const Arrival> arrival = {};
 };
 
 // Options of an actor that is spawned by the name of its kind, on this node or another one. Options

@@ -32,6 +32,7 @@ class LogOutput;
 }
 
 namespace goakt::cluster {
+class ActorMover;
 class ActorPlacer;
 class DepartedGoNodes;
 class Membership;
@@ -174,6 +175,9 @@ class GOAKT_API Node {
   // The connection to the clusters of other datacenters. Null unless datacenter.enabled is set.
   datacenter::Datacenters* datacenters() const { return datacenters_.get(); }
 
+  // Moves running actors to other members. Null if the cluster has no common names.
+  cluster::ActorMover* mover() const { return mover_.get(); }
+
   // This node's part of the distributed map. Null if the cluster has none.
   dmap::MapService* map() const;
 
@@ -271,6 +275,7 @@ class GOAKT_API Node {
   std::shared_ptr<cluster::Membership> cluster_;                 // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
   std::unique_ptr<ActorNames> names_;              // set by start() if the cluster has common names
+  std::shared_ptr<cluster::ActorMover> mover_;     // the same
   std::unique_ptr<cluster::Relocator> relocator_;  // the same
   std::atomic<bool> started_{false};
   std::chrono::nanoseconds ask_timeout_;

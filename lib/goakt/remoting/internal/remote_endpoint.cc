@@ -326,6 +326,8 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
                                     {{"actor", path}, {"reason", status.error().message()}});
   };
   switch (command) {
+    case RemoteCommand::flush:
+      return ended(fail(ErrorCode::invalid_argument));
     case RemoteCommand::stop:
       return request(request_about<internalpb::RemoteStopRequest>(actor, host_, port_), &metadata,
                      deadline, "internalpb.RemoteStopResponse", ended);

@@ -1,0 +1,56 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+// The runtime's part in moving a running actor to another node; cluster/actor_mover.h has the rest.
+// The actor accepts messages all the time. All functions are thread-safe, and none blocks.
+namespace goakt {
+
+class ActorSystem;
+class RemoteRoute;
+
+// The result of Actor::save_snapshot.
+using ActorSnapshot = std::optional<std::string>;
+
+// What an actor brings along from its former node.
+struct Arrival {
+  ActorSnapshot snapshot = {};
+  // For the Directory: the store of names, and the version of the record that the actor replaces.
+  std::string store = {};
+  std::uint64_t version = 0;
+};
+
+// Returns null unless the actor moves to this node. Call it while the actor starts.
+GOAKT_API const Arrival* arrival_of(const Pid& actor);
+
+// Lets a top-level actor handle the messages that it has, takes its snapshot, stops its children
+// and calls its post_stop. Later messages wait in its mailbox. Calls `done` once, on any thread, at
+// the latest after `grace` unless the system stops. If it gets a snapshot, finish_move() or
+// cancel_move() must follow. Errors, after which the actor stays: request_timeout,
+// relocation_in_progress (it is moving already), suspended, dead, and those of save_snapshot.
+GOAKT_API void begin_move(const Pid& actor, Duration grace,
+                          std::function<void(Result<ActorSnapshot>)> done);
+
+// The actor runs at `address` now. Its handles stay valid: its stash, its mailbox and all later
+// messages go to `route`, in order. Watchers get Terminated. Calls `done` when this node no longer
+// has an actor of that name.
+GOAKT_API void finish_move(const Pid& actor, std::string address,
+                           std::shared_ptr<RemoteRoute> route, std::function<void()> done);
+
+// The actor restarts on this node, with its snapshot.
+GOAKT_API void cancel_move(const Pid& actor);
+
+// Returns true if an actor has moved away or a message was forwarded to one within `period`, or if
+// a forwarded ask is open.
+GOAKT_API bool is_forwarding(ActorSystem& system, Duration period);
+
+}  // namespace goakt
