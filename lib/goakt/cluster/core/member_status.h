@@ -1,0 +1,53 @@
+#pragma once
+
+#include "goakt/base/export.h"
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::cluster {
+
+// Only active nodes get new actors. In all states, the actors of a node handle messages.
+enum class NodeState : std::uint8_t { active, cordoned, draining, drained, leaving };
+
+// Returns the name of the enumerator.
+GOAKT_API std::string_view to_string(NodeState state);
+
+// What a goaktd reports to the others about itself. The defaults describe a member that has
+// reported nothing, such as a GoAkt (Go) node. Plain value.
+struct GOAKT_API MemberStatus {
+  static constexpr int kMaxWeight = 1'000;
+
+  std::string id = {};
+  // HOST:PORT of remoting.
+  std::string remoting = {};
+  // When the process started, in nanoseconds since 1970.
+  std::int64_t birthdate = 0;
+  // Counts the changes within one process.
+  std::uint64_t sequence = 0;
+
+  NodeState state = NodeState::active;
+  // The member's share of the actors, relative to the others. With 0, it gets none.
+  int weight = 100;
+  // The version of the user's application; may be empty.
+  std::string app_version = {};
+
+  // Why, by whom and when (nanoseconds since 1970) the node was taken out of service.
+  std::string reason = {};
+  std::string by = {};
+  std::int64_t since = 0;
+
+  std::string encode() const;
+  // Returns nothing if the text is invalid.
+  static std::optional<MemberStatus> decode(std::string_view text);
+  bool operator==(const MemberStatus&) const = default;
+};
+
+// Orders versions. Digits are compared as numbers, and a suffix after "-" marks a pre-release:
+// 1.9 < 1.10-rc1 < 1.10 < 1.10.1.
+GOAKT_API std::strong_ordering compare_versions(std::string_view a, std::string_view b);
+
+}  // namespace goakt::cluster

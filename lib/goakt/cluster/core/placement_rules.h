@@ -1,0 +1,87 @@
+#pragma once
+
+#include "goakt/base/export.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::cluster {
+
+// The placements of GoAkt, and `weighted`: the member with the fewest actors for its weight.
+enum class Strategy : std::uint8_t { round_robin, random, local, least_load, weighted };
+
+// The words are "rr", "random", "local", "least-load" and "weighted".
+GOAKT_API std::string_view to_string(Strategy strategy);
+GOAKT_API std::optional<Strategy> parse_strategy(std::string_view word);
+
+// Where the actors of a kind run.
+struct PlacementPolicy {
+  // For spawns that name no placement.
+  Strategy strategy = Strategy::round_robin;
+  // If it is set, only members with this role are chosen.
+  std::string role = {};
+  // The ids of members that are never chosen.
+  std::vector<std::string> exclude = {};
+  // PlacementRules::revision at the time of the last change.
+  std::uint64_t version = 0;
+
+  bool operator==(const PlacementPolicy&) const = default;
+};
+
+struct RebalanceOptions {
+  // If it is set, only actors of this kind are moved.
+  std::string kind = {};
+  std::uint64_t max_moves = UINT64_MAX;
+  // The accepted difference between the highest and the lowest load, in percent of the mean.
+  std::uint32_t tolerance = 10;
+  // The number of actors that move at the same time.
+  std::uint32_t concurrency = 32;
+
+  bool operator==(const RebalanceOptions&) const = default;
+};
+
+// The rebalance that is running. It excludes a second one, and has what another member needs to
+// continue if its owner fails.
+struct RebalanceClaim {
+  // The id of the member that runs it; empty if none is running.
+  std::string owner = {};
+  // Of the owner's process, in nanoseconds since 1970.
+  std::int64_t birthdate = 0;
+  // The caller who started it.
+  std::string by = {};
+  // `max_moves` is the number that remains.
+  RebalanceOptions options = {};
+
+  bool operator==(const RebalanceClaim&) const = default;
+};
+
+// What operators have decided about the places of actors. It is one entry of the cluster's store.
+// Plain value.
+struct GOAKT_API PlacementRules {
+  // The policy under this name applies to all kinds without one of their own.
+  static constexpr const char* kDefault = "default";
+
+  // By kind, in lower case.
+  std::map<std::string, PlacementPolicy> policies = {};
+  // The id of a member by the name of an actor.
+  std::map<std::string, std::string> pins = {};
+  RebalanceClaim rebalance = {};
+  // Counts the changes.
+  std::uint64_t revision = 0;
+
+  // Returns null if no policy applies.
+  const PlacementPolicy* policy_of(std::string_view kind) const;
+  // Returns an empty text if the actor is not pinned.
+  std::string_view pin_of(const std::string& actor) const;
+
+  std::string encode() const;
+  // Returns nothing if the text is invalid.
+  static std::optional<PlacementRules> decode(std::string_view text);
+  bool operator==(const PlacementRules&) const = default;
+};
+
+}  // namespace goakt::cluster

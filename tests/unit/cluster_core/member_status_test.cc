@@ -1,0 +1,41 @@
+#include "goakt/cluster/core/member_status.h"
+
+#include "goakt/cluster/core/placement_rules.h"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+namespace member_status_test {
+
+using namespace goakt::cluster;
+
+TEST_CASE("versions are ordered by their numbers") {
+  const std::vector<std::string> ordered = {
+      "", "1.9", "1.10-rc2", "1.10-rc10", "1.10", "1.10.1", "02", "100000000000000000000000"};
+  for (std::size_t i = 0; i < ordered.size(); ++i)
+    for (std::size_t k = 0; k < ordered.size(); ++k)
+      CHECK((compare_versions(ordered[i], ordered[k]) == (i <=> k)));
+}
+
+TEST_CASE("statuses and rules are read as they were written") {
+  const MemberStatus status{"a:1", "a:2", 3, 4, NodeState::drained, 5, "1.2", "kernel", "alice", 6};
+  CHECK((MemberStatus::decode(status.encode()) == status));
+  const PlacementRules rules{{{"cart", {Strategy::weighted, "api", {"a:1"}, 2}}},
+                             {{"cart-7", "b:1"}},
+                             {"a:1", 3, "alice", {.kind = "cart"}},
+                             4};
+  CHECK((PlacementRules::decode(rules.encode()) == rules));
+}
+
+TEST_CASE("an invalid status is rejected, and an unknown state gets no actors") {
+  for (const char* text : {"", "[]", "1e300", "{}", R"({"id":7})", R"({"id":"a","weight":-1})"})
+    CHECK_FALSE(MemberStatus::decode(text));
+  CHECK_FALSE(PlacementRules::decode(std::string(100'000, '[')));
+  const auto later = MemberStatus::decode(R"({"id":"a","state":"asleep","more":[1]})");
+  REQUIRE(later);
+  CHECK(later->state == NodeState::cordoned);
+}
+
+}  // namespace member_status_test

@@ -1,0 +1,210 @@
+#include "goakt/cluster/core/move_plan.h"
+
+#include "goakt/cluster/core/move_progress.h"
+
+#include <doctest/doctest.h>
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace move_plan_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+
+// The members a, b and c, which can all run the kind "cart".
+struct Fleet {
+  Fleet() {
+    for (const char* id : {"a", "b", "c"})
+      hosts.push_back({.status = {.id = id}, .kinds = {"cart"}});
+  }
+
+  // The names are n0, n1, ...
+  void add(int count, const std::string& node, const std::string& kind = "cart") {
+    for (int i = 0; i < count; ++i)
+      actors.push_back({"n" + std::to_string(actors.size()), kind, node});
+  }
+
+  // Returns the numbers of moves by target: "b=2 c=1".
+  static std::string targets(const MovePlan& plan) {
+    std::map<std::string, int> counts;
+    for (const PlannedMove& move : plan.moves) ++counts[move.to];
+    std::string text;
+    for (const auto& [id, count] : counts)
+      text += (text.empty() ? "" : " ") + id + "=" + std::to_string(count);
+    return text;
+  }
+
+  MovePlan evacuation(const EvacuationOptions& options = {}) const {
+    return plan_evacuation(actors, hosts, rules, options);
+  }
+
+  MovePlan rebalance(const RebalanceOptions& options = {}) const {
+    return plan_rebalance(actors, hosts, rules, options);
+  }
+
+  // Evacuates all actors in batches of two, for at most `steps` steps.
+  std::vector<MoveOutcome> run(
+      const std::function<Status(const std::string& name, const std::string& to)>& move,
+      int steps = 1'000) {
+    using Kind = MoveProgress::Step::Kind;
+    MoveProgress progress(2);
+    for (; steps > 0; --steps) {
+      const auto step = progress.next(now);
+      if (step.kind == Kind::done) break;
+      if (step.kind == Kind::wait) now = step.until;
+      if (step.kind == Kind::plan)
+        progress.set_plan(plan_evacuation(progress.remaining(actors), hosts, rules, {}), now);
+      if (step.kind != Kind::move) continue;
+      CHECK(step.batch.names.size() <= 2);
+      std::vector<Status> results;
+      for (const std::string& name : step.batch.names) results.push_back(move(name, step.batch.to));
+      progress.finish(step.batch, results, now);
+    }
+    return progress.outcomes();
+  }
+
+  std::vector<Host> hosts;
+  std::vector<PlacedActor> actors;
+  PlacementRules rules;
+  TimePoint now{};
+};
+
+TEST_CASE_FIXTURE(Fleet, "an evacuation fills the members with the lowest load for their weight") {
+  add(12, "a");
+  CHECK(targets(evacuation()) == "b=6 c=6");
+  hosts[1].actors = 4;
+  CHECK(targets(evacuation()) == "b=4 c=8");
+  hosts[1].status.weight = 300;
+  CHECK(targets(evacuation()) == "b=8 c=4");
+}
+
+TEST_CASE_FIXTURE(Fleet, "an evacuation avoids a member") {
+  add(4, "a");
+  SUBCASE("that is cordoned") {
+    hosts[1].status.state = NodeState::cordoned;
+  }
+  SUBCASE("without the kind") {
+    hosts[1].kinds.clear();
+  }
+  SUBCASE("with the weight 0") {
+    hosts[1].status.weight = 0;
+  }
+  SUBCASE("that the policy excludes") {
+    rules.policies["default"].exclude = {"b"};
+  }
+  SUBCASE("that would lose the state") {
+    hosts[1].is_goaktd = false;
+  }
+  SUBCASE("of an older version") {
+    hosts[1].status.app_version = "1.9";
+    hosts[2].status.app_version = "1.10";
+  }
+  CHECK(targets(evacuation()) == "c=4");
+}
+
+TEST_CASE_FIXTURE(Fleet, "an evacuation says why actors do not move") {
+  add(5, "a");
+  actors[0].kind = "till";
+  actors[1].role = "gpu";
+  rules.pins["n2"] = "a";
+  actors[3].is_relocatable = false;
+  actors[4].is_singleton = true;
+  const MovePlan plan = evacuation();
+  REQUIRE(plan.blocked.size() == 3);
+  CHECK(plan.blocked[0].reason == "no target has the kind till");
+  CHECK(plan.blocked[1].reason == "no target has the kind cart and the role gpu");
+  CHECK(plan.blocked[2].reason == "it is pinned to its node");
+  CHECK(plan.staying.size() == 2);
+
+  hosts[1].actors = 100;
+  CHECK(targets(evacuation({.moves_pinned = true})) == "c=1");
+  CHECK(targets(evacuation({.moves_singletons = true})) == "b=1");
+}
+
+TEST_CASE_FIXTURE(Fleet, "a rebalance makes the fewest moves that reach the tolerance") {
+  add(150, "a");
+  add(150, "b");
+  CHECK(targets(rebalance({.tolerance = 0})) == "c=100");
+  CHECK(targets(rebalance({.max_moves = 7})) == "c=7");
+  CHECK(targets(rebalance({.kind = "till"})).empty());
+  const MovePlan plan = rebalance();
+  CHECK(targets(plan) == "c=94");  // 103, 103 and 94
+  for (const PlannedMove& move : plan.moves) actors[std::stoul(move.name.substr(1))].node = move.to;
+  CHECK(rebalance().moves.empty());
+}
+
+TEST_CASE_FIXTURE(Fleet, "a rebalance obeys weights, policies, versions and pins") {
+  add(8, "a");
+  hosts[2].status.weight = 200;
+  CHECK(targets(rebalance()) == "b=2 c=4");
+  rules.policies["cart"].exclude = {"a", "c"};
+  CHECK(targets(rebalance()) == "b=8");
+  rules.pins = {{"n0", "a"}, {"n1", "c"}};
+  actors[2].is_singleton = true;
+  actors[3].is_relocatable = false;
+  CHECK(targets(rebalance()) == "b=4 c=1");
+  rules = {};
+  for (Host& host : hosts) host.status.app_version = host.id() == "a" ? "2" : "1";
+  CHECK(rebalance().moves.empty());
+}
+
+TEST_CASE_FIXTURE(Fleet, "a target that fails in the middle gets no further batch") {
+  add(20, "a");
+  int refused = 0;
+  const auto outcomes = run([&](const auto&, const std::string& to) -> Status {
+    if (to == "b") return {};
+    if (refused++ == 0) hosts.pop_back();
+    return fail(ErrorCode::unreachable);
+  });
+  CHECK(refused == 2);
+  REQUIRE(outcomes.size() == 20);
+  CHECK(outcomes.front().kind == MoveOutcome::Kind::moved);
+}
+
+TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with another target") {
+  add(2, "a");
+  std::string tried;
+  const auto outcomes = run([&](const std::string& name, const std::string& to) -> Status {
+    if (name == "n1") return fail(ErrorCode::actor_not_found);
+    tried += to;
+    return fail(ErrorCode::mailbox_full, "no room");
+  });
+  CHECK(tried == "bcb");
+  CHECK(now == TimePoint() + 3 * MoveProgress::kRetryDelay);
+  CHECK(outcomes.back().kind == MoveOutcome::Kind::gone);
+  CHECK(
+      outcomes_json(outcomes, 1) ==
+      R"({"actors":[{"from":"a","name":"n0","outcome":"failed","reason":"moving to b: no room"}],)"
+      R"("actorsTruncated":1})");
+}
+
+TEST_CASE_FIXTURE(Fleet, "moves that are cancelled after any step account for every actor") {
+  add(7, "a");
+  add(1, "a", "till");
+  for (int steps = 1; steps < 15; ++steps) {
+    int moved = 0;
+    const auto outcomes = run(
+        [&](const auto&, const auto&) {
+          ++moved;
+          return Status();
+        },
+        steps);
+    CHECK(outcomes.size() == 8);
+    CHECK(std::ranges::count(outcomes, MoveOutcome::Kind::moved, &MoveOutcome::kind) == moved);
+  }
+}
+
+TEST_CASE_FIXTURE(Fleet, "an evacuation ends although new actors keep appearing") {
+  add(1, "a");
+  const auto outcomes = run([&](const auto&, const auto&) {
+    add(1, "a");
+    return Status();
+  });
+  CHECK(outcomes.size() == MoveProgress::kRounds + 1);
+  CHECK(outcomes.front().kind == MoveOutcome::Kind::failed);
+}
+
+}  // namespace move_plan_test
