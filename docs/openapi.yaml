@@ -192,7 +192,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.leader-changed, actor.relocated, relocation.started, relocation.finished, relocation.failed, operation.changed, config.reloaded]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, operation.changed, config.reloaded]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}

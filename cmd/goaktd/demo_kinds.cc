@@ -44,6 +44,18 @@ class Counter final : public goakt::Actor {
 
   Int64Value get(const Empty&) { return number(sum_); }
 
+  std::optional<std::string> save_snapshot() const override {
+    return number(sum_).SerializeAsString();
+  }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    Int64Value saved;
+    if (!saved.ParseFromString(std::string(snapshot)))
+      return goakt::fail("demo.BadSnapshot", "not a number");
+    sum_ = saved.value();
+    return {};
+  }
+
   std::int64_t sum_ = 0;
 
  public:

@@ -116,12 +116,13 @@ int watch_events(Session& session, const EventOptions& o) {
 
 // The flags that `event watch` and `actor watch` share.
 std::vector<Flag> with_watch_flags(std::vector<Flag> flags, EventOptions& o) {
-  flags.push_back({"--type", &o.types,
-                   "only events of this type (actor.started, deadletter, ...); repeatable", false,
-                   "actor.started|actor.stopped|actor.passivated|actor.restarted|actor.suspended|"
-                   "actor.reinstated|actor.child-created|actor.relocated|deadletter|node.joined|"
-                   "node.left|node.failed|node.leader-changed|relocation.started|"
-                   "relocation.finished|relocation.failed|operation.changed|config.reloaded"});
+  flags.push_back(
+      {"--type", &o.types, "only events of this type (actor.started, deadletter, ...); repeatable",
+       false,
+       "actor.started|actor.stopped|actor.passivated|actor.restarted|actor.suspended|"
+       "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node.joined|"
+       "node.left|node.failed|node.leader-changed|relocation.started|"
+       "relocation.finished|relocation.failed|operation.changed|config.reloaded"});
   flags.push_back(
       {"--since", &o.since,
        "include stored events since this time: a duration such as 10m, or an RFC 3339 timestamp"});

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/own_timers.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -161,6 +162,9 @@ Result<Pid> ReceiveContext::resolve(std::string_view name) const {
   Directory* const directory = cell_of(*this).system->options.directory.get();
   if (directory == nullptr) return system().actor_of(name);
   auto local = find_actor(system(), name, NameMatch::exact, ActorScope::user);
+  // Around a move, the handle of the name keeps messages from overtaking those to the other node.
+  if (local && internal::PidAccess::cell(*local)->has(internal::kDeparting | internal::kArrived))
+    return directory->handle_of(local->name()).value_or(*local);
   if (local || !local.error().is(ErrorCode::actor_not_found)) return local;
   return directory->handle_of(name);
 }
@@ -370,9 +374,7 @@ class WatchRequest {
                  nullptr);
   }
 
-  void operator()(Cell& target) {
-    extension_of(target).watchers.insert(std::exchange(watcher_, Pid()));
-  }
+  void operator()(Cell& target) { add_watcher(target, std::exchange(watcher_, Pid())); }
 
  private:
   Pid watcher_;

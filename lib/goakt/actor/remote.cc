@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/non_blocking_scope.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
@@ -61,6 +62,10 @@ Pid RemoteAccess::find(std::string_view parent, std::string_view name) const {
 bool RemoteAccess::is_starting(std::string_view name) const {
   const auto found = system_.names.find_child(*system_.user, name);
   return found && found.cell->has(internal::kStarting);
+}
+
+Pid RemoteAccess::find_moved(std::string_view name) const {
+  return system_.forwarders.find(name);
 }
 
 Result<Pid> RemoteAccess::make_pid(Address address, std::shared_ptr<RemoteRoute> route) const {
@@ -141,6 +146,8 @@ void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoin
 
 void RemoteAccess::forward(const Pid& to, Message message) const {
   internal::deliver_or_dead_letter(system_, to, message.release());
+  // The next message of the same sender may be delivered by another thread.
+  if (to.is_local()) system_.dispatcher.normal().flush_lane();
 }
 
 void RemoteAccess::reject(const Pid& to, Message message, const Error& error) const {
@@ -152,6 +159,8 @@ void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration tim
                            std::function<void(Status)> done) const {
   if (const auto* remote = internal::remote_actor(actor))
     return remote->command(command, timeout, std::move(done));
+  if (command == RemoteCommand::flush)
+    return internal::flush_local(actor, timeout, std::move(done));
   run_blocking([actor, command, timeout, done = std::move(done)] {
     Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
                      : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
@@ -170,7 +179,9 @@ void post_to_user_actors(const ActorSystem& system, void (*task)(Cell&)) {
 }  // namespace
 
 void RemoteAccess::pause_actors() const {
-  post_to_user_actors(facade_, [](Cell& cell) { cell.masked |= internal::kMaskPaused; });
+  post_to_user_actors(facade_, [](Cell& cell) {
+    if (!cell.has(internal::kMoved)) cell.masked |= internal::kMaskPaused;
+  });
 }
 
 void RemoteAccess::resume_actors() const {
@@ -209,8 +220,7 @@ Status RemoteAccess::deliver_published(std::string_view topic, Message message) 
 
 void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
   if (const auto* remote = internal::remote_actor(actor)) return remote->watch(watcher);
-  internal::post(actor,
-                 [watcher](Cell& cell) { internal::extension_of(cell).watchers.insert(watcher); });
+  internal::post(actor, [watcher](Cell& cell) { internal::add_watcher(cell, watcher); });
 }
 
 void RemoteAccess::node_left(const std::string& node) const {

@@ -1,5 +1,6 @@
 #include "goakt/cluster/actor_directory.h"
 
+#include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
@@ -65,19 +66,31 @@ class ActorDirectory::Names {
 
   Result<Pid> handle_of(std::string_view name) {
     MutexLock lock(mutex_);
-    if (const auto known = handles_.find(name); known != handles_.end()) return known->second;
+    if (const auto known = handles_.find(name); known != handles_.end())
+      return known->second->handle();
     if (handles_.size() >= kMaxHandles)
       return fail(ErrorCode::invalid_argument,
                   "the limit of " + std::to_string(kMaxHandles) + " handles to names is reached");
-    GOAKT_TRY(const Pid handle, NamedRoute::make_pid(resolver_, name));
-    handles_.emplace(name, handle);
-    return handle;
+    GOAKT_TRY(const auto route, NamedRoute::create(resolver_, name));
+    handles_.emplace(name, route);
+    return route->handle();
+  }
+
+  std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
+    resolver_->registry().forget_name(std::string(address.name()));
+    {
+      MutexLock lock(mutex_);
+      if (const auto known = handles_.find(address.name()); known != handles_.end())
+        known->second->follow(actor);
+    }
+    return NamedRoute::after_move(resolver_, actor,
+                                  resolver_->client().pid_of(address).value_or(Pid()));
   }
 
  private:
   const std::shared_ptr<NameResolver> resolver_;
   Mutex mutex_;
-  std::map<std::string, Pid, std::less<>> handles_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::string, std::shared_ptr<NamedRoute>, std::less<>> handles_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
 };
 
@@ -158,12 +171,17 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
                      "fewer members are present than cluster.minimum-peers-quorum"));
   auto address = Address::parse(actor.path(), Uuid::parse(actor.incarnation_id()).value_or(Uuid()));
   if (!address) return done(unexpected(std::move(address).error()));
-  names->resolver().registry().claim(
-      record_of(actor, *std::move(address), names->options.is_relocatable(actor.kind())),
-      [done = std::move(done)](Status claimed) {
-        if (claimed) return done({});
-        done(unexpected(explain_store_error(std::move(claimed).error())));
-      });
+  ActorRecord record =
+      record_of(actor, *std::move(address), names->options.is_relocatable(actor.kind()));
+  auto on_claimed = [done = std::move(done)](Status claimed) {
+    if (claimed) return done({});
+    done(unexpected(explain_store_error(std::move(claimed).error())));
+  };
+  if (const Arrival* arrival = arrival_of(actor))
+    names->resolver().registry().take_over({std::move(record), arrival->store, arrival->version},
+                                           std::move(on_claimed));
+  else
+    names->resolver().registry().claim(std::move(record), std::move(on_claimed));
 }
 
 void ActorDirectory::release(std::string_view name) {
@@ -192,6 +210,21 @@ Result<Pid> ActorDirectory::handle_of(std::string_view name) {
 
 void ActorDirectory::forget_node(std::string_view node) {
   if (const auto names = this->names()) names->resolver().registry().forget_node(node);
+}
+
+void ActorDirectory::forget_name(std::string_view name) {
+  if (const auto names = this->names()) names->resolver().registry().forget_name(std::string(name));
+}
+
+std::shared_ptr<Registry> ActorDirectory::registry() const {
+  const auto names = this->names();
+  return names ? names->resolver().shared_registry() : nullptr;
+}
+
+std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,
+                                                              const Address& address) {
+  const auto names = this->names();
+  return names ? names->route_after_move(actor, address) : nullptr;
 }
 
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {

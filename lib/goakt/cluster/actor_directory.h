@@ -15,7 +15,8 @@
 
 namespace goakt {
 class ActorSystem;
-}
+class RemoteRoute;
+}  // namespace goakt
 
 namespace goakt::remoting {
 class Client;
@@ -52,6 +53,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   void resolve(std::string_view name, std::function<void(Result<Pid>)> done) override;
   [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
   void forget_node(std::string_view node) override;
+  void forget_name(std::string_view name) override;
   void claim_run(Run run, std::function<void(bool)> done) override;
 
   // Gets the record of an actor with which other nodes can start it; nothing if they must not.
@@ -60,6 +62,11 @@ class GOAKT_API ActorDirectory final : public Directory {
   // When the actor of that name has stopped, offers it to other nodes instead of releasing its
   // name.
   void offer_when_stopped(std::string name, Offered done);
+
+  // These return null unless the directory is open.
+  std::shared_ptr<Registry> registry() const;
+  // The route for finish_move() of an actor that runs at `address` now.
+  std::shared_ptr<RemoteRoute> route_after_move(const Pid& actor, const Address& address);
 
  private:
   class Names;

@@ -4,14 +4,17 @@
 #include "goakt/base/errors.h"
 #include "goakt/remoting/client.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
 
-// How often an actor that is being relocated is looked up.
+// The longest interval at which an actor that is being relocated is looked up.
 constexpr std::chrono::milliseconds kRetryInterval(100);
+// Messages that were sent longer ago are assumed to have arrived.
+constexpr std::chrono::milliseconds kMaxTravelTime(20'000);
 
 }  // namespace
 
@@ -37,20 +40,27 @@ void NameResolver::resolve_until(TimePoint limit, const std::string& name,
                                  std::function<void(Result<Pid>)> done) const {
   registry_->resolve(name, [self = shared_from_this(), limit, name,
                             done = std::move(done)](Result<Address> address) mutable {
-    if (!address) {
-      const TimePoint now = self->runtime_.clock().now();
-      if (!address.error().is(ErrorCode::relocation_in_progress) || now >= limit)
-        return done(unexpected(explain_store_error(std::move(address).error())));
-      return self->runtime_.at(now + kRetryInterval, [self, limit, name, done = std::move(done)] {
-        self->resolve_until(limit, name, done);
-      });
-    }
-    auto pid = self->client_->pid_of(*address);
-    // An actor of this node that has stopped, but whose name has not been released yet.
-    if (!pid && pid.error().is(ErrorCode::address_not_found))
-      return done(unexpected(errors::actor_not_found(name)));
-    done(std::move(pid));
+    auto actor = address ? self->actor_at(*address)
+                         : unexpected(explain_store_error(std::move(address).error()));
+    const TimePoint now = self->runtime_.clock().now();
+    if (actor || !actor.error().is(ErrorCode::relocation_in_progress) || now >= limit)
+      return done(std::move(actor));
+    const Duration waited = kRelocationTimeout - (limit - now);
+    self->runtime_.at(
+        now + std::clamp<Duration>(waited, kRetryInterval / 50, kRetryInterval),
+        [self, limit, name, done = std::move(done)] { self->resolve_until(limit, name, done); });
   });
+}
+
+Result<Pid> NameResolver::actor_at(const Address& address) const {
+  const std::string_view name = address.name();
+  const bool was_starting = runtime_.is_starting(name);
+  auto pid = client_->pid_of(address);
+  if (pid || !pid.error().is(ErrorCode::address_not_found)) return pid;
+  registry_->forget(address);
+  if (was_starting || runtime_.find_moved(name)) return fail(ErrorCode::relocation_in_progress);
+  // It has stopped, but its name has not been released yet.
+  return unexpected(errors::actor_not_found(name));
 }
 
 Pid NameResolver::cached(const std::string& name) const {
@@ -59,50 +69,100 @@ Pid NameResolver::cached(const std::string& name) const {
   return address ? client_->pid_of(*address).value_or(Pid()) : Pid();
 }
 
+bool NameResolver::can_forward(const Pid& former) const {
+  if (former.is_local()) return true;
+  const auto address = Address::parse(former.path());
+  return address && registry_->is_member(address->host_port());
+}
+
 // -- NamedRoute
 
-Result<Pid> NamedRoute::make_pid(std::shared_ptr<NameResolver> resolver, std::string_view name) {
+Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResolver> resolver,
+                                                       std::string_view name) {
   const RemoteAccess& runtime = resolver->runtime();
   GOAKT_TRY(Address address, Address::parse(runtime.prefix() + std::string(name)));
-  const auto route = std::make_shared<NamedRoute>(std::move(resolver), std::string(name));
+  auto route = std::make_shared<NamedRoute>(std::move(resolver), std::string(name));
   GOAKT_TRY(route->handle_, runtime.make_pid(std::move(address), route));
-  return route->handle_;
+  const Pid local = runtime.find({}, name);
+  route->follow(local ? local : runtime.find_moved(name));
+  return route;
+}
+
+std::shared_ptr<NamedRoute> NamedRoute::after_move(std::shared_ptr<NameResolver> resolver,
+                                                   const Pid& actor, const Pid& moved_to) {
+  auto route = std::make_shared<NamedRoute>(std::move(resolver), std::string(actor.name()));
+  route->handle_ = actor;
+  route->fallback_ = moved_to;
+  return route;
+}
+
+void NamedRoute::follow(const Pid& actor) {
+  MutexLock lock(mutex_);
+  // Otherwise the flush through the earlier node reaches this actor, too.
+  if (!could_overtake(actor)) note_receiver(actor);
+}
+
+bool NamedRoute::could_overtake(const Pid& actor) const {
+  return actor != last_receiver_ && last_receiver_.is_running() &&
+         resolver_->runtime().clock().coarse_ms() - last_sent_ms_ < kMaxTravelTime.count();
+}
+
+void NamedRoute::note_receiver(const Pid& actor) {
+  last_receiver_ = actor;
+  last_sent_ms_ = resolver_->runtime().clock().coarse_ms();
 }
 
 Status NamedRoute::deliver(const Address&, Envelope* envelope) {
   Message message(envelope);
   {
+    // Also while sending, so that no flush gets between the choice of the actor and the message.
     MutexLock lock(mutex_);
-    if (is_resolving_) {
-      if (waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
-      waiting_.push_back(std::move(message));
+    const Pid actor = is_resolving_ ? Pid() : resolver_->cached(name_);
+    if (actor && !could_overtake(actor)) {
+      note_receiver(actor);
+      resolver_->runtime().forward(actor, std::move(message));
       return {};
     }
-  }
-  if (const Pid actor = resolver_->cached(name_)) {
-    resolver_->runtime().forward(actor, std::move(message));
-    return {};
-  }
-  {
-    MutexLock lock(mutex_);
+    if (waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
     if (std::exchange(is_resolving_, true)) return {};
   }
-  resolver_->resolve(
-      name_, [self = shared_from_this()](const Result<Pid>& actor) { self->send_waiting(actor); });
+  resolve();
   return {};
+}
+
+void NamedRoute::resolve() {
+  resolver_->resolve(name_, [self = shared_from_this()](const Result<Pid>& actor) {
+    if (!actor && self->fallback_) return self->on_resolved(self->fallback_);
+    self->on_resolved(actor);
+  });
+}
+
+void NamedRoute::on_resolved(const Result<Pid>& actor) {
+  Pid former;
+  if (actor) {
+    MutexLock lock(mutex_);
+    if (could_overtake(*actor)) former = std::exchange(last_receiver_, Pid());
+  }
+  if (!former || !resolver_->can_forward(former)) return send_waiting(actor);
+  // The name is resolved again afterwards, because the move may have failed.
+  resolver_->runtime().command(former, RemoteCommand::flush, NameResolver::kRelocationTimeout,
+                               [self = shared_from_this()](const Status&) { self->resolve(); });
 }
 
 void NamedRoute::send_waiting(const Result<Pid>& actor) {
   const RemoteAccess& runtime = resolver_->runtime();
+  std::vector<std::function<void()>> flushes;
   for (;;) {
     std::vector<Message> messages;
     {
       MutexLock lock(mutex_);
       // Only now, because later messages must not overtake those that have just been sent.
       if (waiting_.empty()) {
+        if (actor) note_receiver(*actor);
         is_resolving_ = false;
-        return;
+        flushes.swap(flushes_);
+        break;
       }
       messages.swap(waiting_);
     }
@@ -113,6 +173,16 @@ void NamedRoute::send_waiting(const Result<Pid>& actor) {
         runtime.reject(handle_, std::move(message), actor.error());
     }
   }
+  for (const auto& next : flushes) next();
+}
+
+void NamedRoute::flush(Duration timeout, std::function<void(Status)> done) {
+  MutexLock lock(mutex_);
+  if (is_resolving_) return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
+  const Pid receiver = last_receiver_ ? last_receiver_ : fallback_;
+  lock.unlock();
+  if (!receiver) return done({});
+  resolver_->runtime().command(receiver, RemoteCommand::flush, timeout, std::move(done));
 }
 
 void NamedRoute::watch(const Address&, const Pid& watcher) {
@@ -127,6 +197,7 @@ void NamedRoute::unwatch(const Address&, const Pid& watcher) {
 
 void NamedRoute::command(const Address&, RemoteCommand command, Duration timeout,
                          std::function<void(Status)> done) {
+  if (command == RemoteCommand::flush) return flush(timeout, std::move(done));
   resolver_->resolve(name_, [self = shared_from_this(), command, timeout,
                              done = std::move(done)](Result<Pid> actor) mutable {
     if (actor)

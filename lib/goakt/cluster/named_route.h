@@ -39,13 +39,22 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
 
   Registry& registry() const { return *registry_; }
 
+  const std::shared_ptr<Registry>& shared_registry() const { return registry_; }
+
+  remoting::Client& client() const { return *client_; }
+
   // Calls `done` once, on any thread, possibly before it returns. Errors: actor_not_found,
   // relocation_in_progress, cluster_quorum (the store does not respond), and those of the store.
   void resolve(const std::string& name, std::function<void(Result<Pid>)> done) const;
   // Returns the actor if it is known without asking the store, else an empty handle.
   Pid cached(const std::string& name) const;
+  // Returns false if the node of that actor has left, or runs GoAkt (Go), whose actors do not move.
+  bool can_forward(const Pid& former) const;
 
  private:
+  // Returns the handle for an address that the registry has. Error: relocation_in_progress if it is
+  // one of this node, but the actor is still starting or has moved.
+  Result<Pid> actor_at(const Address& address) const;
   void resolve_until(TimePoint limit, const std::string& name,
                      std::function<void(Result<Pid>)> done) const;
 
@@ -56,18 +65,29 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
 
 // The messages to one name. They go to the actor that has the name when they are sent. While the
 // name is being resolved, they wait; then they are sent in their order.
+// When the actor has moved, they also wait until its former node has forwarded the earlier ones.
 class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this<NamedRoute> {
  public:
   // A full queue rejects further messages with mailbox_full.
   static constexpr std::size_t kMaxWaiting = 10'000;
 
-  // Returns a handle whose messages take a new route. Error: invalid_argument if no actor can have
-  // that name.
-  [[nodiscard]] static Result<Pid> make_pid(std::shared_ptr<NameResolver> resolver,
-                                            std::string_view name);
+  // Returns a new route with a handle whose messages take it. Error: invalid_argument if no actor
+  // can have that name.
+  [[nodiscard]] static Result<std::shared_ptr<NamedRoute>> create(
+      std::shared_ptr<NameResolver> resolver, std::string_view name);
+
+  // Returns the route for the messages of `actor`, which has moved from this node to `moved_to`.
+  // They go there also if the name cannot be resolved.
+  static std::shared_ptr<NamedRoute> after_move(std::shared_ptr<NameResolver> resolver,
+                                                const Pid& actor, const Pid& moved_to);
 
   NamedRoute(std::shared_ptr<NameResolver> resolver, std::string name)
       : resolver_(std::move(resolver)), name_(std::move(name)) {}
+
+  const Pid& handle() const { return handle_; }
+
+  // Senders have used this local actor instead of the route. Later messages must follow theirs.
+  void follow(const Pid& actor);
 
   Status deliver(const Address& to, Envelope* message) override;
   void watch(const Address& actor, const Pid& watcher) override;
@@ -76,16 +96,29 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
                std::function<void(Status)> done) override;
 
  private:
+  // Returns true if messages to `actor` could overtake those that went to its former node.
+  bool could_overtake(const Pid& actor) const GOAKT_REQUIRES(mutex_);
+  void note_receiver(const Pid& actor) GOAKT_REQUIRES(mutex_);
+  void resolve();
+  void on_resolved(const Result<Pid>& actor);
+  void flush(Duration timeout, std::function<void(Status)> done);
   // Sends the messages that wait, or makes dead letters of them if the name was not resolved.
   void send_waiting(const Result<Pid>& actor);
 
   const std::shared_ptr<NameResolver> resolver_;
   const std::string name_;
-  Pid handle_;  // set by make_pid()
+  // Constant after the creation.
+  Pid handle_;
+  Pid fallback_;
   Mutex mutex_;
   // Messages that wait until the name is resolved.
   std::vector<Message> waiting_ GOAKT_GUARDED_BY(mutex_);
   bool is_resolving_ GOAKT_GUARDED_BY(mutex_) = false;
+  // Flushes that follow the messages that wait.
+  std::vector<std::function<void()>> flushes_ GOAKT_GUARDED_BY(mutex_);
+  // Where the last message went, and when (Clock::coarse_ms).
+  Pid last_receiver_ GOAKT_GUARDED_BY(mutex_);
+  std::int64_t last_sent_ms_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace goakt::cluster

@@ -12,6 +12,7 @@
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/actor_mover.h"
 #include "goakt/cluster/actor_placer.h"
 #include "goakt/cluster/core/departed_go_nodes.h"
 #include "goakt/cluster/go_successors.h"
@@ -40,6 +41,9 @@ namespace {
 
 // How long frames that are in flight to other nodes may take when the node stops.
 constexpr std::chrono::seconds kRemotingCloseTimeout{5};
+// How long a node that stops forwards messages to the actors that have moved away. Longer than
+// other nodes cache a name of the distributed map.
+constexpr std::chrono::seconds kForwardingTimeout{6};
 // Same as GoAkt's cluster engine.
 constexpr std::chrono::seconds kLeaveTimeout{5};
 // For a question to another node about one of its actors.
@@ -57,6 +61,23 @@ Result<const Kind*> find_kind(const Kinds& kinds, const std::string& name) {
   return unexpected(
       Error(ErrorCode::type_not_registered, "no kind \"" + name + "\" is registered here")
           .with_hint(near.empty() ? "goaktctl kind list" : "did you mean " + near + "?"));
+}
+
+std::shared_ptr<cluster::ActorMover> make_mover(
+    ActorSystem& system, Remoting& remoting, const ActorNames& names,
+    const std::weak_ptr<const cluster::Membership>& membership, EventLog& events) {
+  cluster::ActorMover::Cluster parts;
+  parts.client = remoting.shared_client();
+  parts.directory = names.directory();
+  parts.store = names.store();
+  parts.peers = [membership] {
+    const auto existing = membership.lock();
+    return existing ? existing->peers() : std::vector<cluster::NodeMeta>();
+  };
+  parts.on_moved = [&events](const std::string& name, std::string text) {
+    events.add({0, SystemClock::instance().wall(), "actor.moved", name, std::move(text)});
+  };
+  return std::make_shared<cluster::ActorMover>(system, std::move(parts));
 }
 
 // Returns true if only this node can run the actor.
@@ -267,6 +288,7 @@ Status Node::join() {
                                            const std::string& kind) {
                                          return is_on && kinds_.find(kind) != nullptr;
                                        }));
+    mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
     start_relocator();
   }
   placer_->open({cluster_, remoting_->shared_client(), names_ ? names_->store() : nullptr});
@@ -319,6 +341,7 @@ Status Node::stop() {
   if (names_)
     cluster::hand_over_to_go_members(*cluster_, remoting_->client(), *names_->store(),
                                      options_.log.named("cluster"));
+  if (mover_) mover_->close(kForwardingTimeout);
   Status stopped = system_->stop();
   placer_->close();
   if (names_) names_->close();
@@ -485,7 +508,7 @@ Result<Pid> Node::find_on_any_node(std::string_view name) {
   if (here || !here.error().is(ErrorCode::actor_not_found)) return here;
   const std::string_view top = name.substr(0, name.find('/'));
   GOAKT_TRY(const auto other, find_other_node(top));
-  if (!other) return here;
+  if (!other) return find(name);  // it may have arrived meanwhile
   if (name == top) return system_->actor_of(name);
   // The names of children are known to their own node only.
   const HostPort address = parse_host_port(*other).value_or(HostPort());

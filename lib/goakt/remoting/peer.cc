@@ -10,7 +10,9 @@
 
 #include <google/protobuf/message_lite.h>
 
+#include <algorithm>
 #include <internal/cluster.pb.h>
+#include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 #include <utility>
@@ -139,6 +141,40 @@ std::future<Result<std::vector<Peer::NotRelocated>>> Peer::relocate(
           failures.push_back({failure.id(), failure.message()});
         return failures;
       });
+}
+
+Result<std::vector<Status>> Peer::take_over(const std::string& source,
+                                            const std::vector<Moving>& actors) const {
+  RelocateBatchRequest request;
+  request.set_departed_node(source);
+  for (const Moving& actor : actors) {
+    MovingActor& moving = *request.add_moving();
+    moving.mutable_record()->ParseFromString(actor.record);
+    moving.set_store(actor.arrival.store);
+    moving.set_version(actor.arrival.version);
+    if (actor.arrival.snapshot) moving.set_snapshot(*actor.arrival.snapshot);
+  }
+  RelocateBatchResponse response;
+  GOAKT_CHECK(call(request, response));
+  const auto outcome_of = [&](const std::string& name) -> Status {
+    if (std::count(response.moved().begin(), response.moved().end(), name) != 0) return {};
+    for (const RelocationFailure& failure : response.failures())
+      if (failure.id() == name) return fail(ErrorCode::init_failure, failure.message());
+    return fail(ErrorCode::invalid_response, "the version of that node cannot take over actors");
+  };
+  std::vector<Status> outcomes;
+  for (const Moving& actor : actors) outcomes.push_back(outcome_of(actor.name));
+  return outcomes;
+}
+
+std::future<Status> Peer::forget_names(const std::vector<std::string>& names) const {
+  goaktd::v1::ForgetNamesRequest request;
+  for (const std::string& name : names) request.add_names(name);
+  return std::async(std::launch::deferred,
+                    [received = client_.send(host_, port_, request, timeout_)]() mutable {
+                      goaktd::v1::ForgetNamesResponse response;
+                      return read_response(received.get(), response);
+                    });
 }
 
 std::future<Result<std::string>> Peer::spawn_again(const std::string& record) const {

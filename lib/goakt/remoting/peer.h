@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/metric.h"
+#include "goakt/actor/move.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/address.h"
@@ -91,6 +92,20 @@ class GOAKT_API Peer {
   // node, counts as started. Does not block: get() of the result does.
   [[nodiscard]] std::future<Result<std::vector<NotRelocated>>> relocate(
       const std::string& departed, const std::vector<std::string>& records) const;
+
+  // An actor that this node has stopped so that a member continues it.
+  struct Moving {
+    std::string name;
+    std::string record;  // an encoded internalpb.Actor
+    Arrival arrival;
+  };
+
+  // Lets a goaktd member take over actors of `source`, HOST:PORT. Returns for each of them whether
+  // it has started there.
+  [[nodiscard]] Result<std::vector<Status>> take_over(const std::string& source,
+                                                      const std::vector<Moving>& actors) const;
+  // Lets a goaktd member look up these names again. Does not block: get() of the result does.
+  [[nodiscard]] std::future<Status> forget_names(const std::vector<std::string>& names) const;
 
   // Lets a GoAkt (Go) member start an actor of a node that has left, from its encoded record.
   // Returns the new address. The store must not have a record of the name. Does not block: get() of

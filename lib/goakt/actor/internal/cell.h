@@ -51,6 +51,10 @@ enum Flag : std::uint32_t {
   kPassivationParked = 1u << 20,  // its deadline has passed while passivation was paused
   kSharedQueue = 1u << 21,        // senders change its queue, too (Overflow::drop_old)
   kAwaitsRestart = 1u << 22,      // has failed; its supervisor will restart it
+  kDeparting = 1u << 23,          // moves to another node, or has moved (departure.h)
+  kStoppedForMove = 1u << 24,     // as kRestarting, but counts as running
+  kMoved = 1u << 25,              // runs on another node; this cell forwards (forwarders.h)
+  kArrived = 1u << 26,            // has just moved here; earlier messages may be on their way
 };
 
 // An actor accepts messages if of these flags only kRunning is set.
@@ -69,6 +73,7 @@ enum MaskReason : std::uint8_t {
   kMaskAwaiting = 4,    // a coroutine or a request that holds back messages is open
   kMaskRestarting = 8,  // the actor has failed and waits for its restart
   kMaskPaused = 16,     // the node may have lost the actor's name (RemoteAccess::pause_actors)
+  kMaskDeparting = 32,  // the messages wait for the node to which the actor moves
 };
 
 // The control block of an actor: three cache lines. Its memory is not freed while the system exists

@@ -31,17 +31,9 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
 
 // Sends a message to another node, which destroys it in any case.
 Status deliver_remotely(const Cell& cell, Envelope* message, Refused then) {
-  const Pid sender = sender_of(message->origin);
-  const std::uint64_t origin = message->origin;
-  const MessageType& type = *message->type;
-  Status sent = static_cast<RemoteActor*>(cell.actor)->deliver(message);
-  if (sent || then == Refused::destroyed) return sent;
-  if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
-  System& system = *cell.system;
-  dead_letter(system, sender ? sender.path() : path_of(*system.no_sender),
-              static_cast<RemoteActor*>(cell.actor)->address().text(), type.name,
-              sent.error().message());
-  return sent;
+  const auto& remote = *static_cast<const RemoteActor*>(cell.actor);
+  if (then == Refused::destroyed) return remote.deliver(message);
+  return route_or_dead_letter(*cell.system, remote.route(), remote.address(), message);
 }
 
 // Delivers control messages, and messages for remote actors.
@@ -91,6 +83,20 @@ template <Refused kThen>
 }
 
 }  // namespace
+
+Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
+                            Envelope* message) {
+  const Pid sender = sender_of(message->origin);
+  const std::uint64_t origin = message->origin;
+  const MessageType& type = *message->type;
+  __builtin_prefetch(to.text().data());  // as RemoteActor::deliver does
+  Status sent = route.deliver(to, message);
+  if (sent) return sent;
+  if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
+  dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,
+              sent.error().message());
+  return sent;
+}
 
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation) {
   if (!cell.is(generation)) return ErrorCode::dead;

@@ -4,6 +4,11 @@
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
+namespace goakt {
+class Address;
+class RemoteRoute;
+}  // namespace goakt
+
 // How a message gets into the mailbox of its target. Thread-safe. The origin of the message must be
 // set (origin.h).
 namespace goakt::internal {
@@ -21,6 +26,10 @@ Result<bool> deliver_if_room(const Pid& to, Message& message);
 // As deliver(), but a message that the target does not accept becomes a dead letter, and an ask
 // gets the error. `system` is that of the sender, whose handle `to` may be empty.
 void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
+
+// As deliver_or_dead_letter(), for an actor on another node. Returns the error of the route.
+Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
+                            Envelope* message);
 
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation);

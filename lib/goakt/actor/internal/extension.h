@@ -34,6 +34,7 @@ struct Behaviour;
 namespace goakt::internal {
 
 struct AsyncReceive;
+struct Departure;
 struct RequestRecord;
 
 // Why an actor is being stopped.
@@ -41,6 +42,7 @@ enum class StopMode : std::uint8_t {
   stop,
   passivate,  // as stop, but published as ActorPassivated
   restart,    // the actor starts again when it has stopped
+  move,       // as restart, but on another node
 };
 
 // The second half of a restart. pre_start is tried in rounds, each with GoAkt's number of tries.
@@ -95,6 +97,9 @@ struct CellExtension {
   std::uint32_t faults = 0;      // consecutive failures, for the delay of restarts
   TimePoint last_fault{};
   std::vector<TimePoint> recent_restarts;  // within the window of Supervisor::retry, oldest first
+
+  std::shared_ptr<Departure> departure;    // while the actor moves to another node
+  std::shared_ptr<const Arrival> arrival;  // until it has started after a move
 
   // The stop or restart in progress.
   std::vector<CompletionPtr> completions;

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/departure.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
@@ -22,6 +23,7 @@
 //     stop, passivate  → leave: empties the mailbox, removes the actor from the tree and releases
 //                        its cell
 //     restart          → begin_start (restart.cc): the mailbox waits
+//     move             → on_stopped_for_move (departure.h): the same
 
 namespace goakt::internal {
 
@@ -96,7 +98,7 @@ std::vector<Pid> take_watchers(Cell& cell) {
   const std::uint32_t flags = parent.flags.load(std::memory_order_acquire);
   const Pid parent_pid = pid_of(parent);
   const bool tells_parent =
-      (flags & (kSystemActor | kStopping | kRestarting | kRunning)) == kRunning;
+      (flags & (kSystemActor | kStopping | kRestarting | kStoppedForMove | kRunning)) == kRunning;
   if (x == nullptr) return tells_parent ? std::vector<Pid>{parent_pid} : std::vector<Pid>();
   if (tells_parent) x->watchers.insert(parent_pid);
   return x->watchers.take();
@@ -106,6 +108,7 @@ std::vector<Pid> take_watchers(Cell& cell) {
 // may still read the rest; its memory is released when the cell is reused.
 void retire(CellExtension& x) {
   x.supervisor.reset();
+  if (x.departure) std::exchange(x.departure, nullptr)->report(fail(ErrorCode::dead));
   {
     MutexLock lock(x.shared_mutex);
     x.dependencies = {};
@@ -123,20 +126,20 @@ std::string_view drain_reason(const System& system) {
   return error_text(system.running() ? ErrorCode::dead : ErrorCode::system_shutting_down);
 }
 
-// Ends the actor. Afterwards its cell may serve another one.
-void leave(Cell& cell) {
-  System& system = *cell.system;
-  const Pid self = pid_of(cell);
-  const std::string path = path_of(cell);
-  const std::vector<Pid> watchers = take_watchers(cell);
-
+// Refuses further messages, makes dead letters of those that wait, and destroys the object.
+void close_cell(Cell& cell) {
   cell.flags.fetch_and(~std::uint32_t{kRunning | kSuspended}, std::memory_order_release);
   std::int64_t count;
   close_admission(cell);
   Envelope* waiting = cell.inbox.close(count);
-  drain_to_dead_letters(cell, waiting, drain_reason(system));
+  drain_to_dead_letters(cell, waiting, drain_reason(*cell.system));
   close_control(cell);
   delete_object(cell);
+}
+
+// Removes the actor from the counters, the names and the tree of this node.
+void unregister(Cell& cell, const std::string& path) {
+  System& system = *cell.system;
   system.publish([&]() -> Event {
     if (cell.has(kPassivating)) return ActorPassivated{path, system.clock.wall()};
     return ActorStopped{path, system.clock.wall()};
@@ -146,12 +149,23 @@ void leave(Cell& cell) {
     system.user_actors.fetch_sub(1, std::memory_order_relaxed);
 
   system.topics.forget(cell);
-  if (has_cluster_name(cell)) system.options.directory->release(cell.name());
+  if (has_cluster_name(cell) && !cell.has(kMoved)) system.options.directory->release(cell.name());
   // From here on the name is free, and the parent may end, too.
-  this_thread.gone = true;
   system.names.erase(cell);
   system.actor_stopped(cell);
   child_stopped(cell);
+}
+
+// Ends the actor. Afterwards its cell may serve another one.
+void leave(Cell& cell) {
+  System& system = *cell.system;
+  const Pid self = pid_of(cell);
+  const std::string path = path_of(cell);
+  const std::vector<Pid> watchers = take_watchers(cell);
+
+  close_cell(cell);
+  this_thread.gone = true;
+  unregister(cell, path);
   std::vector<CompletionPtr> completions;
   std::optional<Error> stop_error;
   if (CellExtension* x = extension_or_null(cell)) {
@@ -164,9 +178,23 @@ void leave(Cell& cell) {
   notify_terminated(watchers, self, path, system.clock.wall());
 }
 
+// Handles a stop of an actor that has been stopped for a move. It waits until it is known which
+// node has the actor, unless this node stops.
+void stop_moving(Cell& cell, StopMode mode, CompletionPtr completion) {
+  CellExtension& x = extension_of(cell);
+  if (mode != StopMode::stop) {
+    if (completion) completion->finish(fail(ErrorCode::relocation_in_progress));
+    return;
+  }
+  if (completion) x.completions.push_back(std::move(completion));
+  x.departure->must_stop = true;
+  if (x.departure->has_stopped && !cell.system->running()) end_stopped(cell);
+}
+
 // Handles a stop of an actor that is stopping or restarting already. A restart may become a stop.
 void change_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
   CellExtension& x = extension_of(cell);
+  if (x.stop_mode == StopMode::move) return stop_moving(cell, mode, std::move(completion));
   const bool restarts = x.stop_mode == StopMode::restart;
   if (completion) {
     if (mode == StopMode::restart && !restarts)
@@ -186,6 +214,8 @@ std::uint32_t flags_of(StopMode mode) {
   switch (mode) {
     case StopMode::restart:
       return kRestarting;
+    case StopMode::move:
+      return kStoppedForMove;
     case StopMode::passivate:
       return kStopping | kPassivating;
     case StopMode::stop:
@@ -197,16 +227,28 @@ std::uint32_t flags_of(StopMode mode) {
 }  // namespace
 
 void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const std::string& path,
-                       WallTime at) {
+                       WallTime at, const std::string& moved_to) {
   for (const Pid& watcher : watchers) {
-    Message notice = Message::make<Terminated>(path, at);
+    Message notice = Message::make<Terminated>(path, at, moved_to);
     notice.get()->origin = origin_of_actor(ended);
     post_control(*PidAccess::cell(watcher), PidAccess::generation(watcher), notice.release(),
                  nullptr);
   }
 }
 
+void add_watcher(Cell& cell, const Pid& watcher) {
+  if (cell.has(kMoved))
+    notify_terminated({watcher}, pid_of(cell), path_of(cell), cell.system->clock.wall(),
+                      new_address_of(cell));
+  else
+    extension_of(cell).watchers.insert(watcher);
+}
+
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
+  if (cell.has(kMoved))
+    return forward_command(cell,
+                           mode == StopMode::restart ? RemoteCommand::restart : RemoteCommand::stop,
+                           std::move(completion));
   if ((cell.masked & kMaskStopping) != 0) return change_stop(cell, mode, std::move(completion));
   if (completion || mode != StopMode::stop || extension_or_null(cell) != nullptr) {
     CellExtension& x = extension_of(cell);
@@ -230,19 +272,41 @@ void finish_stop(Cell& cell) {
     cell.system->log_failure(cell, "post_stop", *x.stop_error);
   }
   end_life(cell);
-  if (const CellExtension* x = extension_or_null(cell);
-      x != nullptr && x->stop_mode == StopMode::restart)
+  const CellExtension* x = extension_or_null(cell);
+  const StopMode mode = x == nullptr ? StopMode::stop : x->stop_mode;
+  if (mode == StopMode::restart)
     begin_start(cell);
+  else if (mode == StopMode::move)
+    on_stopped_for_move(cell);
   else
     leave(cell);
+}
+
+void end_stopped(Cell& cell) {
+  cell.flags.fetch_or(kStopping, std::memory_order_release);
+  leave(cell);
+}
+
+void leave_after_move(Cell& cell) {
+  const std::string path = path_of(cell);
+  const std::vector<Pid> watchers = take_watchers(cell);
+  unregister(cell, path);
+  notify_terminated(watchers, pid_of(cell), path, cell.system->clock.wall(), new_address_of(cell));
+}
+
+void end_forwarder(Cell& cell) {
+  close_cell(cell);
+  this_thread.gone = true;
+  cell.system->scheduler.target_stopped(pid_of(cell));
+  retire(extension_of(cell));
+  cell.system->cells.release(cell);
 }
 
 void abandon_start(Cell& cell, Error error) {
   CellExtension& x = extension_of(cell);
   x.start.reset();
   x.stop_error = std::move(error);
-  cell.flags.fetch_or(kStopping, std::memory_order_release);
-  leave(cell);
+  end_stopped(cell);
 }
 
 void request_stop(const Pid& pid, StopMode mode, CompletionPtr completion) {
@@ -269,6 +333,18 @@ Status call_post_stop(Cell& cell) {
   } catch (...) {
     return unexpected(current_exception_error());
   }
+}
+
+Status call_restore_snapshot(Cell& cell) {
+  CellExtension* x = extension_or_null(cell);
+  if (x == nullptr || !x->arrival) return {};
+  try {
+    if (x->arrival->snapshot) GOAKT_CHECK(cell.actor->restore_snapshot(*x->arrival->snapshot));
+  } catch (...) {
+    return unexpected(current_exception_error());
+  }
+  x->arrival.reset();
+  return {};
 }
 
 void announce_start(Cell& cell) {

@@ -25,6 +25,11 @@ void request_stop(const Pid& pid, StopMode mode, CompletionPtr completion);
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion);
 // Continues a stop or a restart when all children have stopped.
 void finish_stop(Cell& cell);
+// Ends an actor whose post_stop has run for a restart or a move.
+void end_stopped(Cell& cell);
+// Removes an actor that has moved from the tree. Its cell remains until end_forwarder().
+void leave_after_move(Cell& cell);
+void end_forwarder(Cell& cell);
 
 // Holds back the messages of an actor that has failed until its supervisor restarts it.
 void await_restart(Cell& cell, std::string_view reason);
@@ -33,7 +38,9 @@ void supervised_restart(Cell& cell);
 
 // Sends Terminated to the watchers of an actor that has ended.
 void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const std::string& path,
-                       WallTime at);
+                       WallTime at, const std::string& moved_to = {});
+// Notifies the watcher at once if the actor has moved.
+void add_watcher(Cell& cell, const Pid& watcher);
 
 // A suspended actor handles no messages until it is restarted, reinstated or stopped.
 void suspend(Cell& cell, std::string_view reason);
@@ -44,6 +51,10 @@ void reinstate(Cell& cell);
 // Call the actor's hooks. An exception becomes an error.
 Status call_pre_start(Cell& cell);
 Status call_post_stop(Cell& cell);
+// Restores the snapshot of an actor that has moved, if there is one.
+Status call_restore_snapshot(Cell& cell);
+// Puts what the actor had stashed before all other messages, in its order.
+void return_stash(Cell& cell);
 // Publishes ActorStarted.
 void announce_start(Cell& cell);
 // Makes PostStart the first message that the actor handles, if its behaviour has a handler for it.

@@ -157,7 +157,7 @@ bool Passivator::was_active(Entry& entry, std::uint32_t now) {
 
 void Passivator::review(Cell& cell) {
   const std::uint32_t flags = cell.flags.load(std::memory_order_relaxed);
-  if ((flags & kStopping) != 0) return;
+  if ((flags & (kStopping | kMoved)) != 0) return;
   if ((flags & kPassivationPaused) != 0) {
     cell.flags.fetch_or(kPassivationParked, std::memory_order_relaxed);
     return;
@@ -166,7 +166,9 @@ void Passivator::review(Cell& cell) {
   const std::int64_t timeout = timeout_of(cell);
   if ((flags & kPassivationSkipNext) != 0)
     cell.flags.fetch_and(~std::uint32_t{kPassivationSkipNext}, std::memory_order_relaxed);
-  else if ((flags & (kSuspended | kRestarting | kAwaitsRestart)) == 0 && !is_busy(cell)) {
+  else if ((flags & (kSuspended | kRestarting | kAwaitsRestart | kDeparting | kStoppedForMove)) ==
+               0 &&
+           !is_busy(cell)) {
     const std::int64_t left = timeout - idle_for(cell, now);
     if (left <= 0) return begin_stop(cell, StopMode::passivate, nullptr);
     rearmed_.fetch_add(1, std::memory_order_relaxed);

@@ -20,6 +20,8 @@ class RemoteActor final : public Actor {
 
   const Address& address() const { return address_; }
 
+  RemoteRoute& route() const { return *route_; }
+
   Status deliver(Envelope* message) const {
     // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
     __builtin_prefetch(address_.text().data());

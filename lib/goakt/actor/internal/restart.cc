@@ -43,6 +43,7 @@ void try_start(Cell& cell) {
   CellExtension& x = extension_of(cell);
   StartTries& tries = *x.start;
   Status status = make_object(cell);
+  if (status) status = call_restore_snapshot(cell);
   if (status) status = call_pre_start(cell);
   if (status) {
     announce_start(cell);
@@ -76,18 +77,6 @@ void try_start(Cell& cell) {
   });
 }
 
-// Puts what the actor had stashed before all other messages, in its order.
-void return_stash(Cell& cell, CellExtension& x) {
-  if (x.stash.empty()) return;
-  const auto count = static_cast<std::int64_t>(x.stash.size());
-  // In a bounded mailbox, each message that is handled frees a place.
-  if (x.admission != nullptr) x.admission->room.fetch_sub(count, std::memory_order_acq_rel);
-  Envelope* last = nullptr;
-  Envelope* const first = x.stash.take_all(last);
-  prepend_local(cell, first, last, count);
-  x.stash_size.store(0, std::memory_order_relaxed);
-}
-
 // Records and publishes that the actor has failed and handles no messages now.
 void note_failure(Cell& cell, std::string_view reason) {
   System& system = *cell.system;
@@ -101,10 +90,23 @@ void note_failure(Cell& cell, std::string_view reason) {
 
 }  // namespace
 
+void return_stash(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  if (x.stash.empty()) return;
+  const auto count = static_cast<std::int64_t>(x.stash.size());
+  // In a bounded mailbox, each message that is handled frees a place.
+  if (x.admission != nullptr) x.admission->room.fetch_sub(count, std::memory_order_acq_rel);
+  Envelope* last = nullptr;
+  Envelope* const first = x.stash.take_all(last);
+  prepend_local(cell, first, last, count);
+  x.stash_size.store(0, std::memory_order_relaxed);
+}
+
 void begin_start(Cell& cell) {
   CellExtension& x = extension_of(cell);
   // Before the new object is made, because it may need what the old one holds, such as a file.
-  delete std::exchange(cell.actor, nullptr);
+  // An actor without a factory comes here after a move that has failed.
+  if (cell.factory != nullptr) delete std::exchange(cell.actor, nullptr);
   if (x.original != nullptr) cell.behaviour = x.original;
   x.behaviours.clear();
   StartTries tries;
@@ -130,7 +132,7 @@ void finish_start(Cell& cell) {
   x.stop_error.reset();
   x.stop_mode = StopMode::stop;  // the default, which a plain stop does not set
   cell.masked &= static_cast<std::uint8_t>(~(kMaskStopping | kMaskSuspended | kMaskRestarting));
-  cell.flags.fetch_and(~std::uint32_t{kSuspended | kRestarting | kAwaitsRestart},
+  cell.flags.fetch_and(~std::uint32_t{kSuspended | kRestarting | kAwaitsRestart | kStoppedForMove},
                        std::memory_order_release);
   cell.restarts.store(static_cast<std::uint16_t>(cell.restarts.load(std::memory_order_relaxed) + 1),
                       std::memory_order_relaxed);
@@ -140,7 +142,7 @@ void finish_start(Cell& cell) {
   x.count_base = cell.processed.load(std::memory_order_relaxed);
   record_state(cell, {});
   if (is_new) {
-    return_stash(cell, x);
+    return_stash(cell);
     send_post_start(cell);
   }
   system.publish([&] { return ActorRestarted{path_of(cell), system.clock.wall()}; });
@@ -160,7 +162,7 @@ void supervised_restart(Cell& cell) {
 }
 
 void suspend(Cell& cell, std::string_view reason) {
-  if (cell.has(kSuspended) || (cell.masked & kMaskStopping) != 0) return;
+  if (cell.has(kSuspended | kMoved) || (cell.masked & kMaskStopping) != 0) return;
   cell.masked |= kMaskSuspended;
   cell.flags.fetch_or(kSuspended, std::memory_order_release);
   note_failure(cell, reason);

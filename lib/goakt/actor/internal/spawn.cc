@@ -46,8 +46,8 @@ thread_local Starting* Starting::innermost = nullptr;
 // Returns false if the parent is stopping.
 bool link_child(System& system, Cell& parent, Cell& child) {
   SpinLockGuard lock(system.children_lock(parent));
-  if ((parent.flags.load(std::memory_order_relaxed) & (kRunning | kStopping | kRestarting)) !=
-      kRunning)
+  if ((parent.flags.load(std::memory_order_relaxed) &
+       (kRunning | kStopping | kRestarting | kStoppedForMove)) != kRunning)
     return false;
   child.next_sibling = parent.first_child;
   child.previous_sibling = nullptr;
@@ -62,6 +62,8 @@ Status start_blocking(Cell& cell) {
   const Duration timeout = init_timeout_of(cell);
   const RetryBackoff backoff{.max = timeout};
   const Starting scope(cell);
+  if (Status restored = call_restore_snapshot(cell); !restored)
+    return unexpected(std::move(restored).error().while_doing("restore_snapshot"));
   std::optional<TimePoint> deadline;
   for (unsigned tries = 1;; ++tries) {
     Status status = call_pre_start(cell);
@@ -97,7 +99,7 @@ bool needs_extension(const SpawnRequest& request, const Cell& parent) {
   const SpawnOptions& o = request.options;
   const CellExtension* inherited = extension_or_null(parent);
   return o.passivation || o.supervisor || o.mailbox || o.stashing || o.reentrancy ||
-         !o.dependencies.empty() || o.init_timeout || !o.role.empty() || o.singleton ||
+         !o.dependencies.empty() || o.init_timeout || !o.role.empty() || o.singleton || o.arrival ||
          (inherited != nullptr && (inherited->reentrancy || !inherited->role.empty()));
 }
 
@@ -112,6 +114,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
   if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based)
     flags |= kCountPassivation;
   if (o.singleton) flags |= kSingleton;
+  if (o.arrival) flags |= kArrived;
   if (needs_extension(request, *cell.parent)) {
     CellExtension& x = extension_of(cell);
     const CellExtension* inherited = extension_or_null(*cell.parent);
@@ -124,6 +127,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     x.init_timeout = o.init_timeout;
     x.stashing = o.stashing;
     x.singleton = o.singleton;
+    x.arrival = std::move(o.arrival);
     if (o.mailbox) {
       x.mailbox = std::move(o.mailbox);
       x.queue = x.mailbox->make_queue();
@@ -259,6 +263,18 @@ Status await_claim(System& system, const Reserved& reserved) {
   return claimed;
 }
 
+// The address of a new actor may have belonged to one that has moved away.
+void take_address(Cell& cell) {
+  // Longer than a route waits for messages that were sent to an earlier node.
+  constexpr auto kArrivalTime = std::chrono::seconds(30);
+  cell.system->forwarders.forget(cell.name());
+  if (!cell.has(kArrived)) return;
+  cell.system->timers.after(kArrivalTime, [pid = pid_of(cell)] {
+    post(pid,
+         [](Cell& c) { c.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_relaxed); });
+  });
+}
+
 // Starts an actor whose name is reserved, or releases the name.
 Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserved) {
   if (reserved.existing) return reserved.existing;
@@ -297,6 +313,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   cell->flags.fetch_or(kRunning, std::memory_order_relaxed);
   cell->flags.fetch_and(~std::uint32_t{kStarting}, std::memory_order_release);
   system.actor_started(*cell);
+  if (has_cluster_name(*cell)) take_address(*cell);
   release_turn(*cell);
   return pid;
 }

@@ -112,6 +112,7 @@ System::~System() {
     return true;
   };
   names.scan(0, SIZE_MAX, discard);
+  for (const Pid& forwarder : forwarders.running()) discard(*PidAccess::cell(forwarder));
   if (root != nullptr && root->has(kRunning)) discard(*root);
 }
 
@@ -284,6 +285,7 @@ Status System::stop() {
                                .while_doing("stopping the actor system: " + stuck_actors()));
     shutdown.add(std::move(stopped));
     if (!all_stopped) break;
+    if (guardian == user) forwarders.stop(deadline);
   }
   shutdown.run(ShutdownPhase::after_actors_stop, ShutdownPhase::after_actors_stop,
                std::max(deadline, time_after(clock.now(), timeout / 10)));
@@ -300,7 +302,7 @@ Status System::stop() {
 
 void System::actor_stopped(Cell& cell) {
   passivator.removed(cell);
-  scheduler.target_stopped(pid_of(cell));
+  if (!cell.has(kMoved)) scheduler.target_stopped(pid_of(cell));
   KindInfo& info = *cell.kind;
   info.processed.fetch_add(cell.processed.load(std::memory_order_relaxed),
                            std::memory_order_relaxed);

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/dispatcher.h"
 #include "goakt/actor/internal/evictor.h"
+#include "goakt/actor/internal/forwarders.h"
 #include "goakt/actor/internal/name_table.h"
 #include "goakt/actor/internal/passivator.h"
 #include "goakt/actor/internal/remote_watches.h"
@@ -99,6 +100,7 @@ class System {
   EventStream events;
   DeadLetters dead_letters;
   RemoteWatches remote_watches;
+  Forwarders forwarders{*this};
   std::shared_ptr<Placer> placer;  // constant after the start
   Topics topics;
   std::atomic<std::uint64_t> spawn_sequence{0};

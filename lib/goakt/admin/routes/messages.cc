@@ -1,4 +1,5 @@
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/remote.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/message_body.h"
 #include "goakt/admin/api/query_values.h"
@@ -137,16 +138,26 @@ Prepared ask_actor(const Request& request, const Pid& pid, const KindOf& kind, n
 
 namespace {
 
+// The actor may have moved away since the request was routed to this node.
+Result<Pid> find_receiver(const Request& request, node::Node& node) {
+  const std::string_view name = request.param("name");
+  auto here = node.find(name);
+  if (here) return here;
+  const Pid moved = RemoteAccess(node.system()).find_moved(name);
+  if (!moved || !node.find_on_any_node(name)) return here;
+  return moved;
+}
+
 // Sends a message to an actor of this node.
 Prepared tell(const Request& request, node::Node& node) {
-  const auto pid = node.find(request.param("name"));
+  const auto pid = find_receiver(request, node);
   if (!pid) return problem(pid.error());
   return tell_actor(
       request, *pid, [&] { return node.kinds().find(pid->kind()); }, node);
 }
 
 Prepared ask(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto pid = node.find(request.param("name"));
+  const auto pid = find_receiver(request, node);
   if (!pid) return problem(pid.error());
   return ask_actor(
       request, *pid, [&] { return node.kinds().find(pid->kind()); }, node, admin_metrics);

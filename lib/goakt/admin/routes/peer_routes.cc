@@ -79,7 +79,12 @@ tl::expected<Found, ProblemDetails> find_actor(const Request& request, node::Nod
   auto address = peer.find(name_of(request));
   if (!address) return call_problem(request, address.error());
   // A member of a cluster also finds the actors of others, but commands must reach their own node.
-  if (address->host_port() != request.target_node)
+  const bool is_elsewhere = address->host_port() != request.target_node;
+  if (is_elsewhere && !request.has_query("node"))  // it has moved since the request was routed
+    return Found{Peer(node.remoting()->client(), std::string(address->host()),
+                      static_cast<std::uint16_t>(address->port()), timeout),
+                 *address};
+  if (is_elsewhere)
     return problem(Problem::actor_not_found, "the actor " + std::string(name_of(request)) +
                                                  " runs on " +
                                                  node.member_id(address->host_port()) +

@@ -19,6 +19,8 @@ constexpr Duration kMaxCacheAge = seconds(5);
 // The same. A round reads the records of all names of this node, in so many steps.
 constexpr Duration kCheckInterval = seconds(5);
 constexpr std::size_t kCheckSteps = 10;
+// Moves are announced by their source, not by the store, and an announcement can be lost.
+constexpr Duration kMaxWatchedCacheAge = std::chrono::minutes(10);
 // A write whose outcome is unknown may still be applied within this time.
 constexpr Duration kSearchInterval = seconds(5);
 constexpr int kSearches = 6;
@@ -30,6 +32,11 @@ std::string actor_key(const std::string& name) {
 Error suspended() {
   return Error(ErrorCode::cluster_quorum,
                "the store of the cluster does not respond; names cannot be claimed");
+}
+
+Error outdated_move() {
+  return Error(ErrorCode::actor_already_exists,
+               "the record of the actor has changed since its move began");
 }
 
 // Returns true if `record` is that of the actor with the record `own`, possibly for another session
@@ -65,8 +72,9 @@ std::shared_ptr<Registry> Registry::create(Store& store, Clock& clock, RegistryO
     if (const auto self = weak.lock()) self->on_lease_held(session);
   };
   registry->lease_ = NodeLease::create(registry->store_, clock, std::move(lease));
-  // Removals suffice: a record is replaced only after its owner's session has been removed. The
-  // destructor of the watch waits for its function, so the registry exists while it runs.
+  // Removals suffice: a record is replaced only after its owner's session has been removed, or by a
+  // move, after which the former owner forwards. The destructor of the watch waits for its
+  // function, so the registry exists while it runs.
   Registry& self = *registry;
   auto watch = self.store_->watch({}, WatchedChanges::removals,
                                   [&self](const StoreChange& change) { self.on_change(change); });
@@ -425,8 +433,12 @@ Error Registry::not_ready() const {
 // --- Claims ---
 
 void Registry::claim(ActorRecord record, Callback<void> done) {
+  begin_claim({std::move(record)}, ClaimMode::any_free_record, std::move(done));
+}
+
+void Registry::begin_claim(MovingName wanted, ClaimMode mode, Callback<void> done) {
   const StateChange change(mutex_, calls_);
-  const std::string name(record.address.name());
+  const std::string name(wanted.record.address.name());
   const auto refuse = [&](Error error) {
     calls_.complete<void>(std::move(done), unexpected(std::move(error)));
   };
@@ -441,16 +453,21 @@ void Registry::claim(ActorRecord record, Callback<void> done) {
     // The name is not released before the store responds.
     if (!is_active_) return refuse(not_ready());
     found->second.waiting.push_back(
-        [self = shared_from_this(), record = std::move(record), done](Status released) {
+        [self = shared_from_this(), wanted, mode, done](Status released) {
           if (!released) return done(std::move(released));
-          self->claim(record, done);
+          self->begin_claim(wanted, mode, done);
         });
     return;
   }
   if (!is_active_ || !is_open_) return refuse(not_ready());
-  record.owner = session_;
+  const Version replaced = wanted.store == store_identity_ ? wanted.version : 0;
+  if (mode == ClaimMode::exact_version && replaced == 0) return refuse(outdated_move());
+  wanted.record.owner = session_;
   names_.emplace(name, Name{});
-  write(std::make_shared<Claim>(Claim{name, record.encode(), session_, std::move(done)}), 0);
+  cache_.erase(name);
+  write(
+      std::make_shared<Claim>(Claim{name, wanted.record.encode(), session_, mode, std::move(done)}),
+      replaced);
 }
 
 void Registry::write(const ClaimPtr& claim, Version replaced) {
@@ -477,6 +494,7 @@ void Registry::on_written(const ClaimPtr& claim, Result<StoreWrite> written) {
     });
     return;
   }
+  if (claim->mode == ClaimMode::exact_version) return reject(claim, outdated_move());
   const StoreEntry& other = written->entry;
   if (other.version == 0) return write(claim, 0);  // removed in the meantime
   const auto record = ActorRecord::decode(other.value);
@@ -731,7 +749,8 @@ std::optional<Address> Registry::cached(const std::string& name) {
 }
 
 bool Registry::is_current(TimePoint read_at) const {
-  return watch_ || clock_.now() - read_at < kMaxCacheAge;
+  if (watch_) return clock_.now() - read_at < kMaxWatchedCacheAge;
+  return clock_.now() - read_at < kMaxCacheAge;
 }
 
 const NameCache::Entry* Registry::find_cached(const std::string& name) {

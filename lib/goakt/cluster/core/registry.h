@@ -50,11 +50,20 @@ struct RegistryOptions {
   std::function<void(const std::string& name)> on_lost = [](const std::string&) {};
 };
 
+// The name of an actor that moves to another node. The first node that replaces this version of its
+// record has the name.
+struct MovingName {
+  ActorRecord record;
+  // The identity of the store to which the version belongs.
+  std::string store = {};
+  Version version = 0;
+};
+
 // The names of the actors of a cluster. Each name belongs to at most one actor, wherever it runs.
 //
 // The node that runs an actor claims its name before the actor starts and releases it after the
 // actor has stopped. A claim is an entry of the store that names the node's session (NodeLease).
-// Other nodes replace the entry only if that session has ended.
+// Other nodes replace the entry only if that session has ended, or if the actor moves to them.
 //
 // Resolved names are cached. An entry of the cache is dropped when the store reports a change of
 // the name or the end of the owner's session; if the store cannot report changes, after 5 seconds.
@@ -122,6 +131,20 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // relocatable, its name is released, and `done` gets nothing. Error: that of the store.
   void offer(const std::string& name, Callback<std::optional<std::string>> done);
 
+  // Returns true if RegistryOptions::members has that node.
+  bool is_member(std::string_view host_port) const;
+
+  // Checks that the name could move now. Errors: actor_not_found, invalid_argument (the actor is
+  // not relocatable), cluster_quorum.
+  [[nodiscard]] Status check_move(const std::string& name);
+  // Gives up the name of an actor that handles no more messages here. Its record remains until
+  // take_over() or take_back() succeeds. Errors: as above.
+  [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
+  // As claim(), on the target of a move, with the new record. Fails if the old one has changed.
+  void take_over(MovingName name, Callback<void> done);
+  // As claim(), on the source of a move. If it succeeds, take_over() fails.
+  void take_back(MovingName name, Callback<void> done);
+
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
   // it), or an error of the store.
@@ -130,6 +153,8 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   std::optional<Address> cached(const std::string& name);
   // Drops a resolved address, because its node says that it has no such actor.
   void forget(const Address& address);
+  // Drops the resolved address of an actor that has moved.
+  void forget_name(const std::string& name);
   // Drops the resolved addresses of a node that has left the cluster.
   void forget_node(std::string_view host_port);
 
@@ -158,11 +183,15 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
 
   using Names = std::unordered_map<std::string, Name>;
 
+  // Which records of others a claim replaces.
+  enum class ClaimMode : std::uint8_t { any_free_record, exact_version };
+
   // A call of claim().
   struct Claim {
     std::string name;
     std::string value;
     NodeSession session;
+    ClaimMode mode;
     Callback<void> done;
   };
 
@@ -184,7 +213,7 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     std::optional<NodeSession> session = {};
     // The last change of the name that was reported since the request was sent.
     Version changed = 0;
-    // A session has ended since the request was sent.
+    // A session has ended or the actor has moved since the request was sent.
     bool is_outdated = false;
   };
 
@@ -195,6 +224,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   void on_lease_suspended(TimePoint until);
   void on_lease_held(const NodeSession& session);
 
+  Result<MovingName> find_movable(const std::string& name) const GOAKT_REQUIRES(mutex_);
+  // Begins with the version of `wanted`, which is 0 for a new name.
+  void begin_claim(MovingName wanted, ClaimMode mode, Callback<void> done);
   // Creates the record, or replaces the one of that version.
   void write(const ClaimPtr& claim, Version replaced) GOAKT_REQUIRES(mutex_);
   void on_written(const ClaimPtr& claim, Result<StoreWrite> written);

@@ -31,7 +31,7 @@ RequestResult<Pid> find_named(const LocalNode& node, std::string_view name, unsi
     if (auto checked = check_user_name(name); !checked)
       return tl::unexpected<wire::RemoteError>(checked.error());
   const std::string address = node.address_of(name);
-  const Pid pid = node.find(address);
+  const Pid pid = node.find_receiver(address).pid;
   if (!pid) return reject(RemoteCode::not_found, errors::address_not_found(address));
   if ((checks & kRunning) != 0 && !pid.is_running())
     return reject(RemoteCode::not_found, errors::actor_not_found(address));
@@ -120,6 +120,17 @@ RequestResult<RemoteLookupResponse> location_of(const Pid& pid) {
   return response;
 }
 
+void flush(const LocalNode& node, const RequestResult<Pid>& actor, Duration timeout,
+           Responder responder) {
+  if (!actor) return responder.fail(actor.error());
+  node.runtime.command(
+      *actor, RemoteCommand::flush, timeout,
+      [shared = std::make_shared<Responder>(std::move(responder))](const Status& flushed) {
+        if (flushed) return shared->send(RemoteLookupResponse());
+        shared->fail(wire::to_remote(RemoteCode::unavailable, flushed.error()));
+      });
+}
+
 // A member of a cluster knows the top-level actors of all nodes.
 void add_lookup(Handlers& handlers, LocalNode& node) {
   handlers.set(RemoteLookupRequest::descriptor()->full_name(), [&node](const Request& request,
@@ -128,12 +139,17 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
     if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
       return responder.abort();
     const auto found = named_actor(node, query, request, kContext);
-    if (found) return send_result(responder, location_of(*found));
+    if (query.flush()) return flush(node, found, time_left(node, request), std::move(responder));
+    if (found && *found != node.runtime.find_moved(query.name()))
+      return send_result(responder, location_of(*found));
+    const wire::RemoteError missing =
+        found ? wire::to_remote(RemoteCode::not_found, errors::address_not_found(found->path()))
+              : found.error();
     const auto& directory = node.runtime.options().directory;
-    if (!directory || found.error().code != RemoteCode::not_found ||
+    if (!directory || missing.code != RemoteCode::not_found ||
         !names::check_user_actor(query.name()))
-      return responder.fail(found.error());
-    directory->resolve(query.name(), [not_found = found.error(),
+      return responder.fail(missing);
+    directory->resolve(query.name(), [not_found = missing,
                                       shared = std::make_shared<Responder>(std::move(responder))](
                                          const Result<Pid>& resolved) {
       if (resolved) return send_result(*shared, location_of(*resolved));

@@ -34,8 +34,11 @@ class AskBatchRunner final : public RemoteAskHandler {
   // Starts the next ask or, after the last one, responds. May delete the object.
   void step() {
     if (next_ == batch_.batch.messages.size()) return succeed();
-    const wire::RemoteMessage& remote = batch_.batch.messages[next_++];
-    auto receiver = find(remote.receiver);
+    const wire::RemoteMessage& remote = batch_.batch.messages[next_];
+    const auto found = node_.find_receiver(remote.receiver);
+    if (found.is_starting && wait_for_start()) return;
+    ++next_;
+    auto receiver = found.pid ? found.pid : find(remote.receiver);
     if (!receiver) return end(receiver.error());
     if (!receiver->is_running())
       return end(remote_send_failure(RemoteCode::internal_error, error_text(ErrorCode::dead)));
@@ -54,8 +57,18 @@ class AskBatchRunner final : public RemoteAskHandler {
   }
 
  private:
+  // Repeats the step after a moment. Returns false if the batch has waited long enough.
+  bool wait_for_start() {
+    const TimePoint now = node_.runtime.clock().now();
+    if (!start_limit_) start_limit_ = now + LocalNode::kStartWait;
+    if (now >= *start_limit_ || !node_.check_enabled()) return false;
+    is_waiting_for_start_ = true;
+    node_.runtime.ask({}, Message(), {}, now + LocalNode::kRetryInterval, *this);
+    return true;
+  }
+
+  // For a receiver that is not written as this node writes addresses, or that does not exist.
   RequestResult<Pid> find(std::string_view receiver) const {
-    if (const Pid pid = node_.find(receiver)) return pid;
     const auto address = Address::parse(receiver);
     if (!address) return reject(RemoteCode::invalid_argument, address.error());
     if (auto ours = node_.check_host(address->host(), address->port()); !ours)
@@ -76,6 +89,7 @@ class AskBatchRunner final : public RemoteAskHandler {
 
   void on_reply(Result<Message> reply) override {
     node_.ask_closed(*this);
+    if (std::exchange(is_waiting_for_start_, false)) return step();
     if (reply) {
       replies_.push_back(*std::move(reply));
       return step();
@@ -125,6 +139,8 @@ class AskBatchRunner final : public RemoteAskHandler {
   std::vector<Message> replies_;
   Pid receiver_;  // of the current ask
   TimePoint limit_{};
+  std::optional<TimePoint> start_limit_;
+  bool is_waiting_for_start_ = false;
   bool is_deadline_ = false;  // limit_ is the deadline of the request, not the timeout of one ask
 };
 

@@ -62,9 +62,20 @@ Pid LocalNode::find(std::string_view address) const {
   return runtime.find(parent, name);
 }
 
+LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
+  if (const Pid pid = find(address)) return {pid};
+  if (!runtime.options().directory || !address.starts_with(prefix_)) return {};
+  // In the order in which an actor that arrives passes these states.
+  const std::string_view name = address.substr(prefix_.size());
+  const Pid moved = runtime.find_moved(name);
+  if (runtime.is_starting(name)) return {.is_starting = true};
+  const Pid started = find(address);
+  return {started ? started : moved};
+}
+
 Pid LocalNode::sender(std::string_view address) {
   if (address.empty()) return {};
-  if (const Pid local = find(address)) return local;
+  if (const Pid local = find_receiver(address).pid) return local;
   if (options.client) {
     const auto parsed = Address::parse(address);
     if (!parsed) return {};

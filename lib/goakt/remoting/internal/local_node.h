@@ -46,6 +46,20 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
 
   // Returns the actor of that address in any state, or an empty Pid if it does not exist.
   Pid find(std::string_view address) const;
+
+  // Where the messages for an address go.
+  struct Receiver {
+    // The actor, or its former handle if it has moved to another node. May be empty.
+    Pid pid = {};
+    // Other members can find an actor as soon as it has claimed its name. Their messages wait for
+    // its start, at most for kStartWait.
+    bool is_starting = false;
+  };
+
+  static constexpr Duration kStartWait = std::chrono::seconds(2);
+  static constexpr Duration kRetryInterval = std::chrono::milliseconds(1);
+
+  Receiver find_receiver(std::string_view address) const;
   // Returns a handle to a sender, local or remote, or an empty Pid if the address is invalid.
   Pid sender(std::string_view address);
 

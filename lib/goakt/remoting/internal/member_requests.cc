@@ -1,8 +1,10 @@
+#include "goakt/actor/directory.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 
 #include <internal/cluster.pb.h>
+#include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 #include <string>
@@ -43,6 +45,13 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
         for (const std::string& kind : node.options.kinds())
           response.add_kinds(names::normalize_type(kind));
         return response;
+      });
+  handle<goaktd::v1::ForgetNamesRequest>(
+      handlers,
+      [&node](const auto& query, const Request&) -> RequestResult<goaktd::v1::ForgetNamesResponse> {
+        if (const auto& directory = node.runtime.options().directory)
+          for (const std::string& name : query.names()) directory->forget_name(name);
+        return goaktd::v1::ForgetNamesResponse();
       });
   handle<PersistPeerStateRequest>(
       handlers,

@@ -27,10 +27,11 @@ constexpr std::string_view kTellResponse("\0\0\0\x25\0\0\0\x1dinternalpb.RemoteT
 // dead letters.
 class TellBatchDelivery {
  public:
-  TellBatchDelivery(LocalNode& node, const ContextRef& context) : node_(node), context_(context) {}
+  TellBatchDelivery(LocalNode& node, const ContextRef& context, bool waits_for_start = true)
+      : node_(node), context_(context), waits_for_start_(waits_for_start) {}
 
   // Delivers the messages from index `next` on. Returns the index of the first message that must
-  // wait for space in a blocking mailbox, or the number of messages.
+  // wait for space in a blocking mailbox or for the start of its actor, or the number of messages.
   std::size_t deliver(const wire::Batch& batch, std::size_t next) {
     const auto& messages = batch.messages;
     while (next < messages.size() && deliver(messages[next], batch.headers_of(messages[next])))
@@ -58,10 +59,14 @@ class TellBatchDelivery {
     if (context) message = std::move(*message).with_context(std::move(context));
     // Consecutive messages often have the same receiver and sender.
     if (remote.receiver != receiver_name_) {
-      receiver_ = node_.find(remote.receiver);
+      const auto found = node_.find_receiver(remote.receiver);
+      if (found.is_starting && waits_for_start_) return false;
+      receiver_ = found.pid;
       receiver_name_ = remote.receiver;
     }
-    if (const auto* ended = message->as<Terminated>()) {
+    if (auto* ended = message->as<Terminated>()) {
+      for (const wire::Header& header : headers)
+        if (header.key == kMovedToHeader) ended->moved_to = header.value;
       // Its sender is the actor that has ended, whichever actor the other node names.
       sender_ = node_.sender(ended->path);
       sender_name_ = {};
@@ -94,32 +99,40 @@ class TellBatchDelivery {
 
   LocalNode& node_;
   const ContextRef& context_;
+  const bool waits_for_start_;
   std::string_view receiver_name_;
   std::string_view sender_name_;
   Pid receiver_;
   Pid sender_;
 };
 
-// A request that waits for space in a mailbox with the overflow policy `block`. It is acknowledged
-// when all its messages have been delivered; until then, its connection handles no other request.
+// A request that waits for space in a mailbox with the overflow policy `block`, or for the start of
+// an actor. It is acknowledged when all its messages have been delivered; until then, its
+// connection handles no other request.
 struct PendingTells {
   std::string body;  // `batch` has views into it
   wire::Batch batch;
   ContextRef context;
   std::size_t next = 0;
+  TimePoint since;
   Responder responder;
 };
 
 void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
-  constexpr auto kRetryInterval = std::chrono::milliseconds(1);
-  const TimePoint then = node.runtime.clock().now() + kRetryInterval;
+  const TimePoint then = node.runtime.clock().now() + LocalNode::kRetryInterval;
   node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
     if (auto enabled = node.check_enabled(); !enabled)
       return pending->responder.fail(enabled.error());
-    pending->next =
-        TellBatchDelivery(node, pending->context).deliver(pending->batch, pending->next);
+    const bool waits_for_start =
+        node.runtime.clock().now() - pending->since < LocalNode::kStartWait;
+    pending->next = TellBatchDelivery(node, pending->context, waits_for_start)
+                        .deliver(pending->batch, pending->next);
     if (pending->next == pending->batch.messages.size())
-      return pending->responder.send(net::Bytes::constant(kTellResponse));
+      // The next request is delivered by another thread and must not overtake this one.
+      return node.runtime.command(node.system.user_guardian(), RemoteCommand::flush, {},
+                                  [pending](const Status&) {
+                                    pending->responder.send(net::Bytes::constant(kTellResponse));
+                                  });
     deliver_later(node, pending);
   });
 }
@@ -137,6 +150,7 @@ void tell(LocalNode& node, const Request& request, Responder responder) {
                                                              .batch = {},
                                                              .context = *std::move(context),
                                                              .next = next,
+                                                             .since = node.runtime.clock().now(),
                                                              .responder = std::move(responder)});
   // Cannot fail, because the same bytes have been parsed above.
   static_cast<void>(wire::parse_tell(pending->body, pending->batch));

@@ -4,6 +4,7 @@
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
+#include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
 #include "goakt/wire/metadata.h"
@@ -109,6 +110,8 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message) {
   const Pid sender = runtime_.sender_of(envelope);
   std::vector<wire::Header> headers;
   if (envelope.context != nullptr) headers = wire::headers_of(envelope.context);
+  if (const auto* ended = message.as<Terminated>(); ended != nullptr && !ended->moved_to.empty())
+    headers.push_back({kMovedToHeader, ended->moved_to});
   std::shared_ptr<ClientConnection> idle_connection;
   {
     lock_with_yield(mutex_);
@@ -119,6 +122,7 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message) {
       last_sender_path_ = sender.path();
     }
     GOAKT_CHECK(outbox_.add(last_sender_path_, to.text(), payload, headers));
+    ++queued_tells_;
     if (link_ == LinkState::down) {
       link_ = LinkState::dialing;
     } else {
@@ -198,6 +202,7 @@ void RemoteEndpoint::on_tell_acknowledged(std::shared_ptr<TellFrame> frame,
                                           Result<std::string_view> response) {
   const Status accepted = check_response(std::move(response), "internalpb.RemoteTellResponse");
   if (!accepted) dead_letter_frame(*frame, accepted.error());
+  finish_tells(frame->messages);
   bool flush_again;
   {
     MutexLock lock(mutex_);
@@ -210,6 +215,25 @@ void RemoteEndpoint::on_tell_acknowledged(std::shared_ptr<TellFrame> frame,
   if (flush_again) flush();
 }
 
+void RemoteEndpoint::after_tells(std::function<void()> then) {
+  {
+    MutexLock lock(mutex_);
+    waiting_.emplace_back(queued_tells_, std::move(then));
+  }
+  finish_tells(0);
+}
+
+void RemoteEndpoint::finish_tells(std::size_t count) {
+  std::vector<std::function<void()>> due;
+  {
+    MutexLock lock(mutex_);
+    finished_tells_ += count;
+    for (; !waiting_.empty() && waiting_.front().first <= finished_tells_; waiting_.pop_front())
+      due.push_back(std::move(waiting_.front().second));
+  }
+  for (const auto& then : due) then();
+}
+
 void RemoteEndpoint::dead_letter_queued(const Error& why) {
   std::vector<std::shared_ptr<TellFrame>> lost;
   {
@@ -218,7 +242,10 @@ void RemoteEndpoint::dead_letter_queued(const Error& why) {
     is_flushing_ = false;
     while (auto frame = outbox_.take()) lost.push_back(std::move(frame));
   }
-  for (const auto& frame : lost) dead_letter_frame(*frame, why);
+  for (const auto& frame : lost) {
+    dead_letter_frame(*frame, why);
+    finish_tells(frame->messages);
+  }
   frames_done_.notify_all();
 }
 
@@ -316,18 +343,25 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
   metadata.remaining = timeout;
   const TimePoint deadline =
       time_after(runtime_.clock().now(), saturated_sum(timeout, kGracePeriod));
-  const auto ended = [runtime = runtime_, path = actor.text(),
+  const auto ended = [runtime = runtime_, command, path = actor.text(),
                       done = std::move(done)](Status status) {
     // A command for an actor that does not exist succeeds, as in GoAkt.
-    if (!status && status.error().is(ErrorCode::address_not_found)) status = {};
+    if (!status && status.error().is(ErrorCode::address_not_found) &&
+        command != RemoteCommand::flush)
+      status = {};
     if (done) return done(std::move(status));
     if (!status)
       runtime.options().logger.warn("a command for a remote actor failed",
                                     {{"actor", path}, {"reason", status.error().message()}});
   };
   switch (command) {
-    case RemoteCommand::flush:
-      return ended(fail(ErrorCode::invalid_argument));
+    case RemoteCommand::flush: {
+      auto query = request_about<internalpb::RemoteLookupRequest>(actor, host_, port_);
+      query.set_flush(true);
+      return after_tells([this, query, metadata, deadline, ended] {
+        request(query, &metadata, deadline, "internalpb.RemoteLookupResponse", ended);
+      });
+    }
     case RemoteCommand::stop:
       return request(request_about<internalpb::RemoteStopRequest>(actor, host_, port_), &metadata,
                      deadline, "internalpb.RemoteStopResponse", ended);

@@ -10,6 +10,8 @@
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/serializers.h"
 
+#include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -62,6 +64,10 @@ class RemoteEndpoint final : public RemoteRoute,
                TimePoint deadline, std::string_view response_type,
                std::function<void(Status)> done);
 
+  // Calls `then` when all tells so far have been acknowledged or have become dead letters.
+  void after_tells(std::function<void()> then);
+  void finish_tells(std::size_t count);
+
   // Returns true if a frame should be sent now.
   bool should_flush() const GOAKT_REQUIRES(mutex_);
   void dial();
@@ -90,6 +96,10 @@ class RemoteEndpoint final : public RemoteRoute,
   LinkState link_ GOAKT_GUARDED_BY(mutex_) = LinkState::down;
   std::shared_ptr<ClientConnection> connection_ GOAKT_GUARDED_BY(mutex_);
   std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;
+  // The numbers of tells that were queued and that are done with, and the calls of after_tells().
+  std::uint64_t queued_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::uint64_t finished_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::deque<std::pair<std::uint64_t, std::function<void()>>> waiting_ GOAKT_GUARDED_BY(mutex_);
   // flush() is running or has been posted.
   bool is_flushing_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;

@@ -1,4 +1,5 @@
 #include "goakt/actor/extension.h"
+#include "goakt/actor/move.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
@@ -137,26 +138,34 @@ RelocateBatchResponse relocate(const LocalNode& node, const RelocateBatchRequest
   };
   std::vector<std::string> names;
   std::vector<PreparedSpawn> prepared;
-  for (const internalpb::Actor& record : query.actors()) {
+  const auto add = [&](const internalpb::Actor& record, std::shared_ptr<const Arrival> arrival) {
     const auto address = Address::parse(record.address());
-    if (!record.relocatable() || !address || !check_user_name(address->name())) continue;
+    if (!record.relocatable() || !address || !check_user_name(address->name())) return;
     std::string name(address->name());
     auto actor = prepare_relocated(node, record);
-    if (!actor) {
-      refuse(std::move(name), false, actor.error().message);
-      continue;
-    }
+    if (!actor) return refuse(std::move(name), false, actor.error().message);
+    actor->options.arrival = std::move(arrival);
     names.push_back(std::move(name));
     prepared.push_back(*std::move(actor));
+  };
+  for (const internalpb::Actor& record : query.actors()) add(record, nullptr);
+  const std::size_t first_moving = names.size();
+  for (const MovingActor& moving : query.moving()) {
+    Arrival arrival{.store = moving.store(), .version = moving.version()};
+    if (moving.has_snapshot()) arrival.snapshot = moving.snapshot();
+    add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
   const auto spawned =
       internal::spawn_recipes(node.system, names, [&](std::size_t number, SpawnOptions& options) {
         options = std::move(prepared[number].options);
         return std::move(prepared[number].recipe);
       });
-  for (std::size_t i = 0; i < spawned.size(); ++i)
-    if (!spawned[i] && !spawned[i].error().is(ErrorCode::actor_already_exists))
+  for (std::size_t i = 0; i < spawned.size(); ++i) {
+    const bool is_moving = i >= first_moving;
+    if (spawned[i] && is_moving) response.add_moved(names[i]);
+    if (!spawned[i] && (is_moving || !spawned[i].error().is(ErrorCode::actor_already_exists)))
       refuse(names[i], false, spawned[i].error().message());
+  }
   for (const Grain& grain : query.grains())
     refuse(grain.grain_id().value(), true,
            std::string(error_text(ErrorCode::grain_not_registered)));

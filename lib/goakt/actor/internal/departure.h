@@ -1,0 +1,71 @@
+#pragma once
+
+#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/move.h"
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+// An actor on its way to another node (actor/move.h), until it runs there or here again:
+//
+//   begin_move: the actor handles the messages that it has, then finishes its open requests
+//   snapshot, children, post_stop: as the first half of a restart; the mailbox waits
+//     finish_move → the cell forwards its messages (forwarders.h)
+//     cancel_move → as the second half of a restart
+namespace goakt::internal {
+
+// A callback for which an actor and a timer compete. Thread-safe.
+template <class T>
+class FirstResult {
+ public:
+  explicit FirstResult(std::function<void(Result<T>)> done) : done_(std::move(done)) {}
+
+  // Calls the function. Returns false if that has been done before.
+  bool report(Result<T> result) {
+    if (is_reported_.exchange(true)) return false;
+    std::exchange(done_, nullptr)(std::move(result));
+    return true;
+  }
+
+  bool is_reported() const { return is_reported_; }
+
+ private:
+  std::atomic<bool> is_reported_{false};
+  std::function<void(Result<T>)> done_;
+};
+
+struct Departure : FirstResult<ActorSnapshot> {
+  using FirstResult::FirstResult;
+
+  // For the thread that runs the actor's turn.
+  ActorSnapshot snapshot;
+  bool has_stopped = false;  // post_stop has run
+  bool must_stop = false;    // a stop was requested; it applies wherever the actor continues
+};
+
+// Continues the move of an actor whose post_stop has run.
+void on_stopped_for_move(Cell& cell);
+
+// Calls `step` in the actor's turn, at once and then at short intervals, until it returns true or
+// the actor is gone. Polling keeps moves out of the path that every message takes.
+void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step);
+
+// The end of the messages that are in a mailbox at one moment.
+class MailboxMark {
+ public:
+  explicit MailboxMark(const Cell& cell)
+      : end_(cell.processed.load(std::memory_order_relaxed) +
+             static_cast<std::uint64_t>(cell.depth())) {}
+
+  // Returns true if these messages have been handled. Messages that were dropped are not counted.
+  bool is_reached(const Cell& cell) const {
+    return cell.depth() == 0 || cell.processed.load(std::memory_order_relaxed) >= end_;
+  }
+
+ private:
+  std::uint64_t end_;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,58 @@
+#include "goakt/base/errors.h"
+#include "goakt/cluster/core/registry.h"
+
+#include <algorithm>
+#include <utility>
+
+// The part of the registry that passes the name of a running actor to another node. The record is
+// replaced in one write, so the name can be resolved all the time.
+
+namespace goakt::cluster {
+
+bool Registry::is_member(std::string_view host_port) const {
+  const std::vector<std::string> members = options_.members();
+  return std::find(members.begin(), members.end(), host_port) != members.end();
+}
+
+Status Registry::check_move(const std::string& name) {
+  MutexLock lock(mutex_);
+  GOAKT_CHECK(find_movable(name));
+  return {};
+}
+
+Result<MovingName> Registry::find_movable(const std::string& name) const {
+  const auto found = names_.find(name);
+  if (found == names_.end() || found->second.is_released)
+    return unexpected(errors::actor_not_found(name));
+  if (!is_active_ || !is_open_ || found->second.phase != Phase::held)
+    return unexpected(not_ready());
+  auto record = ActorRecord::decode(found->second.value);
+  if (!record->relocatable)
+    return fail(ErrorCode::invalid_argument, "the actor is not relocatable");
+  return MovingName{*std::move(record), store_identity_, found->second.version};
+}
+
+Result<MovingName> Registry::begin_move(const std::string& name) {
+  const StateChange change(mutex_, calls_);
+  GOAKT_TRY(MovingName moving, find_movable(name));
+  searches_.erase(name);
+  erase(name);
+  return moving;
+}
+
+void Registry::take_over(MovingName name, Callback<void> done) {
+  begin_claim(std::move(name), ClaimMode::exact_version, std::move(done));
+}
+
+void Registry::take_back(MovingName name, Callback<void> done) {
+  begin_claim(std::move(name), ClaimMode::any_free_record, std::move(done));
+}
+
+void Registry::forget_name(const std::string& name) {
+  MutexLock lock(mutex_);
+  cache_.erase(name);
+  if (const auto lookup = lookups_.find(name); lookup != lookups_.end())
+    lookup->second.is_outdated = true;
+}
+
+}  // namespace goakt::cluster
