@@ -1,0 +1,473 @@
+#include "goakt/cluster/actor_mover.h"
+
+#include "goakt/actor/ask_future.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/system.h"
+#include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/core/memory_store.h"
+#include "goakt/remoting/client.h"
+#include "tests/unit/remoting/cable.h"
+#include "tests/unit/remoting/support.h"
+
+#include <doctest/doctest.h>
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <array>
+#include <atomic>
+#include <cstring>
+#include <functional>
+#include <future>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+namespace actor_mover_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+using namespace std::chrono_literals;
+using google::protobuf::BoolValue;
+using google::protobuf::Empty;
+using google::protobuf::Int64Value;
+using remoting::eventually;
+
+namespace {
+
+constexpr std::int64_t kSenders = 5;
+constexpr auto kLong = 60s;
+
+Int64Value entry(std::int64_t sender, std::int64_t number) {
+  Int64Value message;
+  message.set_value(number * kSenders + sender);
+  return message;
+}
+
+// Holds up the threads that pass it while it is closed.
+struct Gate {
+  void pass() {
+    if (!is_closed) return;
+    is_reached = true;
+    is_closed.wait(true);
+  }
+
+  void await() const {
+    REQUIRE(eventually([&] { return is_reached.load(); }));
+  }
+
+  void open() {
+    is_closed = false;
+    is_closed.notify_all();
+  }
+
+  std::atomic<bool> is_closed{false};
+  std::atomic<bool> is_reached{false};
+};
+
+// How the ledgers of one node behave.
+struct Script {
+  Gate before_claim;
+  Gate before_start;
+  Gate in_handler;
+  std::atomic<bool> has_kind{true};
+  std::atomic<bool> fails_to_save{false};
+  std::atomic<bool> fails_to_restore{false};
+  std::atomic<int> stops{0};
+  std::atomic<int> requests{0};
+  std::atomic<std::int64_t> handled{0};
+};
+
+// Counts the entries that continue the sequence of their sender. After one that is missing or out
+// of order, the count stays behind for ever.
+class Ledger final : public Actor {
+ public:
+  explicit Ledger(Script* script) : script_(*script) {}
+
+  void add(const Int64Value& message, ReceiveContext& ctx) {
+    if (is_stashing_) return ctx.stash();
+    script_.in_handler.pass();
+    std::int64_t& next = next_[static_cast<std::size_t>(message.value() % kSenders)];
+    if (message.value() / kSenders == next) ++next;
+    ++script_.handled;
+  }
+
+  void begin_stashing(const BoolValue&) { is_stashing_ = true; }
+
+  Int64Value count(const Empty&) {
+    Int64Value sum;
+    for (const std::int64_t next : next_) sum.set_value(sum.value() + next);
+    return sum;
+  }
+
+  static constexpr auto handles = handlers(&Ledger::add, &Ledger::begin_stashing, &Ledger::count);
+
+ private:
+  std::optional<std::string> save_snapshot() const override {
+    if (script_.fails_to_save) throw std::runtime_error("cannot save");
+    return std::string(reinterpret_cast<const char*>(next_.data()), sizeof next_);
+  }
+
+  Status restore_snapshot(std::string_view snapshot) override {
+    script_.before_start.pass();
+    if (script_.fails_to_restore) return fail("test.BadSnapshot", "unknown format");
+    std::memcpy(next_.data(), snapshot.data(), sizeof next_);
+    return {};
+  }
+
+  Status post_stop(Context&) override {
+    ++script_.stops;
+    return {};
+  }
+
+  Script& script_;
+  std::array<std::int64_t, kSenders> next_{};
+  bool is_stashing_ = false;
+};
+
+// Does in its turn what a test asks for, and keeps the new address of an actor that it watches.
+class Agent final : public Actor {
+ public:
+  struct Run {
+    std::function<void(ReceiveContext&)> function;
+  };
+
+  std::string run(const Run& request, ReceiveContext& ctx) {
+    request.function(ctx);
+    return moved_to_;
+  }
+
+  void ended(const Terminated& notice) { moved_to_ = notice.moved_to; }
+
+  static constexpr auto handles = handlers(&Agent::run, &Agent::ended);
+
+ private:
+  std::string moved_to_;
+};
+
+NodeMeta meta_of(std::uint16_t port) {
+  return {"sys", "127.0.0.1", 0, port, port, {}, NodeMeta::Mark{}};
+}
+
+struct Member {
+  Member(const std::shared_ptr<remoting::Cable>& cable, const std::shared_ptr<Store>& store,
+         Clock& clock, const std::vector<NodeMeta>& members, std::uint16_t port)
+      : meta(meta_of(port)) {
+    SystemOptions options;
+    options.port = port;
+    options.workers = 2;
+    options.ask_timeout = kLong;
+    options.directory = directory;
+    system = ActorSystem::create("sys", std::move(options)).value_or(nullptr);
+    REQUIRE(system->start());
+    client = std::make_shared<remoting::Client>(*system, cable);
+    remoting::ServiceOptions serving;
+    serving.make_actor = [this](std::string_view, SpawnOptions& defaults) {
+      script.before_claim.pass();
+      return Result<internal::ActorRecipe>(make_ledger(defaults));
+    };
+    serving.kinds = [this] {
+      return std::vector<std::string>{script.has_kind ? "ledger" : "other"};
+    };
+    serving.on_change = [this](const auto&) { ++script.requests; };
+    serving.client = client;
+    service = std::make_unique<remoting::Service>(*system, std::move(serving));
+    cable->attach(port, *service);
+    RegistryOptions names{.node = meta.remoting_address(), .birthdate = clock.wall()};
+    names.members = [&members] {
+      std::vector<std::string> addresses;
+      for (const NodeMeta& member : members) addresses.push_back(member.remoting_address());
+      return addresses;
+    };
+    registry = Registry::create(*store, clock, std::move(names));
+    registry->start([](const Status& started) { REQUIRE(started); });
+    directory->open(*system, client, registry,
+                    {.is_relocatable = [](const auto&) { return true; }});
+    mover = std::make_unique<ActorMover>(
+        *system, ActorMover::Cluster{client, directory, store, [&members] { return members; }});
+    agent = *system->spawn<Agent>("agent-" + std::to_string(port));
+  }
+
+  internal::ActorRecipe make_ledger(SpawnOptions& options) {
+    options.stashing = true;
+    auto recipe = internal::recipe_of<Ledger>(options, &script);
+    recipe.kind = "ledger";
+    return recipe;
+  }
+
+  Pid spawn(const std::string& name, SpawnOptions options = {}) {
+    auto recipe = make_ledger(options);
+    const auto pid = system->spawn_recipe(name, std::move(recipe), std::move(options));
+    REQUIRE(pid);
+    return *pid;
+  }
+
+  bool runs(const std::string& name) const { return system->actor_exists(name); }
+
+  Status move(const Member& target, const MoveOptions& options = {kLong, kLong}) {
+    return std::move(mover->move({"x"}, target.meta, options).at(0));
+  }
+
+  std::future<Status> move_later(const Member& target, MoveOptions options = {kLong, kLong}) {
+    return std::async(std::launch::async,
+                      [this, &target, options] { return move(target, options); });
+  }
+
+  std::string run(std::function<void(ReceiveContext&)> function) const {
+    const auto reply = agent.ask<std::string>(Agent::Run{std::move(function)}, kLong);
+    REQUIRE(reply);
+    return *reply;
+  }
+
+  // Sends the next entries of this node by name.
+  void send(std::int64_t count) {
+    run([&](ReceiveContext& ctx) {
+      for (std::int64_t i = 0; i < count; ++i)
+        ctx.tell("x", entry(meta.peers_port % kSenders, sent++));
+    });
+  }
+
+  const NodeMeta meta;
+  Script script;
+  std::shared_ptr<ActorDirectory> directory = std::make_shared<ActorDirectory>();
+  std::unique_ptr<ActorSystem> system;
+  std::shared_ptr<remoting::Client> client;
+  std::unique_ptr<remoting::Service> service;
+  std::shared_ptr<Registry> registry;
+  std::unique_ptr<ActorMover> mover;
+  Pid agent;
+  std::int64_t sent = 0;
+};
+
+// Three members. The ledger "x" begins on the first one.
+struct Trio {
+  Trio() { members = {a.meta, b.meta, c.meta}; }
+
+  ~Trio() {
+    for (Member* member : {&a, &b, &c}) {
+      Script& script = member->script;
+      for (Gate* gate : {&script.before_claim, &script.before_start, &script.in_handler})
+        gate->open();
+      static_cast<void>(member->system->stop());
+      member->service->close();
+      member->directory->close();
+      member->registry->close();
+      member->client->close(0s);
+    }
+    cable->stop();
+  }
+
+  // Sends the next entries to the first handle of the ledger.
+  void send(std::int64_t count) {
+    bool is_accepted = true;
+    for (std::int64_t i = 0; i < count; ++i) is_accepted = x.tell(entry(0, sent++)) && is_accepted;
+    REQUIRE(is_accepted);
+  }
+
+  std::int64_t count() const {
+    const auto sum = x.ask<Int64Value>(Empty(), kLong);
+    REQUIRE(sum);
+    return sum->value();
+  }
+
+  std::int64_t total() const { return sent + a.sent + b.sent + c.sent; }
+
+  void await_handled(std::int64_t number) const {
+    REQUIRE(eventually(
+        [&] { return a.script.handled + b.script.handled + c.script.handled >= number; }));
+  }
+
+  FakeClock clock;
+  std::shared_ptr<MemoryStore> store = std::make_shared<MemoryStore>(clock);
+  std::shared_ptr<remoting::Cable> cable = std::make_shared<remoting::Cable>();
+  std::vector<NodeMeta> members;
+  Member a{cable, store, clock, members, 4101};
+  Member b{cable, store, clock, members, 4102};
+  Member c{cable, store, clock, members, 4103};
+  Pid x = a.spawn("x");
+  std::int64_t sent = 0;
+};
+
+bool fails_with(const Status& status, ErrorCode code) {
+  return !status && status.error().is(code);
+}
+
+}  // namespace
+
+TEST_CASE_FIXTURE(Trio, "an actor moves with its snapshot, and its former handles still reach it") {
+  const Pid from_c = *c.system->actor_of("x");
+  send(3);
+  REQUIRE(a.move(b));
+  CHECK_FALSE(a.runs("x"));
+  CHECK(b.runs("x"));
+  CHECK(a.script.stops == 1);
+  CHECK(c.system->actor_of("x")->path() == "goakt://sys@127.0.0.1:4102/x");
+  send(2);
+  CHECK(count() == 5);
+  CHECK(from_c.ask<Int64Value>(Empty(), kLong).value_or(Int64Value()).value() == 5);
+  REQUIRE(b.move(a));
+  CHECK(count() == 5);
+  CHECK(x.stop_blocking());
+  CHECK_FALSE(a.runs("x"));
+}
+
+TEST_CASE_FIXTURE(Trio, "senders on all nodes lose no message and keep their order during moves") {
+  const std::array<Member*, 3> all{&a, &b, &c};
+  for (std::size_t round = 0; round < 12; ++round) {
+    auto moved = all[round % 3]->move_later(*all[(round + 1) % 3]);
+    const std::int64_t limit = total() + 3000;
+    for (bool is_done = false; !is_done;) {
+      is_done = moved.wait_for(total() < limit ? 0s : kLong) == std::future_status::ready;
+      send(10);
+      for (Member* member : all) member->send(10);
+    }
+    REQUIRE(moved.get());
+    await_handled(total());
+    REQUIRE(count() == total());
+  }
+}
+
+TEST_CASE_FIXTURE(Trio, "messages to the new node do not overtake those that wait at the old one") {
+  for (Member* member : {&a, &b, &c}) member->send(1);
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  for (Member* member : {&a, &c}) member->send(600);
+  c.directory->forget_name("x");
+  for (Member* member : {&b, &c}) member->send(10);
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  for (Member* member : {&a, &b, &c}) member->send(10);
+  await_handled(total());
+  CHECK(count() == total());
+}
+
+TEST_CASE_FIXTURE(Trio, "messages that reach the new node before the actor has started wait") {
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  c.send(5);
+  auto asked = AskFuture::ask(*c.system->actor_of("x"), Message::make<Empty>(), kLong);
+  REQUIRE(c.client->lookup("127.0.0.1", 4102, "agent-4102"));  // follows them on the cable
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  CHECK(asked->get());
+  await_handled(5);
+  CHECK(count() == 5);
+}
+
+TEST_CASE_FIXTURE(Trio, "a stash and more messages than remoting can queue move in order") {
+  REQUIRE(x.tell(BoolValue()));
+  send(5);
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  send(70'000);
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  CHECK(count() == 70'005);
+}
+
+TEST_CASE_FIXTURE(Trio, "a bounded mailbox refuses messages during a move, and loses none") {
+  REQUIRE(x.stop_blocking());
+  x = a.spawn("x", {.mailbox = Mailbox::bounded(8, Overflow::fail)});
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  send(8);
+  CHECK(fails_with(x.tell(entry(0, 8)), ErrorCode::mailbox_full));
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  await_handled(8);
+}
+
+TEST_CASE_FIXTURE(Trio, "watchers on all nodes learn where an actor has moved") {
+  const Pid from_c = *c.system->actor_of("x");
+  a.run([&](ReceiveContext& ctx) { ctx.watch(x); });
+  c.run([&](ReceiveContext& ctx) { ctx.watch(from_c); });
+  REQUIRE(a.move(b));
+  for (Member* member : {&a, &c})
+    CHECK(eventually([&] { return member->run([](auto&) {}) == "goakt://sys@127.0.0.1:4102/x"; }));
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that cannot move is not disturbed") {
+  send(2);
+  b.script.has_kind = false;
+  CHECK(fails_with(a.move(b), ErrorCode::type_not_registered));
+  CHECK(fails_with(a.mover->move({"x"}, meta_of(4199))[0], ErrorCode::unreachable));
+  a.spawn("fixed", {.relocatable = false});
+  a.script.fails_to_save = true;
+  const auto outcomes = a.mover->move({"x", "fixed", "unknown"}, c.meta);
+  CHECK(fails_with(outcomes[0], ErrorCode::panic));
+  CHECK(fails_with(outcomes[1], ErrorCode::invalid_argument));
+  CHECK(fails_with(outcomes[2], ErrorCode::actor_not_found));
+  CHECK(count() == 2);
+  CHECK(a.script.stops == 0);
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that does not finish its message stays") {
+  a.script.in_handler.is_closed = true;
+  send(3);
+  a.script.in_handler.await();
+  CHECK(fails_with(a.move(b, {.grace = 20ms}), ErrorCode::request_timeout));
+  a.script.in_handler.open();
+  CHECK(count() == 3);
+  CHECK(a.script.stops == 0);
+  CHECK(a.move(b));
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that does not start on the target continues with its snapshot") {
+  send(2);
+  b.script.fails_to_restore = true;
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  send(2);
+  CHECK(fails_with(a.move(c), ErrorCode::relocation_in_progress));
+  b.script.before_start.open();
+  const Status outcome = moved.get();
+  REQUIRE_FALSE(outcome);
+  CHECK(outcome.error().message().find("unknown format") != std::string::npos);
+  CHECK(count() == 4);
+  CHECK(c.system->actor_of("x")->path() == x.path());
+  CHECK(a.move(c));
+}
+
+TEST_CASE_FIXTURE(Trio, "a request that arrives after the move has failed starts no second actor") {
+  b.script.before_claim.is_closed = true;
+  while (!b.script.before_claim.is_reached) REQUIRE_FALSE(a.move(b, {.start_timeout = 200ms}));
+  send(2);
+  b.script.before_claim.open();
+  REQUIRE(eventually([&] { return b.script.requests != 0; }));
+  CHECK_FALSE(b.runs("x"));
+  CHECK(count() == 2);
+}
+
+TEST_CASE_FIXTURE(Trio, "a move whose response is lost succeeds") {
+  send(2);
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  send(2);
+  cable->cut();
+  b.script.before_start.open();
+  CHECK(moved.get());
+  CHECK(b.runs("x"));
+  CHECK(count() == 4);
+}
+
+TEST_CASE_FIXTURE(Trio, "a stop during a move ends the actor on whichever node has it") {
+  SUBCASE("the move succeeds") {}
+  SUBCASE("the move fails") {
+    b.script.fails_to_restore = true;
+  }
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  CHECK(x.stop());
+  b.script.before_start.open();
+  moved.wait();
+  CHECK(eventually([&] { return !a.runs("x") && !b.runs("x") && !c.system->actor_of("x"); }));
+}
+
+}  // namespace actor_mover_test
