@@ -61,7 +61,7 @@ paths:
       summary: "All nodes of the cluster, or this node if there is none"
       parameters:
         - {name: role, in: query, schema: {type: string}}
-        - {name: state, in: query, schema: {enum: [active, stopping, suspect, dead, left]}, description: members that have left are listed only if requested}
+        - {name: state, in: query, schema: {enum: [active, cordoned, draining, drained, leaving, stopping, suspect, dead, left]}, description: members that have left are listed only if requested}
         - {name: impl, in: query, schema: {enum: [cpp, go, unknown]}}
         - {name: details, in: query, schema: {type: boolean}, description: "ask the other members for their version, load, actors and mailbox as well"}
         - {$ref: "#/components/parameters/watch"}
@@ -87,10 +87,10 @@ paths:
   /v1/nodes/{node}/reload:
     parameters: [{$ref: "#/components/parameters/nodePath"}]
     post: {tags: [node], operationId: reload, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Reloads the configuration; if it is invalid, nothing changes (422 invalid-config)", responses: {"200": {description: the changed keys, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/ReloadReport"}}}}, default: {$ref: "#/components/responses/Problem"}}}
-  /v1/nodes/{node}/cordon: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: cordon, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Excludes the node from the placement of new actors, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/nodes/{node}/uncordon: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: uncordon, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Ends a cordon, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/nodes/{node}/drain: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: drain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves all actors to other nodes, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/nodes/{node}/leave: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: leave, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes the node leave the cluster and stop, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/nodes/{node}/cordon: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: cordon, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Excludes the node from the placement of new actors, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/CordonRequest"}}}}, responses: {"200": {description: node, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/nodes/{node}/uncordon: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: uncordon, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Ends a cordon, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/CordonRequest"}}}}, responses: {"200": {description: node, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/nodes/{node}/drain: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: drain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves all actors to other nodes, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/DrainRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/nodes/{node}/leave: {parameters: [{$ref: "#/components/parameters/nodePath"}], post: {tags: [cluster], operationId: leave, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes the node leave the cluster and stop, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/LeaveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
 
   /v1/actors:
     get:
@@ -130,7 +130,7 @@ paths:
   /v1/actors/{name}/reinstate: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: reinstate, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Reinstates a suspended actor, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/passivate: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: passivate, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Passivates an actor; responds with its last data and the state passivated, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/passivation: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [actor], operationId: passivation, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pauses or resumes the passivation of an actor, requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PassivationRequest"}}}}, responses: {"200": {$ref: "#/components/responses/ActorOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/actors/{name}/move: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [cluster], operationId: moveActor, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves an actor to another node, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/actors/{name}/move: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [cluster], operationId: moveActor, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves an actor to another node, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/MoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/messages:
     parameters: [{$ref: "#/components/parameters/name"}]
     post: {tags: [message], operationId: tell, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message (tell), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: the message is in the mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -192,7 +192,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, operation.changed, config.reloaded]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, placement.changed, operation.changed, config.reloaded]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -272,6 +272,7 @@ paths:
         - {name: noDrains, in: query, schema: {type: boolean}, description: no node may be drained at present}
         - {name: maxDeadLettersRate, in: query, schema: {type: number, minimum: 0}, description: "dead letters per second on this node, averaged over the last minute"}
       responses: {"200": {description: "the findings, also if the cluster is unhealthy", content: {application/json: {schema: {$ref: "#/components/schemas/ClusterCheck"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/discovery: {get: {tags: [cluster], operationId: listDiscoveryProviders, x-role: viewer, summary: "The sources of the addresses of other members, as this member uses them", responses: {"200": {description: providers, content: {application/json: {schema: {$ref: "#/components/schemas/DiscoveryProviderList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/partitions:
     get:
@@ -293,17 +294,17 @@ paths:
       parameters: [{name: actor, in: query, required: true, schema: {type: string}, description: "NAME, or PARENT/NAME of a child"}]
       responses: {"200": {description: places, content: {application/json: {schema: {$ref: "#/components/schemas/ActorPlaceList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/partitions/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getPartition, x-role: viewer, summary: One partition, responses: {"200": {description: partition, content: {application/json: {schema: {$ref: "#/components/schemas/Partition"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/placement: {get: {tags: [cluster], operationId: listPlacements, x-role: viewer, summary: Placement policies, responses: {default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/placement: {get: {tags: [cluster], operationId: listPlacements, x-role: viewer, summary: Policies and pins, parameters: [{name: kind, in: query, schema: {type: string}, description: only the policy that applies to this kind}], responses: {"200": {description: rules, content: {application/json: {schema: {$ref: "#/components/schemas/PlacementList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/placement/{kind}:
     parameters: [{$ref: "#/components/parameters/kind"}]
-    put: {tags: [cluster], operationId: setPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sets a policy, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}
-    delete: {tags: [cluster], operationId: unsetPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Restores the default policy, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}
-  /v1/placement/rebalance: {post: {tags: [cluster], operationId: rebalance, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Balances the load, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/placement/move: {post: {tags: [cluster], operationId: movePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves many actors, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
+    put: {tags: [cluster], operationId: setPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sets a policy, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PolicyRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {tags: [cluster], operationId: unsetPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Restores the default policy, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: removed}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/placement/rebalance: {post: {tags: [cluster], operationId: rebalance, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Balances the load, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/RebalanceRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/placement/move: {post: {tags: [cluster], operationId: movePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves many actors, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BulkMoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/placement/pins/{actor}:
     parameters: [{name: actor, in: path, required: true, schema: {type: string}}]
-    put: {tags: [cluster], operationId: pin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pins an actor to a node, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}
-    delete: {tags: [cluster], operationId: unpin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Removes a pin, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}
+    put: {tags: [cluster], operationId: pin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pins an actor to a node, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PinRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {tags: [cluster], operationId: unpin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Removes a pin, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: removed}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/dcs: {get: {tags: [cluster], operationId: listDcs, x-role: viewer, summary: Data centers, responses: {default: {$ref: "#/components/responses/Problem"}}}}
   /v1/dcs/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getDc, x-role: viewer, summary: One data center, responses: {default: {$ref: "#/components/responses/Problem"}}}}
   /v1/dcs/{id}/drain: {parameters: [{$ref: "#/components/parameters/id"}], post: {tags: [cluster], operationId: drainDc, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Excludes a data center from placement, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -412,7 +413,7 @@ components:
         remotingPort: {type: integer, minimum: 0, maximum: 65535}
         adminPort: {type: integer}
         roles: {type: array, items: {type: string}}
-        state: {type: string, examples: [active, stopping, suspect, dead, left]}
+        state: {type: string, examples: [active, cordoned, draining, drained, leaving, stopping, suspect, dead, left]}
         ready: {type: boolean, description: "the result of GET /readyz on that node; absent if it has not responded, or was not asked"}
         leader: {type: boolean}
         impl: {type: string, examples: [cpp, go, unknown]}
@@ -430,7 +431,49 @@ components:
         load: {type: number, minimum: 0, description: share of the worker threads that are running actors}
         weight: {type: integer, minimum: 0, maximum: 1000}
         logLevel: {type: string}
+        appVersion: {type: string, description: the setting cluster.app-version}
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
+    CordonRequest: {type: object, properties: {reason: {type: string, maxLength: 500}}}
+    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}}}
+    DrainRequest:
+      type: object
+      properties:
+        reason: {type: string, maxLength: 500}
+        deadlineMs: {type: integer, minimum: 1, maximum: 86400000, default: 300000}
+        actorGraceMs: {type: integer, minimum: 1, maximum: 600000, default: 10000}
+        concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
+        to: {type: array, items: {type: string}, description: the only possible targets}
+        leave: {type: boolean, description: stop the node afterwards; needs the role admin}
+        force: {type: boolean, description: "skip the checks, move pinned actors, and leave even if actors remain"}
+        keepCordoned: {type: boolean, default: true, description: after a drain that has not succeeded}
+    MoveRequest:
+      type: object
+      properties:
+        to: {type: string, description: by default the member that a drain would choose}
+        allowStopStart: {type: boolean, description: required for the actors of a GoAkt (Go) node}
+        graceMs: {type: integer, minimum: 1, maximum: 600000, default: 10000}
+    BulkMoveRequest: {allOf: [{$ref: "#/components/schemas/MoveRequest"}, {type: object, required: [from], properties: {from: {type: string}, kind: {type: string}, limit: {type: integer, minimum: 1}}}]}
+    RebalanceRequest:
+      type: object
+      properties:
+        kind: {type: string}
+        maxMoves: {type: integer, minimum: 1}
+        tolerance: {type: string, default: "10%"}
+        concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
+    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}
+    PinRequest: {type: object, required: [node], properties: {node: {type: string}}}
+    Placement:
+      type: object
+      required: [kind, scope, strategy]
+      properties:
+        kind: {const: Placement}
+        scope: {type: string, description: "a kind, default, or actor/NAME for a pin"}
+        strategy: {type: string, examples: [rr, random, local, least-load, weighted, pin]}
+        role: {type: string}
+        exclude: {type: array, items: {type: string}}
+        node: {type: string, description: of a pin}
+        version: {type: integer, minimum: 1, description: "of a policy, for If-Match"}
+    PlacementList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Placement"}}}}
     NodeList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Node"}}, next: {type: string}}}
     Cluster:
       type: object

@@ -34,6 +34,7 @@ class Idle final : public Actor {
 std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed) {
   const config::Settings::KeyValues flags = {
       {"cluster.enabled", "true"},
+      {"shutdown.drain", "false"},
       {"cluster.discovery-port", std::to_string(gossip_port)},
       {"cluster.peers-port", std::to_string(free_port())},
       {"remoting.port", std::to_string(free_port())},

@@ -298,15 +298,26 @@ std::optional<Document> Session::plan_of(const Answer& answer, int& exit) {
   return std::nullopt;
 }
 
+void Session::show_plan(const Document& plan) {
+  static const Schema move{"Move",
+                           "actor",
+                           "name",
+                           "An actor that would move, or why it would not.",
+                           {{"NAME", "name", FieldType::text, 1000},
+                            {"FROM", "from", FieldType::text, 70},
+                            {"TO", "to", FieldType::text, 90},
+                            {"REASON", "reason", FieldType::text, 80}}};
+  if (!out().is_plain_table()) return out().object(schema_of("plan"), plan);
+  if (const auto moves = plan.items("detail.moves"); !moves.empty()) out().list(move, moves);
+  out().raw(printable(plan.text("summary", plan.dump())) + "\n");
+}
+
 std::optional<int> Session::print_plan(const Answer& answer) {
   if (!settings_.on("dry-run")) return std::nullopt;
   int exit = Exit::ok;
   const auto plan = plan_of(answer, exit);
   if (!plan) return exit;
-  if (out().is_plain_table())
-    out().raw(printable(plan->text("summary", answer.body)) + "\n");
-  else
-    out().object(schema_of("plan"), *plan);
+  show_plan(*plan);
   return Exit::ok;
 }
 

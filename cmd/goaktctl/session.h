@@ -62,6 +62,8 @@ class Session {
   // The plan that the node returned to a request with --dry-run. Returns nothing, and the exit
   // code, if the node has executed the request instead.
   std::optional<Document> plan_of(const goakt::admin::Answer& answer, int& exit);
+  // Prints the summary of a plan, after the actors that it would move.
+  void show_plan(const Document& plan);
   // With --dry-run, prints the plan that the node returned instead of executing the request.
   std::optional<int> print_plan(const goakt::admin::Answer& answer);
   // With --dry-run, prints a plan for something that goaktctl itself would do.

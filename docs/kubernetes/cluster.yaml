@@ -94,8 +94,8 @@ spec:
       labels: {app.kubernetes.io/name: goaktd}
     spec:
       serviceAccountName: goaktd
-      # Longer than system.shutdown-timeout, because TERM stops the actors first.
-      terminationGracePeriodSeconds: 90
+      # Longer than shutdown.drain-timeout and system.shutdown-timeout together.
+      terminationGracePeriodSeconds: 150
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

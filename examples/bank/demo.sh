@@ -23,7 +23,7 @@ show() { printf '$ goaktctl %s\n' "$*"; ctl "$@"; }
 die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
 
 start() {
-  TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --admin.socket="$work/$1.sock" \
+  TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --shutdown.drain=false --admin.socket="$work/$1.sock" \
     --plugins.load="$build/plugins/bank.so" --log.level=warn >>"$work/node-$1.log" 2>&1 &
   nodes[$1]=$!
 }

@@ -2,7 +2,7 @@
 find_package(Python3 COMPONENTS Interpreter)
 file(GLOB documents CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/docs/*.md
      ${PROJECT_SOURCE_DIR}/docs/actors/*.md ${PROJECT_SOURCE_DIR}/docs/recipes/*.md
-     ${PROJECT_SOURCE_DIR}/docs/kubernetes/*.md)
+     ${PROJECT_SOURCE_DIR}/docs/kubernetes/*.md ${PROJECT_SOURCE_DIR}/docs/operations/*.md)
 goakt_script_test(NAME cli.docs TIMEOUT 600
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run.py
           --bin $<TARGET_FILE_DIR:goaktd> ${documents})

@@ -47,4 +47,5 @@ if(Python3_FOUND AND TARGET goaktd AND TARGET goaktctl AND TARGET interop_plugin
   goakt_peer_test(interop.goakt goakt_nodes.py goakt-peer GOAKT_BUILT_PEER)
   goakt_peer_test(interop.cluster mixed_cluster.py goakt-peer GOAKT_BUILT_PEER)
   goakt_peer_test(interop.map map_nodes.py olric-peer GOAKT_MAP_PEER)
+  goakt_peer_test(interop.drain mixed_drain.py goakt-peer GOAKT_BUILT_PEER)
 endif()

@@ -29,13 +29,13 @@ class GoMember(Peer):
 
 
 @contextlib.contextmanager
-def cluster(folder, leader):
+def cluster(folder, leader, *flags):
     """A cluster of a goaktd and a Go node. The older one is the leader."""
     ours, peers, remoting, theirs = free_ports(4)
     seed = f"127.0.0.1:{theirs if leader == 'go' else ours}"
     node = Node(folder, "--system.name=mixed", f"--plugins.load={daemon.PLUGIN}", "--cluster.enabled=true",
                 f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}",
-                f"--remoting.port={remoting}")
+                f"--remoting.port={remoting}", *flags)
     with contextlib.ExitStack() as stack:
         if leader == "go":
             go = stack.enter_context(GoMember(seed, theirs))
@@ -129,7 +129,7 @@ def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
 
 
 def test_actors_of_the_last_goaktd_continue_on_a_go_node(folder):
-    with cluster(folder, "go") as (node, go):
+    with cluster(folder, "go", "--shutdown.drain=false") as (node, go):
         node.ctl("spawn", "moves", "--kind", "main.echo")
         node.send(signal.SIGTERM)
         node.ends(0)

@@ -2,6 +2,7 @@
 #include "exit_codes.h"
 #include "output/text.h"
 #include "requests/nodes.h"
+#include "requests/operation.h"
 #include "requests/query.h"
 #include "requests/simple_command.h"
 #include "session.h"
@@ -233,17 +234,20 @@ Command drain_cancel_command() {
         if (!session.get("/v1/cluster", exit))
           return exit;  // reports that the node is not clustered
         const std::string node(plain_id("node", o->id));
-        const auto list = session.get("/v1/operations?type=node.drain&running=true", exit);
+        Query query("/v1/operations?type=node.drain&running=true");
+        const auto list = session.get(query.add("node", node).target(), exit);
         if (!list) return exit;
-        std::string drain;
-        for (const Document& item : list->items("items"))
-          if (item.text("target") == node) drain = item.text("id");
-        if (drain.empty())
+        const auto drains = list->items("items");
+        if (drains.empty())
           return session.fail(Exit::not_found, "operation-not-found",
                               "node " + printable(node) + " is not being drained");
-        const auto cancelled =
-            session.post(item_target("/v1/operations", drain, "/cancel"), Document::object(), exit);
+        auto cancelled =
+            session.post(item_target("/v1/operations", drains[0].text("id"), "/cancel"),
+                         Document::object(), exit);
         if (!cancelled) return exit;
+        // The moves in progress end first.
+        if (const int waited = await_operation(session, *cancelled); !is_finished(*cancelled))
+          return waited;
         session.out().object(schema_of("op"), *cancelled);
         if (o->uncordon)
           session.post(item_target("/v1/nodes", node, "/uncordon"), Document::object(), exit);
@@ -256,6 +260,17 @@ Command drain_cancel_command() {
 std::vector<Command> simple_commands() {
   return make_commands({
       {
+          .noun = "cluster",
+          .verb = "upgrade-order",
+          .summary = "List the members in the order in which to replace them, the leader last",
+          .method = "GET",
+          .path = "/v1/cluster/upgrade-order",
+          .example = "goaktctl cluster upgrade-order --app-version 1.5.0",
+          .parts = {{"--app-version", "appVersion", As::query,
+                     "omit the members that already have this cluster.app-version"}},
+          .prints = "node",
+      },
+      {
           .noun = "node",
           .verb = "cordon",
           .aliases = {"cordon"},
@@ -263,11 +278,8 @@ std::vector<Command> simple_commands() {
           .method = "POST",
           .path = "/v1/nodes/{node}/cordon",
           .example = "goaktctl cordon 10.0.0.4:3320",
-          .parts =
-              {kNodeId,
-               kReason,
-               {"--hide-roles", "hideRoles", As::on,
-                "also hide the roles of the node, so that GoAkt nodes stop placing actors on it"}},
+          .parts = {kNodeId, kReason},
+          .prints = "node",
       },
       {
           .noun = "node",
@@ -278,6 +290,7 @@ std::vector<Command> simple_commands() {
           .path = "/v1/nodes/{node}/uncordon",
           .example = "goaktctl uncordon 10.0.0.4:3320",
           .parts = {kNodeId, kReason},
+          .prints = "node",
       },
       {
           .noun = "node",
@@ -297,9 +310,10 @@ std::vector<Command> simple_commands() {
                     {"--to", "to", As::list, "target nodes (default: all others); repeatable",
                      "@node"},
                     {"--leave", "leave", As::on, "leave the cluster and stop the node afterwards"},
-                    {"--keep-cordoned", "keepCordoned", As::on,
+                    {"--keep-cordoned", "keepCordoned", As::unless,
                      "keep the node cordoned if the drain fails"},
-                    {"--force", "force", As::on, "leave even if some actors could not be moved"}},
+                    {"--force", "force", As::on,
+                     "skip the checks, move pinned actors, and leave even if actors remain"}},
           .confirms = true,
       },
       {

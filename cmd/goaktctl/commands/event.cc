@@ -121,8 +121,9 @@ std::vector<Flag> with_watch_flags(std::vector<Flag> flags, EventOptions& o) {
        false,
        "actor.started|actor.stopped|actor.passivated|actor.restarted|actor.suspended|"
        "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node.joined|"
-       "node.left|node.failed|node.leader-changed|relocation.started|"
-       "relocation.finished|relocation.failed|operation.changed|config.reloaded"});
+       "node.left|node.failed|node.state|node.leader-changed|relocation.started|"
+       "relocation.finished|relocation.failed|placement.changed|operation.changed|"
+       "config.reloaded"});
   flags.push_back(
       {"--since", &o.since,
        "include stored events since this time: a duration such as 10m, or an RFC 3339 timestamp"});

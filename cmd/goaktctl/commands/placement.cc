@@ -10,6 +10,10 @@ const RequestPart kStopStart{
     "stop the actor and start it on the target node if it cannot be moved live"};
 const RequestPart kDc{"ID", "id", As::path, "id of the data center"};
 const RequestPart kOfKind{"--kind", "kind", As::text, "only actors of this kind", "@kind"};
+const RequestPart kMaxMoves{"--max-moves", "maxMoves", As::number,
+                            "maximum number of actors to move"};
+const RequestPart kTolerance{"--tolerance", "tolerance", As::text,
+                             "difference in load that is tolerated (default: 10%)"};
 const RequestPart kPlacementKind{
     "--kind", "kind", As::path,
     "kind to which the rule applies (default: all kinds without a rule)", "@kind"};
@@ -25,8 +29,7 @@ std::vector<Command> placement_commands() {
           .method = "POST",
           .path = "/v1/actors/{name}/move",
           .example = "goaktctl actor move order-7 --to 10.0.0.4:3320",
-          .parts = {{"NAME", "name", As::path, "name, PARENT/NAME or address of the actor",
-                     "@actor"},
+          .parts = {{"NAME", "name", As::path, "name of a top-level actor", "@actor"},
                     kMoveTo,
                     kStopStart},
       },
@@ -38,6 +41,7 @@ std::vector<Command> placement_commands() {
           .path = "/v1/placement",
           .example = "goaktctl placement get",
           .parts = {{"--kind", "kind", As::query, "only rules for this kind", "@kind"}},
+          .prints = "placement",
       },
       {
           .noun = "placement",
@@ -55,6 +59,7 @@ std::vector<Command> placement_commands() {
                      "@node"},
                     {"--if-version", "version", As::if_match,
                      "fail unless this is the current version of the rule"}},
+          .prints = "placement",
       },
       {
           .noun = "placement",
@@ -64,6 +69,7 @@ std::vector<Command> placement_commands() {
           .path = "/v1/placement/{kind}",
           .example = "goaktctl placement unset --kind order",
           .parts = {kPlacementKind},
+          .prints = "placement",
       },
       {
           .noun = "placement",
@@ -72,7 +78,7 @@ std::vector<Command> placement_commands() {
           .method = "POST",
           .path = "/v1/placement/rebalance?dryRun=true",
           .example = "goaktctl placement plan",
-          .parts = {kOfKind},
+          .parts = {kOfKind, kMaxMoves, kTolerance},
       },
       {
           .noun = "placement",
@@ -82,9 +88,8 @@ std::vector<Command> placement_commands() {
           .path = "/v1/placement/rebalance",
           .example = "goaktctl placement rebalance --max-moves 100",
           .parts = {kOfKind,
-                    {"--max-moves", "maxMoves", As::number, "maximum number of actors to move"},
-                    {"--tolerance", "tolerance", As::text,
-                     "difference in load that is tolerated, for example 10%"},
+                    kMaxMoves,
+                    kTolerance,
                     {"--concurrency", "concurrency", As::number,
                      "maximum number of actors that move at the same time"}},
           .confirms = true,
@@ -112,6 +117,7 @@ std::vector<Command> placement_commands() {
           .example = "goaktctl placement pin order-7 10.0.0.4:3320",
           .parts = {{"NAME", "actor", As::path, "name of the actor", "@actor"},
                     {"NODE", "node", As::text, "id of the node", "@node"}},
+          .prints = "placement",
       },
       {
           .noun = "placement",
@@ -121,6 +127,7 @@ std::vector<Command> placement_commands() {
           .path = "/v1/placement/pins/{actor}",
           .example = "goaktctl placement unpin order-7",
           .parts = {{"NAME", "actor", As::path, "name of the actor", "@actor"}},
+          .prints = "placement",
       },
       {
           .noun = "dc",

@@ -107,24 +107,28 @@ int await_operation(Session& session, Document& operation) {
 int start_operation(Session& session, std::string_view target, const Document& body) {
   int exit = Exit::ok;
   auto operation = session.post(target, body, exit);
-  if (!operation) return exit;
-  const std::string id = operation->text("id");
-  if (operation->text("kind") != "Operation" || id.empty()) {
-    session.out().document(*operation);
+  return operation ? follow_operation(session, *std::move(operation)) : exit;
+}
+
+int follow_operation(Session& session, Document operation) {
+  int exit = Exit::ok;
+  const std::string id = operation.text("id");
+  if (operation.text("kind") != "Operation" || id.empty()) {
+    session.out().document(operation);
     return exit;
   }
   if (session.settings().on("detach")) {
     if (session.out().is_plain_table())
       session.out().raw(id + "\n");
     else
-      session.out().object(schema_of("op"), *operation);
+      session.out().object(schema_of("op"), operation);
     return exit;
   }
   if (session.shows_progress())
     session.info("operation " + id + " started; Ctrl-C detaches, resume with: goaktctl op watch " +
                  id);
-  exit = await_operation(session, *operation);
-  session.out().object(schema_of("op"), *operation);
+  exit = await_operation(session, operation);
+  session.out().object(schema_of("op"), operation);
   return exit;
 }
 

@@ -17,6 +17,9 @@ int exit_of_operation(const Document& operation);
 // Starts an operation by a POST request, shows its progress and waits until it has finished, unless
 // --detach is set. A response that is not an operation is printed.
 int start_operation(Session& session, std::string_view target, const Document& body);
+// The same for an operation that has just been started.
+int follow_operation(Session& session, Document operation);
+
 // Shows the progress of an operation and waits until it has finished, at most --wait-timeout.
 // Updates `operation` and returns the exit code.
 int await_operation(Session& session, Document& operation);

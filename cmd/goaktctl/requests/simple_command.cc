@@ -3,6 +3,7 @@
 #include "exit_codes.h"
 #include "goakt/backend/http/client.h"
 #include "requests/message_flags.h"
+#include "requests/operation.h"
 #include "requests/query.h"
 #include "requests/read_argument.h"
 #include "session.h"
@@ -31,6 +32,7 @@ struct ParsedArguments {
 };
 
 Flag::Target target_of(As as, PartValue& value) {
+  value.on = as == As::unless;
   switch (as) {
     case As::list:
     case As::json:
@@ -41,6 +43,7 @@ Flag::Target target_of(As as, PartValue& value) {
       return &value.time;
     case As::on:
     case As::off:
+    case As::unless:
       return &value.on;
     default:
       return &value.text;
@@ -61,12 +64,26 @@ void add_member(Document& body, const RequestPart& part, const PartValue& value)
   if (part.as == As::time && value.time.count() >= 0) body[part.key] = value.time.count();
   if (part.as == As::on && value.on) body[part.key] = true;
   if (part.as == As::off && value.on) body[part.key] = false;
+  if (part.as == As::unless && !value.on) body[part.key] = false;
 }
 
 std::string query_value(const Document& value) {
   std::string text;
   for (const Document& item : value.items()) text += (text.empty() ? "" : ",") + item.text();
   return value.is_array() ? text : value.text();
+}
+
+int print_response(Session& session, const char* schema, const Document& response) {
+  if (response.text("kind") == "Operation") return follow_operation(session, response);
+  if (response.text("kind") == "Plan")
+    session.show_plan(response);
+  else if (schema == nullptr)
+    session.out().document(response);
+  else if (response.find("items") != nullptr)
+    session.out().list(schema_of(schema), response.items("items"));
+  else if (!response.members().empty())
+    session.out().object(schema_of(schema), response);
+  return Exit::ok;
 }
 
 int run(Session& session, const ParsedArguments& arguments) {
@@ -113,13 +130,13 @@ int run(Session& session, const ParsedArguments& arguments) {
     call.content_type = "application/json";
   }
   call.target = path + query.target();
+  if (first_id.empty()) first_id = "actors";
   if (command.confirms)
     if (const auto exit = session.confirm(std::string(command.verb) + " " + first_id, first_id))
       return *exit;
   int exit = Exit::ok;
   const auto response = session.send(std::move(call), exit);
-  if (response) session.out().document(*response);
-  return exit;
+  return response ? print_response(session, command.prints, *response) : exit;
 }
 
 Command make_command(SimpleCommand simple) {

@@ -18,6 +18,7 @@ enum class As : std::uint8_t {
   time,      // in milliseconds
   on,        // true if the switch is given
   off,       // false if the switch is given: --no-drain
+  unless,    // false if the switch, which is on by default, is given in its --no- form
   if_match,  // not in the body: the header If-Match
 };
 
@@ -29,7 +30,7 @@ struct RequestPart {
   const char* completes = "";  // as Flag::completes
 };
 
-// A command that sends a single request and prints the response as it is.
+// A command that sends a single request and prints the response.
 struct SimpleCommand {
   const char* noun;
   const char* verb;
@@ -41,6 +42,8 @@ struct SimpleCommand {
   std::vector<RequestPart> parts = {};
   bool confirms = false;  // asks for confirmation
   bool message = false;   // takes MessageFlags; the message is the body
+  // The schema of the response or of its items. Plans and operations need none.
+  const char* prints = nullptr;
 };
 
 // Adds exit code 13 to each command, because simple commands need features that a node may not

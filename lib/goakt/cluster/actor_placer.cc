@@ -4,11 +4,14 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/random.h"
+#include "goakt/cluster/core/host.h"
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/core/singleton.h"
 #include "goakt/cluster/core/store.h"
 #include "goakt/cluster/internal/pending_call.h"
+#include "goakt/cluster/member_states.h"
 #include "goakt/cluster/membership.h"
+#include "goakt/cluster/shared_rules.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -40,6 +43,7 @@ constexpr std::chrono::seconds kSpawnTimeout{30};
 struct Candidate {
   NodeMeta node;
   bool is_self = false;
+  Host host = {};
 };
 
 Peer peer_of(const Candidate& member, remoting::Client& client, Duration timeout) {
@@ -48,10 +52,10 @@ Peer peer_of(const Candidate& member, remoting::Client& client, Duration timeout
 
 // Returns the members that are present and may run the actor, the oldest first. Without those that
 // would refuse, because they cannot register names now, unless there are no others.
-std::vector<Candidate> find_candidates(const Membership& membership,
+std::vector<Candidate> find_candidates(const ActorPlacer::Cluster& cluster,
                                        const SpawnOnOptions& options) {
   std::vector<Candidate> candidates;
-  const std::vector<MemberInfo> members = membership.members();
+  const std::vector<MemberInfo> members = cluster.membership->members();
   const StoreUsers users = find_store_users(members);
   const auto contains = [](const std::vector<std::string>& ids, const std::string& id) {
     return std::find(ids.begin(), ids.end(), id) != ids.end();
@@ -65,13 +69,15 @@ std::vector<Candidate> find_candidates(const Membership& membership,
                                ? options.node == member.node->remoting_address() ||
                                      options.node == member.node->peers_address()
                                : options.placement != Placement::local || member.self;
-    if (is_wanted) candidates.push_back({*member.node, member.self});
+    if (!is_wanted) continue;
+    const MemberStatus status =
+        cluster.states ? cluster.states->of(member) : MemberStatus{member.id};
+    candidates.push_back({*member.node, member.self, {status, member.node->roles}});
   }
   const auto is_ready = [&](const Candidate& member) {
     return !contains(users.none, member.node.peers_address());
   };
-  if (std::any_of(candidates.begin(), candidates.end(), is_ready))
-    std::erase_if(candidates, std::not_fn(is_ready));
+  prefer(candidates, is_ready);
   return candidates;
 }
 
@@ -87,6 +93,22 @@ Error no_candidate(const SpawnOnOptions& options) {
   return Error(ErrorCode::peer_not_found, "no nodes" + with_role + " found in the cluster");
 }
 
+// As find_candidates(), without the members that are out of service. Error: peer_not_found.
+Result<std::vector<Candidate>> find_active(const ActorPlacer::Cluster& cluster,
+                                           const SpawnOnOptions& options) {
+  std::vector<Candidate> candidates = find_candidates(cluster, options);
+  if (candidates.empty()) return unexpected(no_candidate(options));
+  // All members, also those of GoAkt, must choose the same node for a singleton.
+  if (options.actor.singleton) return candidates;
+  prefer(candidates, [](const Candidate& member) { return member.host.is_active(); });
+  const Host& first = candidates.front().host;
+  if (first.is_active()) return candidates;
+  return unexpected(Error(ErrorCode::peer_not_found, "no active node can be chosen: " + first.id() +
+                                                         " is " +
+                                                         std::string(to_string(first.status.state)))
+                        .with_hint("goaktctl members"));
+}
+
 std::uint64_t next_number(const ActorPlacer::Cluster& cluster) {
   static std::atomic<std::uint64_t> own{0};
   if (cluster.store) {
@@ -98,34 +120,69 @@ std::uint64_t next_number(const ActorPlacer::Cluster& cluster) {
   return ++own;
 }
 
-std::size_t find_least_loaded(const std::vector<Candidate>& candidates,
+std::size_t find_least_loaded(const std::vector<Candidate>& candidates, bool is_weighted,
                               const ActorPlacer::Cluster& cluster) {
   std::vector<std::future<Result<std::uint64_t>>> loads;
   for (const Candidate& member : candidates)
     loads.push_back(peer_of(member, *cluster.client, kLoadTimeout).load());
   std::size_t best = 0;
-  std::uint64_t lowest = UINT64_MAX;
+  std::optional<double> lowest;
   for (std::size_t i = 0; i < loads.size(); ++i) {
-    const auto load = loads[i].get();
-    if (!load || *load >= lowest) continue;
+    const auto actors = loads[i].get();
+    if (!actors) continue;
+    const double load =
+        is_weighted ? candidates[i].host.load_with(*actors + 1) : static_cast<double>(*actors);
+    if (lowest && load >= *lowest) continue;
     best = i;
-    lowest = *load;
+    lowest = load;
   }
   return best;
 }
 
-// Returns the members in the order in which they should be tried.
-std::vector<Candidate> choose(const ActorPlacer::Cluster& cluster, const SpawnOnOptions& options) {
-  std::vector<Candidate> candidates = find_candidates(*cluster.membership, options);
-  if (candidates.size() < 2 || options.actor.singleton) return candidates;
-  std::size_t first = 0;
-  if (options.placement == Placement::round_robin)
-    first = (next_number(cluster) - 1) % candidates.size();
-  else if (options.placement == Placement::random)
-    first = Rng::local()() % candidates.size();
-  else
-    first = find_least_loaded(candidates, cluster);
-  std::rotate(candidates.begin(), candidates.begin() + static_cast<std::ptrdiff_t>(first),
+// A policy replaces only the default placement.
+Strategy strategy_of(Placement placement, const PlacementPolicy* policy) {
+  if (placement == Placement::random) return Strategy::random;
+  if (placement == Placement::least_load) return Strategy::least_load;
+  return policy != nullptr ? policy->strategy : Strategy::round_robin;
+}
+
+std::size_t apply_strategy(Strategy strategy, const std::vector<Candidate>& candidates,
+                           const ActorPlacer::Cluster& cluster) {
+  if (candidates.size() == 1) return 0;
+  if (strategy == Strategy::round_robin) return (next_number(cluster) - 1) % candidates.size();
+  if (strategy == Strategy::random) return Rng::local()() % candidates.size();
+  for (std::size_t i = 0; i < candidates.size(); ++i)
+    if (strategy == Strategy::local && candidates[i].is_self) return i;
+  return find_least_loaded(candidates, strategy == Strategy::weighted, cluster);
+}
+
+// Returns the members in the order in which they should be tried. Error: peer_not_found.
+Result<std::vector<Candidate>> choose(const ActorPlacer::Cluster& cluster, std::string_view name,
+                                      std::string_view kind, const SpawnOnOptions& options) {
+  GOAKT_TRY(auto candidates, find_active(cluster, options));
+  if (options.actor.singleton || !options.node.empty() || options.placement == Placement::local)
+    return candidates;
+
+  const auto rules =
+      cluster.rules ? cluster.rules->cached() : std::make_shared<const PlacementRules>();
+  const PlacementPolicy* const policy = rules->policy_of(kind);
+  const auto is_pinned = [pin = rules->pin_of(std::string(name))](const Candidate& member) {
+    return member.host.id() == pin;
+  };
+  std::erase_if(candidates, [&](const Candidate& member) {
+    return !is_pinned(member) && !member.host.is_allowed_by(policy);
+  });
+  if (candidates.empty())
+    return unexpected(Error(ErrorCode::peer_not_found,
+                            "all active nodes have the weight 0, or the policy excludes them")
+                          .with_hint("goaktctl placement get"));
+
+  std::vector<Candidate> best = candidates;
+  prefer(best, is_pinned);
+  remove_outdated(best, [](const Candidate& member) { return member.host.status.app_version; });
+  const Candidate& first =
+      best[apply_strategy(strategy_of(options.placement, policy), best, cluster)];
+  std::rotate(candidates.begin(), std::ranges::find(candidates, first.node, &Candidate::node),
               candidates.end());
   return candidates;
 }
@@ -192,8 +249,7 @@ std::shared_ptr<const ActorPlacer::Cluster> ActorPlacer::cluster() {
 
 Status ActorPlacer::check(const SpawnOnOptions& options) {
   const auto cluster = this->cluster();
-  if (cluster && find_candidates(*cluster->membership, options).empty())
-    return unexpected(no_candidate(options));
+  if (cluster) GOAKT_CHECK(find_active(*cluster, options));
   return {};
 }
 
@@ -227,7 +283,8 @@ Result<Pid> ActorPlacer::spawn_singleton(const Cluster& cluster, const std::stri
 Result<Pid> ActorPlacer::spawn_on_first(const Cluster& cluster, std::string_view name,
                                         std::string_view kind, const SpawnOnOptions& options) {
   Error error = no_candidate(options);
-  for (const Candidate& member : choose(cluster, options)) {
+  GOAKT_TRY(const auto members, choose(cluster, name, kind, options));
+  for (const Candidate& member : members) {
     auto pid = member.is_self
                    ? spawn_here_(name, kind, options.actor)
                    : spawn_remotely(member, *cluster.client,

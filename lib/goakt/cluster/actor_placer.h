@@ -21,7 +21,9 @@ class Client;
 
 namespace goakt::cluster {
 
+class MemberStates;
 class Membership;
+class SharedRules;
 class Store;
 
 // Chooses the members that run new actors, and spawns them there. Thread-safe.
@@ -36,6 +38,9 @@ class GOAKT_API ActorPlacer final : public Placer {
     std::shared_ptr<remoting::Client> client;
     // Has the counter for `round_robin`. If it is null, this node counts for itself.
     std::shared_ptr<Store> store;
+    // If these are null, all members are active and there are no rules.
+    std::shared_ptr<const MemberStates> states = {};
+    std::shared_ptr<const SharedRules> rules = {};
   };
 
   explicit ActorPlacer(SpawnHere spawn_here);

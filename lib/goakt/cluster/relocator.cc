@@ -14,6 +14,7 @@
 #include "goakt/net/connect.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
+#include "goakt/remoting/placement_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -262,7 +263,7 @@ std::vector<Relocation::Target> Relocator::find_targets(
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const auto load = loads[i].get();
     auto known = kinds[i].get();
-    if (!load || !known) continue;
+    if (!load || !known || *load >= remoting::kCordonedLoad) continue;
     targets[i].actors = *load;
     targets[i].kinds = *std::move(known);
     responding.push_back(std::move(targets[i]));

@@ -18,6 +18,7 @@ namespace {
 
 // The keys marked `cluster_only` that this version implements. The others are only checked.
 constexpr std::string_view kImplementedClusterKeys[] = {
+    "cluster.app-version",
     "cluster.balancer-interval",
     "cluster.bootstrap-timeout",
     "cluster.discovery-port",
@@ -33,6 +34,7 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "cluster.peers-port",
     "cluster.read-quorum",
     "cluster.read-timeout",
+    "cluster.rebalance-on-join",
     "cluster.replica-count",
     "cluster.roles",
     "cluster.state-sync-interval",
@@ -85,6 +87,10 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "remoting.enabled",
     "remoting.insecure",
     "remoting.port",
+    "shutdown.actor-grace",
+    "shutdown.drain",
+    "shutdown.drain-timeout",
+    "shutdown.linger",
     "system.relocation",
     "tls.ca",
     "tls.cert",

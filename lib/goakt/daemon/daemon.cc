@@ -18,6 +18,7 @@
 #include "goakt/daemon/stop_request.h"
 #include "goakt/daemon/token_commands.h"
 #include "goakt/node/audit_log.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 
 #include <google/protobuf/stubs/logging.h>
@@ -81,11 +82,13 @@ bool ends_node(int signal) {
   return signal == SIGTERM || signal == SIGINT;
 }
 
-// Handles signals until the node should stop. Returns SIGTERM or SIGINT, or nothing if the actor
-// system has failed.
+// Handles signals until the node should stop. Returns SIGTERM or SIGINT, 0 if an operator has made
+// the node leave, or nothing if the actor system has failed.
 std::optional<int> serve(const Running& running, admin::Service& admin) {
   for (;;) {
     if (running.node.has_failed()) return std::nullopt;
+    node::Maintenance* const maintenance = running.node.maintenance();
+    if (maintenance != nullptr && maintenance->drainer().has_decided_to_leave()) return 0;
     const int signal = running.signals.wait(running.manager.watchdog_interval());
     switch (signal) {
       case SIGTERM:
@@ -116,8 +119,9 @@ std::optional<int> serve(const Running& running, admin::Service& admin) {
   }
 }
 
-// Stops the node. Returns nothing if another signal ended the wait for the actors.
-std::optional<Status> stop_node(const Running& running, const StopRequest& request) {
+// Stops the node. A second signal ends a drain. Returns nothing if another signal ended the wait
+// for the actors.
+std::optional<Status> stop_node(const Running& running, StopRequest& request) {
   // Uses another thread, so that this one can handle signals and notify the service manager.
   std::optional<Status> outcome;
   std::atomic<bool> done = false;
@@ -134,6 +138,11 @@ std::optional<Status> stop_node(const Running& running, const StopRequest& reque
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
     if (ends_node(signal) && request.is_hurried(SystemClock::instance().now())) {
+      node::Maintenance* const maintenance = running.node.maintenance();
+      if (maintenance != nullptr && maintenance->drainer().hurry()) {
+        request = StopRequest(SystemClock::instance().now());
+        continue;
+      }
       stopper.detach();  // The process ends shortly.
       return std::nullopt;
     }
@@ -196,7 +205,7 @@ std::optional<int> start_actors(const Running& running,
     const config::Settings settings = running.node.settings();
     report_error(kFailed, started.error(), &settings);
   }
-  const StopRequest request(SystemClock::instance().now());
+  StopRequest request(SystemClock::instance().now());
   // Stopping the node also ends the calls that a start hook may be waiting for.
   const auto stopped = stop_node(running, request);
   running.signals.end_at_once(request.hurry_from());
@@ -267,6 +276,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     return config::Settings::load(sources_of(line, admin::CheckPhase::reload));
   };
   options.on_failure = [&signals] { signals.wake(); };
+  options.on_leave = options.on_failure;
   options.is_cancelled = [&signals] {
     return ends_node(signals.wait(std::chrono::milliseconds(0)));
   };
@@ -290,9 +300,10 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
 
   const std::optional<int> signal = serve(running, **admin);
   if (!signal || (*node)->has_failed()) exit_after_failure(running);
-  const StopRequest request(SystemClock::instance().now());
-  log->logger.info("goaktd stopping", {{"signal", *signal == SIGINT ? "SIGINT" : "SIGTERM"},
-                                       {"actors", (*node)->system().num_actors()}});
+  StopRequest request(SystemClock::instance().now());
+  const char* const cause = *signal == SIGINT ? "SIGINT" : *signal == SIGTERM ? "SIGTERM" : "none";
+  log->logger.info("goaktd stopping",
+                   {{"signal", cause}, {"actors", (*node)->system().num_actors()}});
   // Stop the system before the admin API: that ends asks for which admin requests may be waiting.
   const auto stopped = stop_node(running, request);
   signals.end_at_once(request.hurry_from());

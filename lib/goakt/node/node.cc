@@ -29,6 +29,7 @@
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/internal/system_options.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
@@ -171,9 +172,11 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
   for (const Kind* kind : kinds_.all())
     if (kind->type != nullptr) system_->name_kind(*kind->type, kind->name);
   if (remoting_) {
-    if (has_cluster_names(settings))
+    if (has_cluster_names(settings)) {
       departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
-    remoting_->serve(*system_, kinds_, *audit_log_, departed_go_nodes_);
+      placement_ = std::make_shared<cluster::PlacementService>();
+    }
+    remoting_->serve(*system_, kinds_, *audit_log_, departed_go_nodes_, placement_);
     reloader_.set_hook("remoting", [this](const config::Settings&) -> Result<PreparedReload> {
       return remoting_->tls().prepare_reload();
     });
@@ -206,15 +209,19 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
                                   opened.error());
                           }};
   });
-  operations_ =
-      std::make_unique<Operations>(stable_hash_text(name, 4), [this](const OperationStatus& s) {
-        events_->add({0, SystemClock::instance().wall(), "operation.changed", "",
-                      s.id + " " + std::string(to_string(s.state))});
-      });
+  const std::string tag =
+      remoting_ && settings.flag("cluster.enabled")
+          ? Operations::member_tag(join_host_port(remoting_->host(), remoting_->port()))
+          : stable_hash_text(name, 4);
+  operations_ = std::make_unique<Operations>(tag, [this](const OperationStatus& s) {
+    events_->add({0, SystemClock::instance().wall(), "operation.changed", "",
+                  s.id + " " + std::string(to_string(s.state))});
+  });
 }
 
 Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
+  if (maintenance_) maintenance_->shut_down();
   if (relocator_) relocator_->close();
 }
 
@@ -224,6 +231,7 @@ Node::Attributes Node::attributes() const {
 }
 
 void Node::set_weight(int weight) {
+  if (maintenance_) maintenance_->set_weight(weight);
   MutexLock lock(mutex_);
   attributes_.weight = weight;
   ++attributes_.version;
@@ -291,7 +299,15 @@ Status Node::join() {
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
     start_relocator();
   }
-  placer_->open({cluster_, remoting_->shared_client(), names_ ? names_->store() : nullptr});
+  cluster::ActorPlacer::Cluster places{cluster_, remoting_->shared_client(), nullptr};
+  if (names_) {
+    maintenance_ = std::make_unique<Maintenance>(*this, *placement_, names_->store(),
+                                                 options_.log.named("cluster"), options_.on_leave);
+    places.store = names_->store();
+    places.states = placement_->states();
+    places.rules = maintenance_->rules();
+  }
+  placer_->open(std::move(places));
   return {};
 }
 
@@ -334,6 +350,7 @@ void Node::start_relocator() {
 
 Status Node::stop() {
   shutdown_->requested = true;
+  if (maintenance_) maintenance_->shut_down();
   if (relocator_) {
     relocator_->stop();
     relocator_->hand_over_singletons();

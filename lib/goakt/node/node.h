@@ -36,6 +36,7 @@ class ActorMover;
 class ActorPlacer;
 class DepartedGoNodes;
 class Membership;
+class PlacementService;
 class Relocator;
 }  // namespace goakt::cluster
 
@@ -55,6 +56,7 @@ namespace goakt::node {
 
 class ActorNames;
 class AuditLog;
+class Maintenance;
 class Remoting;
 struct SharedStore;
 
@@ -94,6 +96,9 @@ struct NodeOptions {
   // Called if the actor system stops without stop(), after has_failed() has become true. Runs on a
   // thread of the runtime and must not block.
   std::function<void()> on_failure = {};
+  // Called when an operator has made the node leave its cluster, so that the program calls stop().
+  // Must not block.
+  std::function<void()> on_leave = {};
   // Polled by start() while it waits for other members, on its thread. Returns true to cancel the
   // start, which then fails with system_shutting_down.
   std::function<bool()> is_cancelled = {};
@@ -115,7 +120,8 @@ class GOAKT_API Node {
   // Starts the actor system and joins the cluster, if there is one. Errors: those of
   // ActorSystem::start and cluster::Membership::start.
   [[nodiscard]] Status start();
-  // Stops the actors, leaves the cluster and closes remoting, in this order. Blocks until then.
+  // Drains the node (shutdown.drain), stops the remaining actors, leaves the cluster and closes
+  // remoting, in this order. Blocks until then.
   [[nodiscard]] Status stop();
 
   ActorSystem& system() { return *system_; }
@@ -177,6 +183,9 @@ class GOAKT_API Node {
 
   // Moves running actors to other members. Null if the cluster has no common names.
   cluster::ActorMover* mover() const { return mover_.get(); }
+
+  // Cordons, drains and rebalances. Null if the cluster has no common names.
+  Maintenance* maintenance() const { return maintenance_.get(); }
 
   // This node's part of the distributed map. Null if the cluster has none.
   dmap::MapService* map() const;
@@ -286,6 +295,8 @@ class GOAKT_API Node {
   mutable Mutex mutex_;
   Attributes attributes_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::shared_ptr<const LogOutput>> logs_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<cluster::PlacementService> placement_;  // if the cluster has common names
+  std::unique_ptr<Maintenance> maintenance_;              // the same, set by start()
   std::unique_ptr<Operations> operations_;  // last: running operations use everything above
 };
 

@@ -1,5 +1,6 @@
 #include "goakt/node/operations.h"
 
+#include "goakt/base/hash.h"
 #include "goakt/base/ulid.h"
 
 #include <algorithm>
@@ -107,6 +108,17 @@ void Operation::attach(std::string content_type, std::string bytes) {
 OperationStatus Operation::status() const {
   MutexLock lock(mutex_);
   return state_.status;
+}
+
+bool Operation::has_finished() const {
+  MutexLock lock(mutex_);
+  return is_finished(state_.status.state);
+}
+
+void Operation::wait(Duration timeout) const {
+  MutexLock lock(mutex_);
+  changed_.wait_for(lock, timeout,
+                    [this]() GOAKT_REQUIRES(mutex_) { return is_finished(state_.status.state); });
 }
 
 OperationStatus Operation::changed_since(std::uint64_t version,
@@ -274,6 +286,20 @@ bool Operations::cancel(Operation& operation) {
   });
   if (is_cancelled && listener_) listener_(operation.status());
   return is_cancelled;
+}
+
+void Operations::abort(Operation& operation) {
+  cancel(operation);
+  MutexLock lock(mutex_);
+  const auto dequeued = std::erase_if(
+      queue_, [&](const QueuedOperation& queued) { return queued.operation.get() == &operation; });
+  lock.unlock();
+  if (dequeued != 0) finish(operation, {});
+  while (!operation.has_finished()) operation.wait(kKeptFor);
+}
+
+std::string Operations::member_tag(std::string_view remoting_address) {
+  return stable_hash_text(remoting_address, 8);
 }
 
 std::size_t Operations::running() const {

@@ -100,6 +100,9 @@ class GOAKT_API Operation {
   // -- for observers
 
   OperationStatus status() const;
+  bool has_finished() const;
+  // Blocks until the operation has finished, or for `timeout`.
+  void wait(Duration timeout) const;
   // Returns the status as soon as its version is not `version`, or after `timeout`.
   OperationStatus changed_since(std::uint64_t version, std::chrono::milliseconds timeout) const;
   // Up to `most` failures, beginning with number `from`.
@@ -165,6 +168,9 @@ class GOAKT_API Operations {
   // Cancels all operations and waits until they have finished.
   ~Operations();
 
+  // Returns the tag of the member of a cluster with that remoting address, HOST:PORT.
+  static std::string member_tag(std::string_view remoting_address);
+
   // The body of an operation. If it returns an error, the operation has failed, unless it was
   // cancelled.
   using Work = std::function<Status(Operation&)>;
@@ -178,6 +184,8 @@ class GOAKT_API Operations {
   std::vector<OperationPtr> all() const;
   // Returns false if the operation has already finished.
   bool cancel(Operation& operation);
+  // Cancels the operation, and waits until it has finished. A queued one finishes at once.
+  void abort(Operation& operation);
 
   // Cancels all operations and waits until they have finished. Call it before something is
   // destroyed that their work uses.

@@ -150,7 +150,8 @@ std::shared_ptr<Extension> Remoting::extension() const {
 }
 
 void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& audit_log,
-                     std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes) {
+                     std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes,
+                     std::shared_ptr<remoting::PlacementHandler> placement) {
   parts_->client = std::make_shared<remoting::Client>(
       system,
       std::make_shared<remoting::SocketDialer>(parts_->loops,
@@ -176,6 +177,7 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
     write_audit_line(audit_log, change);
   };
   options.client = parts_->client;
+  options.placement = std::move(placement);
   options.max_frame_size =
       static_cast<std::uint32_t>(parts_->settings.number("remoting.max-frame-size"));
   parts_->service = std::make_shared<remoting::Service>(system, std::move(options));

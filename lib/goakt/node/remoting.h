@@ -26,7 +26,8 @@ class DepartedGoNodes;
 
 namespace goakt::remoting {
 class Client;
-}
+class PlacementHandler;
+}  // namespace goakt::remoting
 
 namespace goakt::node {
 
@@ -57,7 +58,8 @@ class GOAKT_API Remoting {
   // Starts to answer requests of other nodes. Requests that change this node are recorded in
   // `audit_log`. All arguments must outlive this object. Call it once.
   void serve(ActorSystem& system, const Kinds& kinds, const AuditLog& audit_log,
-             std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes);
+             std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes,
+             std::shared_ptr<remoting::PlacementHandler> placement);
 
   // Sets the handler of requests that other nodes forward to the admin API of this one. An empty
   // handler removes it; after that, no call of it is running. Without a handler, such a request

@@ -14,6 +14,7 @@ Service::Service(ActorSystem& system, ServiceOptions options)
   add_actor_requests(*handlers_, *node_);
   add_spawn_requests(*handlers_, *node_);
   add_member_requests(*handlers_, *node_);
+  add_placement_requests(*handlers_, *node_);
   add_unsupported_requests(*handlers_, *node_);
 }
 

@@ -22,12 +22,13 @@
 namespace goakt::remoting {
 
 class LocalNode;
+class PlacementHandler;
 
 // A handled request of a peer to spawn, stop, restart or reinstate an actor, or to start those of a
 // node that has left, also if it failed. The views are valid during the call.
 struct ChangeRecord {
   net::Endpoint peer;
-  std::string_view action;  // "spawn", "stop", "restart", "reinstate" or "relocate"
+  std::string_view action;  // "spawn", "stop", "restart", "reinstate", "relocate" or "move"
   std::string_view actor;   // NAME or PARENT/NAME, as requested; the node that has left
   std::string_view error;   // empty if the request succeeded
   Duration took;
@@ -47,6 +48,8 @@ struct ServiceOptions {
   // relocatable actors. `node` is HOST:PORT of its remoting. Thread-safe. Empty: this node cannot
   // relocate actors.
   std::function<void(const std::string& node, std::vector<std::string> records)> on_leaving = {};
+  // Null: this node always accepts actors, and moves none on request.
+  std::shared_ptr<PlacementHandler> placement = {};
   // Creates the context of a message from its headers; an error rejects the request. Corresponds to
   // GoAkt's context propagator. Empty: the context has all headers.
   std::function<Result<ContextRef>(std::span<const wire::Header> headers)> extract = {};

@@ -25,6 +25,8 @@ from run import Failed, Node, contains, equal, eventually, free_ports  # noqa: E
 # Maximum time in seconds to detect a crash. On an idle machine it takes at most 69 s: 15 s for a probe, 24 s for the
 # suspicion, and 30 s for a push/pull.
 CRASH_DETECTION = 300
+# For tests of the relocation after a leave, for which a drain would leave nothing to do.
+NO_DRAIN = "--shutdown.drain=false"
 
 
 class Cluster:
@@ -34,6 +36,7 @@ class Cluster:
         self.folder = pathlib.Path(folder)
         ports = free_ports(3 * size)
         self.gossip, self.peers, self.remoting = ports[:size], ports[size:2 * size], ports[2 * size:]
+        self.seeds = self.gossip
         self.flags = flags
 
     def start(self, number, *flags, **more):
@@ -41,7 +44,7 @@ class Cluster:
         home.mkdir(exist_ok=True)
         return Node(home, "--cluster.enabled=true", f"--cluster.discovery-port={self.gossip[number]}",
                     f"--cluster.peers-port={self.peers[number]}", f"--remoting.port={self.remoting[number]}",
-                    "--discovery.static.hosts=" + ",".join(f"127.0.0.1:{port}" for port in self.gossip),
+                    "--discovery.static.hosts=" + ",".join(f"127.0.0.1:{port}" for port in self.seeds),
                     *self.flags, *flags, **more)
 
     def id(self, number):
@@ -99,7 +102,7 @@ def test_three_nodes_join_and_leave(folder):
             equal("node self", json.loads(second.ctl("node", "get", "self", "-o", "json"))["id"], ids[1])
             first.ctl("node", "ping", ids[1])
             contains("actors of an unknown node", first.ctl("ls", "-n", "nobody", code=3), "node-not-found")
-            contains("drain", first.ctl("drain", "self", "-y", code=13), "feature-disabled")
+            contains("drain without TLS", first.ctl("drain", ids[1], "-y", code=5), "the role viewer only")
             equal("members", metric(first, 'goakt_cluster_members{state="active"}'), 3)
             equal("peers", metric(first, 'goakt_peers{impl="cpp"}'), 2)
             equal("leader metric", [metric(node, "goakt_cluster_leader") for node in (first, second)], [1, 0])
@@ -769,12 +772,12 @@ def check_relocation_after_a_leave(cluster):
 
 
 def test_actors_of_a_node_that_leaves_continue_on_others(folder):
-    check_relocation_after_a_leave(Cluster(folder, 3))
+    check_relocation_after_a_leave(Cluster(folder, 3, NO_DRAIN))
 
 
 def test_actors_of_a_node_that_leaves_continue_on_others_with_etcd(folder):
     with etcd(folder) as (endpoint, _):
-        check_relocation_after_a_leave(Cluster(folder, 3, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
+        check_relocation_after_a_leave(Cluster(folder, 3, NO_DRAIN, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
 
 
 def check_relocation_after_crashes(cluster, killed):
@@ -839,7 +842,7 @@ def test_actors_of_two_killed_nodes_continue_on_the_last_one(folder):
 
 
 def test_actors_are_relocated_each_time_that_a_node_of_one_address_ends(folder):
-    cluster = Cluster(folder, 3)
+    cluster = Cluster(folder, 3, NO_DRAIN)
     ids = [cluster.id(number) for number in range(3)]
     with cluster.start(0) as first, cluster.start(1) as second:
         first.ready(), second.ready()
@@ -903,12 +906,12 @@ def check_singletons(cluster):
 
 
 def test_singletons_run_once(folder):
-    check_singletons(Cluster(folder, 3))
+    check_singletons(Cluster(folder, 3, NO_DRAIN))
 
 
 def test_singletons_run_once_with_etcd(folder):
     with etcd(folder) as (endpoint, _):
-        check_singletons(Cluster(folder, 3, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
+        check_singletons(Cluster(folder, 3, NO_DRAIN, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
 
 
 def test_a_singleton_starts_again_until_it_is_stopped_on_request(folder):
@@ -940,7 +943,7 @@ def test_a_schedule_with_a_reference_sends_one_message_for_all_nodes(folder):
 
 
 def test_actors_continue_only_where_their_kind_and_role_exist(folder):
-    cluster = Cluster(folder, 3)
+    cluster = Cluster(folder, 3, NO_DRAIN)
     ids = [cluster.id(number) for number in range(3)]
     plugin = f"--plugin={daemon.PLUGIN}"
     flags = ([], [plugin, "--demo.kinds=false"], [plugin, "--demo.kinds=true", "--cluster.roles=batch"])

@@ -22,6 +22,7 @@ SHOWN_BY = {
     "Node": [["node", "list"]],
     "Partition": [["cluster", "partitions"]],
     "DiscoveryProvider": [["discovery", "status"]],
+    "Placement": [["placement", "get"]],
     "Kind": [["kind", "list"]],
     "Type": [["type", "list"], ["type", "show", "shop.Order"]],
     "Schedule": [["schedule", "list"]],
@@ -110,6 +111,8 @@ def make_objects(node):
     letters = daemon.eventually("a dead letter", lambda: objects(node.ctl("deadletter", "list", "-o", "json")))
     node.ctl("deadletter", "replay", letters[0]["id"])
     node.ctl("bench", "tell", "--messages", "10", "-y")
+    node.ctl("placement", "set", "--kind", "order", "--role", "web")
+    node.ctl("placement", "pin", "a", "self")
 
 
 def test_every_column_of_every_table_is_filled(folder):

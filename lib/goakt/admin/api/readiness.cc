@@ -1,6 +1,7 @@
 #include "goakt/admin/api/readiness.h"
 
 #include "goakt/cluster/membership.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>
@@ -23,6 +24,15 @@ std::vector<Check> check_readiness(node::Node& node) {
   if (node.is_paused())
     checks.push_back({"names", false, Problem::no_quorum,
                       "the store of names does not respond; the actors of this node are paused"});
+  if (node::Maintenance* const maintenance = node.maintenance()) {
+    const cluster::NodeState state = maintenance->placement().states()->own().state;
+    if (state != cluster::NodeState::active && state != cluster::NodeState::cordoned)
+      checks.push_back(
+          {"state", false, Problem::stopping, "the node is " + std::string(to_string(state))});
+    if (maintenance->rebalancer().is_joining())
+      checks.push_back(
+          {"rebalance", false, Problem::starting, "the node is receiving its share of the actors"});
+  }
   return checks;
 }
 

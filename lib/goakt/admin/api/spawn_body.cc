@@ -5,6 +5,7 @@
 #include "goakt/admin/pipeline/node_router.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/text.h"
+#include "goakt/node/maintenance.h"
 
 #include <memory>
 #include <optional>
@@ -124,9 +125,25 @@ bool read_node(const std::string& text, const Request& request, node::SpawnReque
   return find_goaktd(node, *other).has_value();
 }
 
+// A spawn is local by default. Rules and cordons need the placer instead, which applies the rules
+// if the request names no place, and otherwise rejects a cordoned node.
+void respect_rules(bool names_place, node::SpawnRequest& spawn, node::Node& node) {
+  node::Maintenance* const maintenance = node.maintenance();
+  if (maintenance == nullptr || !spawn.parent.empty() || !spawn.node.empty() ||
+      spawn.options.singleton)
+    return;
+  const bool is_cordoned = !maintenance->placement().accepts_actors();
+  const auto rules = maintenance->rules()->cached();
+  if (names_place && is_cordoned) spawn.node = node.id();
+  if (!names_place &&
+      (is_cordoned || rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name)))
+    spawn.placement = Placement::round_robin;
+}
+
 void read_place(Fields& fields, const Request& request, node::SpawnRequest& spawn,
                 node::Node& node) {
-  if (const auto text = fields.text("node"); text && !read_node(*text, request, spawn, node))
+  const auto text = fields.text("node");
+  if (text && !read_node(*text, request, spawn, node))
     fields.add_error("node", "is not a known node");
   const auto word = fields.word("placement", {"rr", "random", "local", "least-load"});
   for (const auto& [each, placement] : kPlacements)
@@ -135,7 +152,11 @@ void read_place(Fields& fields, const Request& request, node::SpawnRequest& spaw
     fields.add_error("node", "must be a query parameter if the actor has a parent");
   if (spawn.options.singleton && (word || !spawn.node.empty() || !request.target_node.empty()))
     fields.add_error("singleton", "cannot be combined with a node or a placement");
-  if (spawn.placement == Placement::local) return;
+  if (spawn.placement == Placement::local) {
+    if (request.target_node.empty())
+      respect_rules(text || word || request.has_query("node"), spawn, node);
+    return;
+  }
   if (!spawn.parent.empty())
     fields.add_error("placement", "is only for actors without a parent");
   else if (!spawn.node.empty() || !request.target_node.empty())

@@ -4,6 +4,7 @@
 #include "goakt/admin/api/peer_actor.h"
 #include "goakt/admin/api/spawn_body.h"
 #include "goakt/base/address.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
@@ -45,6 +46,11 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::N
 std::string place_text(const node::SpawnRequest& spawn, const node::Node& node) {
   if (!spawn.node.empty()) return " on " + node.member_id(spawn.node);
   if (spawn.placement == Placement::local) return {};
+  if (node.maintenance() != nullptr) {
+    const auto rules = node.maintenance()->rules()->cached();
+    if (rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name))
+      return " on a node chosen by the placement rules";
+  }
   return " on a node chosen by " + std::string(placement_word(spawn.placement));
 }
 

@@ -9,6 +9,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>
@@ -29,8 +30,7 @@ std::string named_node(const Request& request) {
   path.remove_prefix(kNodes.size());
   const auto slash = std::min(path.find('/'), path.size());
   const std::string_view action = path.substr(slash);
-  const bool is_handled_there = action == "/ping" || action == "/config" || action == "/reload" ||
-                                (action.empty() && request.method == "PATCH");
+  const bool is_handled_there = action.size() > 1 || request.method == "PATCH";
   std::string name;
   if (!is_handled_there || !percent_decode(path.substr(0, slash), name)) return {};
   return name;
@@ -52,10 +52,28 @@ std::string named_actor(const Request& request) {
       name = body->peek("parent");
   } else if (path.starts_with(kActors)) {
     path.remove_prefix(kActors.size());
+    if (path.ends_with("/move")) return {};  // any member moves the actors of any other
     if (!percent_decode(path.substr(0, path.find('/')), name)) return {};
   }
   if (name.starts_with('/')) name.erase(0, 1);  // requires an exact name
   return name.substr(0, name.find('/'));
+}
+
+// Returns the other member that has the operation of the request, as its id says.
+std::optional<cluster::MemberInfo> find_operation_owner(const Request& request, node::Node& node) {
+  constexpr std::string_view kOperations = "/v1/operations/op-";
+  if (!request.path.starts_with(kOperations) || request.role == Role::none) return std::nullopt;
+  const std::string_view id = std::string_view(request.path).substr(kOperations.size());
+  for (cluster::MemberInfo& member : known_members(node))
+    if (!member.self && member.node &&
+        id.starts_with(node::Operations::member_tag(member.node->remoting_address())))
+      return std::move(member);
+  return std::nullopt;
+}
+
+bool is_leaving(node::Node& node) {
+  return node.maintenance() != nullptr &&
+         node.maintenance()->placement().states()->own().state == cluster::NodeState::leaving;
 }
 
 // Normalises "10.0.0.4:50052" or "[::1]:50052"; localhost is accepted as well. Returns nothing if
@@ -104,8 +122,19 @@ tl::expected<const Router*, ProblemDetails> NodeRouter::route(Request& request) 
   }
   const std::string name = named_node(request);
   auto address = find_peer(name, node_);
+  if (const auto owner = find_operation_owner(request, node_)) {
+    if (!owner->is_present())
+      return problem(ProblemDetails(Problem::node_unreachable,
+                                    "the operation has ended with its node " + owner->id)
+                         .with_hint("the actors that remained there are relocated: goaktctl events "
+                                    "--nodes all --type actor.relocated"));
+    address = owner->node->remoting_address();
+  }
   if (const std::string actor = named_actor(request);
       !actor.empty() && name.empty() && request.role != Role::none) {
+    // Nothing has been sent yet, so the client can safely turn to another endpoint.
+    if (is_leaving(node_) && !node_.find(actor))
+      return problem(Problem::stopping, "the node is leaving the cluster");
     auto other = node_.find_other_node(actor);
     if (!other) return problem(other.error());
     address = *std::move(other);

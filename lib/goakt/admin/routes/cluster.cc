@@ -111,6 +111,8 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
         id + " cannot register names: it is starting, or the store does not respond to it");
   const WallTime now = SystemClock::instance().wall();
   for (const auto& member : members) {
+    check.expect(!query_flag(request, "noDrains") || member_state(member, node) != "draining",
+                 "drains", member.id + " is being drained");
     check.expect(member.state != State::suspect, "responds", member.id + " does not respond");
     check.expect(member.state != State::dead, "responds", member.id + " has failed");
     check.expect(now - member.since >= std::chrono::milliseconds(*settled), "settled",

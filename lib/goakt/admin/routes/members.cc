@@ -4,6 +4,7 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/router.h"
 #include "goakt/base/host_port.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 
@@ -24,6 +25,15 @@ std::string own_remoting_address(node::Node& node) {
   return join_host_port(remoting->host(), remoting->port());
 }
 
+void add_status(Json& json, const cluster::MemberStatus& status) {
+  if (!status.app_version.empty()) json.set("appVersion", status.app_version);
+  if (status.state == cluster::NodeState::active) return;
+  Json cordon;
+  cordon.set("reason", status.reason).set("by", status.by);
+  cordon.set("since", time_text(WallTime(Duration(status.since))));
+  json.set("cordon", std::move(cordon));
+}
+
 }  // namespace
 
 std::string_view state_word(State state) {
@@ -40,14 +50,26 @@ std::string_view state_word(State state) {
   return "unknown";
 }
 
+std::string_view own_state(node::Node& node) {
+  if (!node.system().is_running()) return "stopping";
+  if (node.maintenance() == nullptr) return "active";
+  return to_string(node.maintenance()->placement().states()->own().state);
+}
+
+std::string_view member_state(const cluster::MemberInfo& view, node::Node& node) {
+  if (view.self) return own_state(node);
+  if (view.state != State::alive || node.maintenance() == nullptr) return state_word(view.state);
+  return to_string(node.maintenance()->placement().states()->of(view).state);
+}
+
 void add_membership(Json& json, const cluster::MemberInfo& view) {
   json.set("gossip", view.gossip.to_string()).set("incarnation", view.incarnation);
   json.set("since", time_text(view.since));
 }
 
-Json member_json(const cluster::MemberInfo& view) {
+Json member_json(const cluster::MemberInfo& view, node::Node& node) {
   Json json;
-  json.set("kind", "Node").set("id", view.id).set("state", state_word(view.state));
+  json.set("kind", "Node").set("id", view.id).set("state", member_state(view, node));
   json.set("leader", view.leader);
   Json roles = Json::array();
   if (view.node) {
@@ -65,6 +87,8 @@ Json member_json(const cluster::MemberInfo& view) {
   }
   json.set("roles", std::move(roles));
   add_membership(json, view);
+  if (node.maintenance() != nullptr)
+    add_status(json, node.maintenance()->placement().states()->of(view));
   return json;
 }
 

@@ -19,11 +19,15 @@ struct Request;
 
 // The state of a member as the API writes it: "active", "suspect", "dead" or "left".
 std::string_view state_word(gossip::State state);
+// The same, but for a member that is alive, one of cluster::NodeState or, for this node,
+// "stopping".
+std::string_view member_state(const cluster::MemberInfo& view, node::Node& node);
+std::string_view own_state(node::Node& node);
 
 // Adds the data of the gossip protocol to the document of a node.
 void add_membership(Json& json, const cluster::MemberInfo& view);
 // The document Node of a member, from the data that it broadcasts.
-Json member_json(const cluster::MemberInfo& view);
+Json member_json(const cluster::MemberInfo& view, node::Node& node);
 
 // Finds a member by "leader", its id, or the beginning of its id if that is unambiguous. Members
 // that are dead or have left are found by their full id only. Returns nothing without a cluster.

@@ -164,8 +164,10 @@ void runtime(Exposition& out, node::Node& node) {
   out.gauge("goakt_dispatcher_ready_queue", "Actors that are waiting for a worker.",
             static_cast<double>(facts.ready));
   out.family("goakt_node_state", Type::gauge, "1 for the current state of the node.");
-  const bool active = node.system().is_running();
-  out.sample({{"state", "active"}}, active).sample({{"state", "stopping"}}, !active);
+  const std::string_view current = own_state(node);
+  for (const std::string_view state :
+       {"active", "cordoned", "draining", "drained", "leaving", "stopping"})
+    out.sample({{"state", state}}, state == current);
   const std::string id = node.id();
   out.family("goakt_node_info", Type::gauge, "Name of the actor system and id of the node.");
   out.sample({{"system", node.system().name()}, {"node", id}}, 1);

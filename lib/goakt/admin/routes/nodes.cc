@@ -47,7 +47,7 @@ std::uint64_t queued_messages(node::Node& node) {
 Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view, bool details) {
   Json json;
   if (view) {
-    json = member_json(*view);
+    json = member_json(*view, node);
   } else {
     const std::string id = node.id();
     const HostPort address = parse_host_port(id).value_or(HostPort{id, 0});
@@ -56,7 +56,7 @@ Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view,
     json.set("leader", node.cluster() == nullptr || node.cluster()->is_leader());
     json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
   }
-  json.set("state", node.system().is_running() ? "active" : "stopping");
+  json.set("state", own_state(node));
   json.set("ready", is_ready(node));
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
@@ -68,12 +68,6 @@ Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view,
              static_cast<double>(dispatcher.busy) / static_cast<double>(dispatcher.workers));
   if (details) json.set("mailbox", queued_messages(node));
   return json;
-}
-
-Response node_answer(node::Node& node) {
-  Response response = json_response(node_json(node, own_view(node), true));
-  response.set_header("ETag", entity_tag(node));
-  return response;
 }
 
 // The request for what a node says about itself.
@@ -112,18 +106,16 @@ HandlerResult list_nodes(const Request& request, const Router& here, node::Node&
   const NodeFilter filter{request.query_value("state"), request.query_value("impl"),
                           request.query_value("role")};
   const bool details = query_flag(request, "details");
-  const std::string_view own_state = node.system().is_running() ? "active" : "stopping";
   Json items = Json::array();
   if (node.cluster() == nullptr) {
-    if (filter.matches(own_state, "cpp", {})) items.add(node_json(node, {}, details));
+    if (filter.matches(own_state(node), "cpp", {})) items.add(node_json(node, {}, details));
     return json_response(list_json(std::move(items)));
   }
   std::vector<cluster::MemberInfo> chosen;
   for (auto& view : known_members(node)) {
     const auto roles = view.node ? view.node->roles : std::vector<std::string>();
     const std::string_view impl = !view.node ? "unknown" : view.node->goaktd ? "cpp" : "go";
-    if (filter.matches(view.self ? own_state : state_word(view.state), impl, roles))
-      chosen.push_back(std::move(view));
+    if (filter.matches(member_state(view, node), impl, roles)) chosen.push_back(std::move(view));
   }
   std::vector<cluster::MemberInfo> asked;
   if (details)
@@ -131,7 +123,7 @@ HandlerResult list_nodes(const Request& request, const Router& here, node::Node&
                  [](const cluster::MemberInfo& view) { return !view.self && is_goaktd(view); });
   MemberResponses responses(about_itself(request), asked, here, node, kDetailsTimeout);
   for (const cluster::MemberInfo& view : chosen) {
-    Json item = view.self ? node_json(node, view, details) : member_json(view);
+    Json item = view.self ? node_json(node, view, details) : member_json(view, node);
     if (details && !view.self && is_goaktd(view)) add_details(item, responses.next());
     items.add(std::move(item));
   }
@@ -142,12 +134,12 @@ HandlerResult get_node(const Request& request, node::Node& node) {
   const std::string_view wanted = request.param("node");
   const auto member = wanted == "self" ? std::nullopt : find_member(node, wanted);
   if (member && !member->self) {
-    Json json = member_json(*member);
+    Json json = member_json(*member, node);
     if (is_goaktd(*member)) add_details(json, ask_member(about_itself(request), *member, node));
     return json_response(json);
   }
   if (const auto self = check_is_this_node(wanted, node); !self) return problem(self.error());
-  return node_answer(node);
+  return own_node_response(node);
 }
 
 // JSON merge patch (RFC 7396): members that are not in the body stay as they are.
@@ -182,7 +174,7 @@ Prepared patch(const Request& request, node::Node& node) {
                            node.log_level().set(*level, duration);
                            node.attributes_changed();
                          }
-                         return node_answer(node);
+                         return own_node_response(node);
                        }};
 }
 
@@ -270,6 +262,12 @@ Prepared reload(const Request& request, node::Node& node) {
 }
 
 }  // namespace
+
+Response own_node_response(node::Node& node) {
+  Response response = json_response(node_json(node, own_view(node), true));
+  response.set_header("ETag", entity_tag(node));
+  return response;
+}
 
 Json config_json(node::Node& node) {
   const config::Settings settings = node.settings();

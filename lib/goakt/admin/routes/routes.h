@@ -18,6 +18,8 @@ class AdminMetrics;
 
 // The effective configuration as a list of keys, with secrets masked.
 Json config_json(node::Node& node);
+// The response of GET /v1/nodes/self.
+Response own_node_response(node::Node& node);
 // How many partitions of the distributed map there are, belong to this node, and are being moved.
 // Requires: the node has a part of the map.
 Json partition_counts(const node::Node& node);
@@ -43,6 +45,9 @@ void add_trace_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
 void add_bench_routes(Router& router, node::Node& node);
 void add_debug_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics);
 void add_cluster_routes(Router& router, node::Node& node);
+void add_drain_routes(Router& router, node::Node& node);
+void add_move_routes(Router& router, node::Node& node);
+void add_placement_routes(Router& router, node::Node& node);
 void add_partition_routes(Router& router, node::Node& node);
 void add_discovery_routes(Router& router, node::Node& node);
 // Routes of features that this node does not have. They return not_clustered or feature_disabled,

@@ -16,18 +16,6 @@ struct UnsupportedRoute {
 };
 
 constexpr UnsupportedRoute kClusterOnly[] = {
-    {"POST", "/v1/nodes/{node}/cordon", Role::operate},
-    {"POST", "/v1/nodes/{node}/uncordon", Role::operate},
-    {"POST", "/v1/nodes/{node}/drain", Role::operate},
-    {"POST", "/v1/nodes/{node}/leave", Role::admin},
-    {"POST", "/v1/actors/{name}/move", Role::operate},
-    {"GET", "/v1/placement", Role::viewer},
-    {"PUT", "/v1/placement/{kind}", Role::operate},
-    {"DELETE", "/v1/placement/{kind}", Role::operate},
-    {"POST", "/v1/placement/rebalance", Role::operate},
-    {"POST", "/v1/placement/move", Role::operate},
-    {"PUT", "/v1/placement/pins/{actor}", Role::operate},
-    {"DELETE", "/v1/placement/pins/{actor}", Role::operate},
     {"GET", "/v1/dcs", Role::viewer},
     {"GET", "/v1/dcs/{id}", Role::viewer},
     {"POST", "/v1/dcs/{id}/drain", Role::admin},
@@ -94,6 +82,9 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_bench_routes(router, node);
   add_debug_routes(router, node, admin_metrics);
   add_cluster_routes(router, node);
+  add_drain_routes(router, node);
+  add_move_routes(router, node);
+  add_placement_routes(router, node);
   add_partition_routes(router, node);
   add_discovery_routes(router, node);
   add_unsupported_routes(router, node);

@@ -43,7 +43,8 @@ class GroupBalancer {
   std::vector<PlannedMove> finish(std::uint32_t tolerance) {
     if (!targets_.empty()) {
       clear_excluded_hosts();
-      level(mean_load() * tolerance / 100);
+      constexpr double kRoundingError = 1e-9;
+      level(mean_load() * tolerance / 100 + kRoundingError);
     }
     return std::move(moves_);
   }

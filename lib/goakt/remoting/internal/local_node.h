@@ -99,6 +99,10 @@ void add_message_requests(Handlers& handlers, LocalNode& node);
 void add_actor_requests(Handlers& handlers, LocalNode& node);
 void add_spawn_requests(Handlers& handlers, LocalNode& node);
 void add_member_requests(Handlers& handlers, LocalNode& node);
+void add_placement_requests(Handlers& handlers, LocalNode& node);
+
+// Returns true while other nodes must not start top-level actors here.
+bool is_cordoned(const LocalNode& node);
 // Requests of cluster, grain and reliable delivery, which this node does not support.
 void add_unsupported_requests(Handlers& handlers, LocalNode& node);
 

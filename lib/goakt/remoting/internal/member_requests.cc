@@ -2,6 +2,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"
+#include "goakt/remoting/placement_requests.h"
 
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
@@ -34,7 +35,7 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(ok.error());
         GetNodeMetricResponse response;
         response.set_node_address(query.node_address());
-        response.set_load(node.system.num_actors());
+        response.set_load(is_cordoned(node) ? kCordonedLoad : node.system.num_actors());
         return response;
       });
   handle<GetKindsRequest>(

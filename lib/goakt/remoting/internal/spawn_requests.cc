@@ -5,6 +5,7 @@
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/actor_spec.h"
 #include "goakt/remoting/internal/typed_handlers.h"
+#include "goakt/remoting/placement_requests.h"
 #include "goakt/wire/durations.h"
 
 #include <internal/peers.pb.h>
@@ -101,7 +102,31 @@ RequestResult<Response> address_response(const Result<Pid>& spawned) {
   return response;
 }
 
+tl::unexpected<wire::RemoteError> cordoned() {
+  return reject(RemoteCode::unavailable,
+                Error(ErrorCode::remote_send_failure, "the node is cordoned"));
+}
+
+// GoAkt does not know cordons and tries no second member, but accepts any address in the response.
+// Only a goaktd sends the extension, so a request is redirected once at most.
+RequestResult<RemoteSpawnResponse> redirect_spawn(const LocalNode& node, RemoteSpawnRequest query) {
+  constexpr std::chrono::seconds kRedirectTimeout{30};
+  if (query.has_extension() || !node.options.client) return cordoned();
+  const auto other =
+      node.options.placement->find_substitute(query.actor_name(), query.actor_type(), query.role());
+  if (!other) return cordoned();
+  query.set_host(other->host);
+  query.set_port(other->port);
+  query.mutable_extension();
+  RemoteSpawnResponse response;
+  const Status spawned =
+      node.options.client->call(other->host, other->port, query, response, kRedirectTimeout);
+  if (!spawned) return spawn_failure(spawned.error());
+  return response;
+}
+
 RequestResult<RemoteSpawnResponse> spawn(const LocalNode& node, const RemoteSpawnRequest& query) {
+  if (is_cordoned(node) && !query.has_singleton()) return redirect_spawn(node, query);
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
   if (query.has_reliable_delivery())
     return reject(RemoteCode::failed_precondition, Error(ErrorCode::reliable_cluster_required));
@@ -182,6 +207,8 @@ void add_spawn_requests(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(enabled.error());
         if (!node.options.kinds || !node.options.make_actor)
           return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
+        // A GoAkt leader tries other members after an error, but not for failed items.
+        if (is_cordoned(node)) return cordoned();
         return BlockingWork<RelocateBatchResponse>(
             [&node, q] { return RequestResult<RelocateBatchResponse>(relocate(node, q)); });
       });

@@ -32,7 +32,8 @@ void handle(Handlers& handlers, F function) {
   });
 }
 
-// The actor that a request is about: NAME or PARENT/NAME. For a relocation, the node that has left.
+// The actor that a request is about: NAME or PARENT/NAME. For a relocation, the node that has left;
+// for a move, the target.
 template <class Query>
 std::string requested_actor(const Query& query) {
   if constexpr (requires { query.parent(); })
@@ -41,6 +42,8 @@ std::string requested_actor(const Query& query) {
     return query.actor_name();
   else if constexpr (requires { query.departed_node(); })
     return query.departed_node();
+  else if constexpr (requires { query.target(); })
+    return query.target();
   else
     return query.name();
 }

@@ -1,0 +1,119 @@
+#include "goakt/admin/api/move_requests.h"
+#include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/node/maintenance.h"
+#include "goakt/node/node.h"
+
+#include <utility>
+
+// Routes that take nodes out of service.
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::size_t kMaxReasonBytes = 500;
+constexpr std::chrono::milliseconds kMaxDrainTime = std::chrono::hours(24);
+
+node::Cause read_cause(const Request& request, Fields& fields) {
+  const std::string reason = fields.text("reason").value_or("");
+  if (reason.size() > kMaxReasonBytes)
+    fields.add_error("reason", "must have at most " + std::to_string(kMaxReasonBytes) + " bytes");
+  return {request.caller, reason, request.request_id};
+}
+
+template <bool kCordons>
+Prepared change_cordon(const Request& request, Fields& fields, node::Node& node) {
+  const node::Cause cause = read_cause(request, fields);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  node::Drainer& drainer = node.maintenance()->drainer();
+  if (const auto idle = drainer.check_idle(); !idle) return problem(idle.error());
+  const std::string verb = kCordons ? "cordon" : "uncordon";
+  return PlannedChange{"node." + verb, node.id(), "would " + verb + " " + node.id(),
+                       [&node, &drainer, cause]() -> HandlerResult {
+                         const auto done =
+                             kCordons ? drainer.cordon(cause) : drainer.uncordon(cause);
+                         if (!done) return problem(done.error());
+                         return own_node_response(node);
+                       }};
+}
+
+Prepared prepare_drain(const char* action, node::DrainRequest drain, Fields& fields,
+                       node::Node& node) {
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  for (std::string& target : drain.to) {
+    const auto id = present_member_id(target, node);
+    if (!id) return problem(id.error());
+    if (*id == node.id())
+      return problem(Problem::invalid_argument, "a node cannot be the target of its own drain");
+    target = *id;
+  }
+  node::Drainer& drainer = node.maintenance()->drainer();
+  const auto plan = drainer.plan(drain);
+  if (!plan) return problem(plan.error());
+  PlannedChange change{action, node.id(), {}, [&drainer, drain] {
+                         return operation_response(drainer.start(drain));
+                       }};
+  describe_plan(*plan, change);
+  if (drain.leaves && (drain.is_forced || plan->blocked.empty()))
+    change.summary += "; then " + node.id() + " would stop";
+  return change;
+}
+
+Prepared drain_node(const Request& request, Fields& fields, node::Node& node) {
+  node::DrainRequest drain{.cause = read_cause(request, fields)};
+  if (const auto time = fields.integer("deadlineMs", 1, kMaxDrainTime.count()))
+    drain.limits.deadline = std::chrono::milliseconds(*time);
+  if (const auto time = fields.integer("actorGraceMs", 1, remoting::MoveRequest::kMaxGrace.count()))
+    drain.limits.grace = std::chrono::milliseconds(*time);
+  if (const auto count = fields.integer("concurrency", 1, remoting::MoveRequest::kMaxNames))
+    drain.limits.concurrency = static_cast<std::size_t>(*count);
+  drain.to = fields.texts("to").value_or(drain.to);
+  drain.leaves = fields.flag("leave").value_or(false);
+  if (drain.leaves && request.role < Role::admin)
+    return problem(Problem::forbidden, "a drain with leave needs the role admin");
+  drain.is_forced = fields.flag("force").value_or(false);
+  drain.keeps_cordoned = fields.flag("keepCordoned").value_or(true);
+  return prepare_drain("node.drain", std::move(drain), fields, node);
+}
+
+Prepared leave_cluster(const Request& request, Fields& fields, node::Node& node) {
+  return prepare_drain("node.leave",
+                       {.cause = read_cause(request, fields),
+                        .moves_actors = fields.flag("drain").value_or(true),
+                        .leaves = true},
+                       fields, node);
+}
+
+// The youngest member is first and the leader last, so that leadership and singletons move once.
+HandlerResult upgrade_order(const Request& request, node::Node& node) {
+  if (node.cluster() == nullptr) return problem(not_clustered());
+  const std::string_view wanted = request.query_value("appVersion");
+  const std::vector<cluster::MemberInfo> members = node.cluster()->members();
+  Json items = Json::array();
+  for (auto member = members.rbegin(); member != members.rend(); ++member) {
+    Json item = member_json(*member, node);
+    if (member->is_present() && (wanted.empty() || item.peek("appVersion") != wanted))
+      items.add(std::move(item));
+  }
+  return json_response(list_json(std::move(items)));
+}
+
+}  // namespace
+
+void add_drain_routes(Router& router, node::Node& node) {
+  router.change("POST", "/v1/nodes/{node}/cordon", Role::operate,
+                with_maintenance(node, change_cordon<true>));
+  router.change("POST", "/v1/nodes/{node}/uncordon", Role::operate,
+                with_maintenance(node, change_cordon<false>));
+  router.change("POST", "/v1/nodes/{node}/drain", Role::operate,
+                with_maintenance(node, drain_node));
+  router.change("POST", "/v1/nodes/{node}/leave", Role::admin,
+                with_maintenance(node, leave_cluster));
+  router.add("GET", "/v1/cluster/upgrade-order", Role::viewer,
+             [&node](const Request& request) { return upgrade_order(request, node); });
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,160 @@
+#include "goakt/admin/api/move_requests.h"
+#include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/text.h"
+#include "goakt/base/type_names.h"
+#include "goakt/node/maintenance.h"
+#include "goakt/node/node.h"
+
+#include <algorithm>
+#include <utility>
+
+// Routes that move running actors. Any goaktd handles them, whichever members run the actors.
+
+namespace goakt::admin {
+
+namespace {
+
+// A request to move chosen actors of one member.
+struct ChosenMove {
+  node::OperationRequest operation;
+  std::optional<std::string> to;
+  bool allows_stop_start = false;
+  node::MoveLimits limits = {};
+  std::vector<cluster::PlacedActor> actors = {};
+};
+
+ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
+  ChosenMove move{{type, {}, request.caller, request.request_id},
+                  fields.text("to"),
+                  fields.flag("allowStopStart").value_or(false)};
+  if (const auto time = fields.integer("graceMs", 1, remoting::MoveRequest::kMaxGrace.count()))
+    move.limits.grace = std::chrono::milliseconds(*time);
+  return move;
+}
+
+Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node) {
+  const auto source = find_member(node, from);
+  if (source && source->node && !source->node->goaktd && !move.allows_stop_start)
+    return problem(
+        ProblemDetails(Problem::peer_unsupported,
+                       from + " runs GoAkt (Go), which cannot move running actors")
+            .with_hint("--allow-stop-start moves them without state and waiting messages"));
+  cluster::EvacuationOptions options;
+  if (move.to) {
+    const auto id = present_member_id(*move.to, node);
+    if (!id) return problem(id.error());
+    if (*id == from)
+      return problem(Problem::wrong_state, from + " is both the source and the target");
+    options.to = {*id};
+  }
+  node::Maintenance& maintenance = *node.maintenance();
+  const auto make_plan = [&maintenance, actors = std::move(move.actors),
+                          options](const cluster::MoveProgress& progress) {
+    return cluster::plan_evacuation(progress.remaining(actors), maintenance.placement().survey(),
+                                    *maintenance.rules()->cached(), options);
+  };
+  const cluster::MovePlan plan = make_plan(cluster::MoveProgress(1));
+  for (const auto* obstacles : {&plan.blocked, &plan.staying}) {
+    if (!plan.moves.empty() || obstacles->empty()) continue;
+    const cluster::PlannedMove& first = obstacles->front();
+    return problem(first.problem, first.name + " cannot move: " + first.reason);
+  }
+
+  const auto work = [&maintenance, make_plan, limits = move.limits](node::Operation& operation) {
+    return node::run_moves(operation, maintenance.placement(), {make_plan, limits});
+  };
+  PlannedChange change{
+      move.operation.type, move.operation.target, {}, [&node, description = move.operation, work] {
+        return operation_response(node.operations().start(description, work));
+      }};
+  describe_plan(plan, change);
+  return change;
+}
+
+Prepared move_actor(const Request& request, Fields& fields, node::Node& node) {
+  ChosenMove move = read_move("actor.move", request, fields);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const std::string name(request.param("name"));
+  if (name.find('/') != std::string::npos)
+    return problem(Problem::invalid_argument,
+                   "only top-level actors can move, by their names, not " + name);
+  if (const auto rules = node.maintenance()->rules()->read(); !rules) return problem(rules.error());
+  const auto found = node.maintenance()->placement().find_actors(name);
+  if (!found) return problem(found.error());
+  if (found->empty()) return problem(errors::actor_not_found(name));
+  move.operation.target = name;
+  move.actors = *found;
+  return prepare_move(std::move(move), found->front().node, node);
+}
+
+Prepared move_from_node(const Request& request, Fields& fields, node::Node& node) {
+  ChosenMove move = read_move("placement.move", request, fields);
+  const auto from = present_member_id(fields.required_text("from"), node);
+  const auto kind = fields.text("kind");
+  const auto limit = fields.integer("limit", 1, INT64_MAX);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  if (!from) return problem(from.error());
+  const auto rules = node.maintenance()->rules()->read();
+  if (!rules) return problem(rules.error());
+  auto all = node.maintenance()->placement().find_actors();
+  if (!all) return problem(all.error());
+  for (cluster::PlacedActor& actor : *all) {
+    if (std::ssize(move.actors) == limit) break;
+    const bool is_movable =
+        actor.is_relocatable && !actor.is_singleton && rules->pin_of(actor.name) != *from;
+    if (actor.node == *from && is_movable && (!kind || names::is_same_type(actor.kind, *kind)))
+      move.actors.push_back(std::move(actor));
+  }
+  move.operation.target = *from;
+  return prepare_move(std::move(move), *from, node);
+}
+
+// Reads "10%".
+std::optional<std::uint32_t> read_tolerance(Fields& fields) {
+  auto text = fields.text("tolerance");
+  if (!text) return std::nullopt;
+  if (text->ends_with('%')) text->pop_back();
+  if (!text->empty() && text->size() <= 3 && std::ranges::all_of(*text, is_digit))
+    return static_cast<std::uint32_t>(std::stoul(*text));
+  fields.add_error("tolerance", "must be a whole percentage from 0% to 999%");
+  return std::nullopt;
+}
+
+Prepared rebalance(const Request& request, Fields& fields, node::Node& node) {
+  cluster::RebalanceOptions options{.kind = fields.text("kind").value_or("")};
+  options.tolerance = read_tolerance(fields).value_or(options.tolerance);
+  if (const auto count = fields.integer("maxMoves", 1, INT64_MAX))
+    options.max_moves = static_cast<std::uint64_t>(*count);
+  if (const auto count = fields.integer("concurrency", 1, remoting::MoveRequest::kMaxNames))
+    options.concurrency = static_cast<std::uint32_t>(*count);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  node::Rebalancer& rebalancer = node.maintenance()->rebalancer();
+  PlannedChange change{
+      "placement.rebalance", "cluster", {}, [&rebalancer, &request, options] {
+        return operation_response(rebalancer.start(options, request.caller, request.request_id));
+      }};
+  if (request.dry_run) {
+    const auto plan = rebalancer.plan(options);
+    if (!plan) return problem(plan.error());
+    describe_plan(*plan, change);
+  }
+  return change;
+}
+
+}  // namespace
+
+void add_move_routes(Router& router, node::Node& node) {
+  router.change("POST", "/v1/actors/{name}/move", Role::operate,
+                with_maintenance(node, move_actor));
+  router.change("POST", "/v1/placement/move", Role::operate,
+                with_maintenance(node, move_from_node));
+  router.change("POST", "/v1/placement/rebalance", Role::operate,
+                with_maintenance(node, rebalance));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,168 @@
+#include "goakt/admin/api/move_requests.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
+#include "goakt/base/type_names.h"
+#include "goakt/node/maintenance.h"
+#include "goakt/node/node.h"
+
+#include <functional>
+#include <utility>
+
+// Routes of the placement rules: policies and pins.
+
+namespace goakt::admin {
+
+using cluster::PlacementPolicy;
+using cluster::PlacementRules;
+
+namespace {
+
+Json policy_json(const std::string& kind, const PlacementPolicy& policy) {
+  Json exclude = Json::array();
+  for (const std::string& id : policy.exclude) exclude.add(id);
+  Json json;
+  json.set("kind", "Placement").set("scope", kind).set("strategy", to_string(policy.strategy));
+  if (!policy.role.empty()) json.set("role", policy.role);
+  json.set("exclude", std::move(exclude)).set("version", policy.version);
+  return json;
+}
+
+Json pin_json(const std::string& actor, const std::string& id) {
+  Json json;
+  json.set("kind", "Placement")
+      .set("scope", "actor/" + actor)
+      .set("strategy", "pin")
+      .set("node", id);
+  return json;
+}
+
+HandlerResult list_rules(const Request& request, node::Node& node) {
+  if (auto missing = check_maintenance(node)) return problem(*std::move(missing));
+  const auto rules = node.maintenance()->rules()->read();
+  if (!rules) return problem(rules.error());
+  const std::string_view wanted = request.query_value("kind");
+  Json items = Json::array();
+  for (const auto& [kind, policy] : rules->policies)
+    if (wanted.empty() || rules->policy_of(wanted) == &policy) items.add(policy_json(kind, policy));
+  if (wanted.empty())
+    for (const auto& [actor, id] : rules->pins) items.add(pin_json(actor, id));
+  return json_response(list_json(std::move(items)));
+}
+
+// A change of the rules.
+struct RuleChange {
+  const char* action;
+  std::string target;
+  std::string text;  // follows "would"
+  // Changes the rules and returns the response. After a problem, they are not written.
+  std::function<HandlerResult(PlacementRules&)> apply;
+};
+
+Prepared prepare_rule_change(const RuleChange& change, Fields& fields, node::Node& node) {
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  cluster::SharedRules& shared = *node.maintenance()->rules();
+  auto copy = shared.read();
+  if (!copy) return problem(copy.error());
+  if (auto tried = change.apply(*copy); !tried) return problem(std::move(tried).error());
+  const auto run = [change, &shared, &node]() -> HandlerResult {
+    HandlerResult response;
+    const auto written = shared.update([&](PlacementRules& rules) {
+      response = change.apply(rules);
+      return response.has_value();
+    });
+    if (!written) return problem(written.error());
+    if (*written)
+      node.events().add({0, SystemClock::instance().wall(), "placement.changed", "", change.text});
+    return response;
+  };
+  return PlannedChange{change.action, change.target, "would " + change.text, run};
+}
+
+// The version of a policy that does not exist is 0.
+std::string policy_tag(const PlacementRules& rules, const std::string& kind) {
+  const auto found = rules.policies.find(kind);
+  return '"' + std::to_string(found == rules.policies.end() ? 0 : found->second.version) + '"';
+}
+
+// Sets the policy of the request's kind or, without one, removes it.
+Prepared change_policy(const std::optional<PlacementPolicy>& policy, const Request& request,
+                       Fields& fields, node::Node& node) {
+  const std::string kind = names::normalize_type(request.param("kind"));
+  const auto apply = [kind, policy, &request](PlacementRules& rules) -> HandlerResult {
+    const std::string_view expected = request.header("if-match");
+    if (!expected.empty() && expected != "*" && expected != policy_tag(rules, kind))
+      return problem(Problem::version_mismatch,
+                     "the policy has changed; its version is " + policy_tag(rules, kind));
+    rules.policies.erase(kind);
+    if (!policy) return no_content();
+    PlacementPolicy& stored = rules.policies[kind] = *policy;
+    stored.version = rules.revision;
+    Response response = json_response(policy_json(kind, stored));
+    response.set_header("ETag", policy_tag(rules, kind));
+    return response;
+  };
+  return prepare_rule_change({policy ? "placement.set" : "placement.unset", kind,
+                              (policy ? "set the policy " : "remove the policy ") + kind, apply},
+                             fields, node);
+}
+
+Prepared set_policy(const Request& request, Fields& fields, node::Node& node) {
+  PlacementPolicy policy{.role = fields.text("role").value_or("")};
+  if (const auto strategy = cluster::parse_strategy(fields.text("strategy").value_or("rr")))
+    policy.strategy = *strategy;
+  else
+    fields.add_error("strategy", "must be one of rr, random, local, least-load, weighted");
+  for (const std::string& text : fields.texts("exclude").value_or(std::vector<std::string>())) {
+    // A member that is absent can be excluded by its full id.
+    const auto id = present_member_id(text, node);
+    if (!id && !parse_host_port(text)) return problem(id.error());
+    policy.exclude.push_back(id.value_or(text));
+  }
+  return change_policy(policy, request, fields, node);
+}
+
+Prepared unset_policy(const Request& request, Fields& fields, node::Node& node) {
+  return change_policy(std::nullopt, request, fields, node);
+}
+
+Prepared pin_actor(const Request& request, Fields& fields, node::Node& node) {
+  const std::string actor(request.param("actor"));
+  if (const Status valid = names::check_user_actor(actor); !valid) return problem(valid.error());
+  const std::string text = fields.required_text("node");
+  if (text.empty()) return problem(ProblemDetails::invalid(fields.finish()));
+  const auto id = present_member_id(text, node);
+  if (!id) return problem(id.error());
+  const auto apply = [actor, id = *id](PlacementRules& rules) {
+    rules.pins[actor] = id;
+    return json_response(pin_json(actor, id));
+  };
+  return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + *id, apply}, fields,
+                             node);
+}
+
+Prepared unpin_actor(const Request& request, Fields& fields, node::Node& node) {
+  const std::string actor(request.param("actor"));
+  const auto apply = [actor](PlacementRules& rules) {
+    rules.pins.erase(actor);
+    return no_content();
+  };
+  return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, fields, node);
+}
+
+}  // namespace
+
+void add_placement_routes(Router& router, node::Node& node) {
+  router.add("GET", "/v1/placement", Role::viewer,
+             [&node](const Request& request) { return list_rules(request, node); });
+  router.change("PUT", "/v1/placement/{kind}", Role::operate, with_maintenance(node, set_policy));
+  router.change("DELETE", "/v1/placement/{kind}", Role::operate,
+                with_maintenance(node, unset_policy));
+  router.change("PUT", "/v1/placement/pins/{actor}", Role::operate,
+                with_maintenance(node, pin_actor));
+  router.change("DELETE", "/v1/placement/pins/{actor}", Role::operate,
+                with_maintenance(node, unpin_actor));
+}
+
+}  // namespace goakt::admin

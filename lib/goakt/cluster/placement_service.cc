@@ -1,0 +1,225 @@
+#include "goakt/cluster/placement_service.h"
+
+#include "goakt/actor/directory.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/names.h"
+#include "goakt/cluster/actor_mover.h"
+#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/internal/pending_call.h"
+#include "goakt/cluster/membership.h"
+#include "goakt/cluster/shared_rules.h"
+#include "goakt/remoting/peer.h"
+
+#include <algorithm>
+#include <map>
+#include <thread>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::chrono::seconds kSurveyTimeout{2};
+// For another member to stop and start actors, in addition to their grace period.
+constexpr std::chrono::seconds kDelegationTimeout{60};
+constexpr std::chrono::seconds kRecordRemovalTimeout{5};
+constexpr std::chrono::milliseconds kRecordPollInterval{5};
+
+std::vector<MemberInfo> described_members(const Membership& membership) {
+  std::vector<MemberInfo> members = membership.members();
+  std::erase_if(members,
+                [](const MemberInfo& member) { return !member.is_present() || !member.node; });
+  return members;
+}
+
+Result<NodeMeta> node_with_id(const std::vector<MemberInfo>& members, const std::string& id) {
+  const auto found = std::ranges::find(members, id, &MemberInfo::id);
+  if (found == members.end()) return fail(ErrorCode::peer_not_found, id + " is no longer a member");
+  return *found->node;
+}
+
+// Returns the records of all actors or, with a name, at most one.
+Result<std::vector<StoreEntry>> read_actor_entries(Store& store, const std::string& name) {
+  const std::string key = std::string(kActorPrefix) + name;
+  if (name.empty())
+    return begin_call<std::vector<StoreEntry>>([&](auto done) { store.list(key, done); }).get();
+  auto found = begin_call<std::optional<StoreEntry>>([&](auto done) { store.get(key, done); });
+  GOAKT_TRY(const auto entry, found.get());
+  return entry ? std::vector{*entry} : std::vector<StoreEntry>();
+}
+
+// Moves an actor of a GoAkt (Go) node, which has no request for that.
+Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
+                      const PlacementService::Cluster& cluster) {
+  const remoting::Peer source(cluster.client, from.host, from.remoting_port, kDelegationTimeout);
+  const remoting::Peer target(cluster.client, to.host, to.remoting_port, kDelegationTimeout);
+  GOAKT_TRY(const auto entries, read_actor_entries(cluster.store, name));
+  const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
+  if (!record || record->owner.node != from.remoting_address())
+    return unexpected(errors::actor_not_found(name));
+  GOAKT_CHECK(source.stop(name));
+
+  // GoAkt removes the record later, and by name. It would remove that of the new actor as well.
+  const TimePoint deadline = SystemClock::instance().now() + kRecordRemovalTimeout;
+  while (!read_actor_entries(cluster.store, name).value_or(entries).empty() &&
+         SystemClock::instance().now() < deadline)
+    std::this_thread::sleep_for(kRecordPollInterval);
+  cluster.directory.forget_node(from.remoting_address());
+
+  auto started = target.spawn_again(entries[0].value).get();
+  if (started) return {};
+  if (source.spawn_again(entries[0].value).get()) return unexpected(std::move(started).error());
+  return unexpected(std::move(started).error().while_doing(
+      "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
+}
+
+}  // namespace
+
+void PlacementService::open(const Cluster& cluster) {
+  const auto released = std::make_shared<std::promise<void>>();
+  MutexLock lock(mutex_);
+  released_ = released->get_future();
+  cluster_.reset(new Cluster(cluster), [released](const Cluster* unused) {
+    delete unused;
+    released->set_value();
+  });
+}
+
+void PlacementService::close() {
+  MutexLock lock(mutex_);
+  cluster_.reset();
+  const std::shared_future<void> released = released_;
+  lock.unlock();
+  if (released.valid()) released.wait();
+}
+
+std::shared_ptr<const PlacementService::Cluster> PlacementService::cluster() const {
+  MutexLock lock(mutex_);
+  return cluster_;
+}
+
+void PlacementService::announce() {
+  if (const auto cluster = this->cluster())
+    states_->announce(cluster->membership.members(), cluster->client);
+}
+
+std::vector<MemberStatus> PlacementService::others() const {
+  std::vector<MemberStatus> statuses;
+  if (const auto cluster = this->cluster())
+    for (const MemberInfo& member : described_members(cluster->membership))
+      if (!member.self) statuses.push_back(states_->of(member));
+  return statuses;
+}
+
+std::vector<Host> PlacementService::survey() const {
+  struct Question {
+    Host host;
+    std::future<Result<std::uint64_t>> load;
+    std::future<Result<std::vector<std::string>>> kinds;
+  };
+
+  const auto cluster = this->cluster();
+  if (!cluster) return {};
+  const std::vector<MemberInfo> members = described_members(cluster->membership);
+  const StoreUsers users = find_store_users(members);
+  std::vector<Question> questions;
+  for (const MemberInfo& member : members) {
+    const NodeMeta& node = *member.node;
+    Host host{
+        .status = states_->of(member), .roles = node.roles, .is_goaktd = node.goaktd.has_value()};
+    if (!host.is_active() || std::ranges::count(users.another, member.id) != 0 ||
+        std::ranges::count(users.none, member.id) != 0)
+      continue;
+    const remoting::Peer peer(cluster->client, node.host, node.remoting_port, kSurveyTimeout);
+    questions.push_back({std::move(host), peer.load(), peer.kinds()});
+  }
+  std::vector<Host> hosts;
+  for (auto& [host, load, kinds] : questions) {
+    host.actors = load.get().value_or(remoting::kCordonedLoad);
+    auto known = kinds.get();
+    if (!known || host.actors >= remoting::kCordonedLoad) continue;
+    host.kinds = *std::move(known);
+    hosts.push_back(std::move(host));
+  }
+  return hosts;
+}
+
+Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, name));
+  std::map<std::string, std::string> ids;
+  for (const MemberInfo& member : described_members(cluster->membership))
+    ids[member.node->remoting_address()] = member.id;
+  std::vector<PlacedActor> actors;
+  for (const StoreEntry& entry : entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (!record || !ids.contains(record->owner.node) || names::is_reserved(record->address.name()))
+      continue;
+    actors.push_back({.name = std::string(record->address.name()),
+                      .kind = record->kind,
+                      .node = ids.at(record->owner.node),
+                      .role = record->role.value_or(""),
+                      .is_relocatable = record->relocatable,
+                      .is_singleton = record->is_singleton});
+  }
+  return actors;
+}
+
+Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace) {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  if (batch.from == batch.to)
+    return fail(ErrorCode::invalid_argument, "source and target are the same");
+  const std::vector<MemberInfo> members = described_members(cluster->membership);
+  GOAKT_TRY(const NodeMeta from, node_with_id(members, batch.from));
+  GOAKT_TRY(const NodeMeta to, node_with_id(members, batch.to));
+  std::vector<Status> results;
+  if (batch.from == cluster->membership.id()) {
+    results = cluster->mover.move(batch.names, to, {.grace = grace});
+    if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
+  } else if (from.goaktd) {
+    GOAKT_TRY(results,
+              remoting::request_move(cluster->client, {from.host, from.remoting_port},
+                                     {batch.names, batch.to, grace}, grace + kDelegationTimeout));
+  } else {
+    for (const std::string& name : batch.names)
+      results.push_back(stop_and_start(name, from, to, *cluster));
+  }
+  return results;
+}
+
+std::vector<Status> PlacementService::move(const MoveBatch& batch, Duration grace) {
+  auto results = try_move(batch, grace);
+  if (results) return *std::move(results);
+  std::vector<Status> failures(batch.names.size());
+  for (Status& failure : failures) failure = unexpected(results.error().clone());
+  return failures;
+}
+
+bool PlacementService::accepts_actors() const {
+  return states_->own().state == NodeState::active;
+}
+
+std::optional<HostPort> PlacementService::find_substitute(const std::string& name,
+                                                          const std::string& kind,
+                                                          const std::string& role) {
+  const auto cluster = this->cluster();
+  if (!cluster) return std::nullopt;
+  const std::vector<Host> hosts = survey();
+  const MovePlan plan = plan_evacuation({{name, kind, cluster->membership.id(), role}}, hosts,
+                                        *cluster->rules.cached(), {.moves_pinned = true});
+  if (plan.moves.empty()) return std::nullopt;
+  return parse_host_port(std::ranges::find(hosts, plan.moves[0].to, &Host::id)->status.remoting);
+}
+
+std::string PlacementService::exchange_status(const std::string& status) {
+  states_->receive(status);
+  return states_->own().encode();
+}
+
+std::vector<Status> PlacementService::move_away(const remoting::MoveRequest& request) {
+  return move({states_->own().id, request.target, request.names}, request.grace);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,86 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/core/move_progress.h"
+#include "goakt/cluster/member_states.h"
+#include "goakt/remoting/placement_requests.h"
+
+#include <atomic>
+#include <future>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace goakt {
+class Directory;
+}
+
+namespace goakt::cluster {
+
+class ActorMover;
+class Membership;
+class SharedRules;
+class Store;
+
+// Connects the plans of core/move_plan.h to the cluster: collects their inputs, executes their
+// batches, and answers other members that do the same.
+//
+// Remoting needs it before the node has joined. Until open() and after close(), there are no
+// members, and calls fail with system_shutting_down. Thread-safe.
+class GOAKT_API PlacementService final : public remoting::PlacementHandler {
+ public:
+  // All of these must exist until close().
+  struct Cluster {
+    const Membership& membership;
+    remoting::Client& client;
+    Store& store;
+    SharedRules& rules;
+    Directory& directory;
+    ActorMover& mover;
+  };
+
+  void open(const Cluster& cluster);
+  // Waits for calls that are in progress.
+  void close();
+
+  const std::shared_ptr<MemberStates>& states() const { return states_; }
+
+  // See MemberStates::announce.
+  void announce();
+  // Returns the statuses of the other members that are present.
+  std::vector<MemberStatus> others() const;
+
+  // Asks the active members for their kinds and loads, and returns those that respond, the oldest
+  // first. Blocks for two seconds at most.
+  std::vector<Host> survey() const;
+  // Returns the actors of all present members according to the store; with a name, only that one.
+  // Blocks. Errors: those of the store.
+  [[nodiscard]] Result<std::vector<PlacedActor>> find_actors(const std::string& name = {}) const;
+  // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
+  // stopped and started, which loses their waiting messages. Blocks.
+  std::vector<Status> move(const MoveBatch& batch, Duration grace);
+
+  // Returns true if an actor has moved away from this node, which then forwards its messages.
+  bool is_forwarding() const { return is_forwarding_; }
+
+  bool accepts_actors() const override;
+  std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
+                                          const std::string& role) override;
+  std::string exchange_status(const std::string& status) override;
+  std::vector<Status> move_away(const remoting::MoveRequest& request) override;
+
+ private:
+  std::shared_ptr<const Cluster> cluster() const;
+  Result<std::vector<Status>> try_move(const MoveBatch& batch, Duration grace);
+
+  const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
+  std::atomic<bool> is_forwarding_{false};
+
+  mutable Mutex mutex_;
+  std::shared_ptr<const Cluster> cluster_ GOAKT_GUARDED_BY(mutex_);
+  // Ready when the last copy of `cluster_` is gone.
+  std::shared_future<void> released_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,251 @@
+#include "goakt/node/drainer.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/cluster/membership.h"
+#include "goakt/cluster/placement_service.h"
+#include "goakt/cluster/shared_rules.h"
+#include "goakt/node/node.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::node {
+
+using cluster::NodeState;
+
+Drainer::Drainer(Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules,
+                 Logger log, std::function<void()> on_leave)
+    : node_(node),
+      placement_(placement),
+      rules_(rules),
+      log_(std::move(log)),
+      on_leave_(std::move(on_leave)) {}
+
+OrRefusal<> Drainer::check_idle() const {
+  MutexLock lock(mutex_);
+  return check_idle_locked();
+}
+
+OrRefusal<> Drainer::check_idle_locked() const {
+  if (has_decided_to_leave_ || is_shutting_down_)
+    return refuse(Problem::wrong_state, node_.id() + " is leaving the cluster");
+  if (operation_ && !operation_->has_finished())
+    return refuse(Problem::drain_in_progress,
+                  node_.id() + " is being drained by " + operation_->id(),
+                  "wait for the operation, or end it: goaktctl node drain-cancel " + node_.id());
+  return {};
+}
+
+void Drainer::set_state(NodeState state, const Cause& cause) {
+  if (placement_.states()->own().state == state) return;
+  const WallTime now = SystemClock::instance().wall();
+  placement_.states()->change_own([&](cluster::MemberStatus& status) {
+    if (status.state == NodeState::active || !cause.reason.empty()) {
+      status.reason = cause.reason;
+      status.by = cause.by;
+      status.since = now.time_since_epoch().count();
+    }
+    status.state = state;
+  });
+  node_.attributes_changed();
+  const std::string word(to_string(state));
+  node_.events().add({0, now, "node.state", node_.id(), word});
+  log_.info("node state changed", {{"state", word}, {"by", cause.by}, {"reason", cause.reason}});
+}
+
+OrRefusal<> Drainer::cordon(const Cause& cause) {
+  {
+    MutexLock lock(mutex_);
+    if (auto idle = check_idle_locked(); !idle) return idle;
+    if (placement_.accepts_actors()) set_state(NodeState::cordoned, cause);
+  }
+  placement_.announce();
+  return {};
+}
+
+OrRefusal<> Drainer::uncordon(const Cause& cause) {
+  {
+    MutexLock lock(mutex_);
+    if (auto idle = check_idle_locked(); !idle) return idle;
+    set_state(NodeState::active, cause);
+  }
+  placement_.announce();
+  return {};
+}
+
+std::size_t Drainer::count_active_others() const {
+  return static_cast<std::size_t>(
+      std::ranges::count(placement_.others(), NodeState::active, &cluster::MemberStatus::state));
+}
+
+OrRefusal<> Drainer::check_survivors() const {
+  const std::size_t active = count_active_others();
+  const std::size_t quorum = node_.cluster()->quorum();
+  if (active >= quorum) return {};
+  return refuse(Problem::no_eligible_node,
+                active == 0 ? "no other member is active"
+                            : "the number of active members would be " + std::to_string(active) +
+                                  "; cluster.minimum-peers-quorum is " + std::to_string(quorum),
+                "add or uncordon a member first, or use goaktctl drain --force");
+}
+
+std::vector<cluster::PlacedActor> Drainer::local_actors() const {
+  const bool relocates = node_.settings().flag("system.relocation");
+  const std::string id = node_.id();
+  std::vector<cluster::PlacedActor> actors;
+  for (const Pid& actor : node_.system().actors()) {
+    // Children stop with their parent, which creates them again.
+    if (const Pid parent = actor.parent(); !parent || !parent.is_system()) continue;
+    const std::string kind = actor.kind();
+    actors.push_back({.name = std::string(actor.name()),
+                      .kind = kind,
+                      .node = id,
+                      .role = RemoteAccess::role_of(actor),
+                      .is_relocatable = relocates && actor.is_relocatable() &&
+                                        node_.kinds().find(kind) != nullptr,
+                      .is_singleton = actor.is_singleton()});
+  }
+  std::ranges::sort(actors, {}, &cluster::PlacedActor::name);
+  return actors;
+}
+
+cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& actors,
+                                    const DrainRequest& request) const {
+  if (actors.empty()) return {};
+  return cluster::plan_evacuation(
+      actors, placement_.survey(), *rules_.cached(),
+      {.to = request.to, .moves_pinned = request.is_forced, .moves_singletons = request.leaves});
+}
+
+OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
+  if (auto idle = check_idle(); !idle) return tl::unexpected(idle.error());
+  if (!request.moves_actors) return cluster::MovePlan();
+  if (request.is_forced) return plan_for(local_actors(), request);
+  if (auto enough = check_survivors(); !enough) return tl::unexpected(enough.error());
+  GOAKT_CHECK(rules_.read());
+  cluster::MovePlan plan = plan_for(local_actors(), request);
+  for (const cluster::PlannedMove& actor : plan.blocked)
+    if (actor.problem == Problem::kind_not_registered)
+      return refuse(
+          actor.problem, actor.name + " cannot move: " + actor.reason,
+          "start a member that has the kind, or move the other actors: goaktctl drain --force");
+  return plan;
+}
+
+OrRefusal<OperationPtr> Drainer::start(DrainRequest request) {
+  MutexLock lock(mutex_);
+  if (auto idle = check_idle_locked(); !idle) return tl::unexpected(idle.error());
+  GOAKT_TRY(OperationPtr operation, start_locked(std::move(request)));
+  return operation;
+}
+
+Result<OperationPtr> Drainer::start_locked(DrainRequest request) {
+  const OperationRequest description{
+      request.moves_actors ? "node.drain" : "node.leave", node_.id(), request.cause.by,
+      request.cause.request_id,
+      std::chrono::ceil<std::chrono::milliseconds>(request.limits.deadline)};
+  const auto work = [this, request = std::move(request)](Operation& operation) {
+    return run(operation, request);
+  };
+  GOAKT_TRY(operation_, node_.operations().start(description, work));
+  return operation_;
+}
+
+Status Drainer::drain(Operation& operation, const DrainRequest& request) {
+  const auto make_plan = [&](const cluster::MoveProgress& progress) {
+    return plan_for(progress.remaining(local_actors()), request);
+  };
+  Status ended = run_moves(operation, placement_, {make_plan, request.limits});
+  const OperationStatus status = operation.status();
+  for (const OperationFailure& failure : status.failures)
+    log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
+  log_.info("drain finished",
+            {{"moved", status.done}, {"failed", status.failed}, {"skipped", status.skipped}});
+  return ended;
+}
+
+Status Drainer::run(Operation& operation, const DrainRequest& request) {
+  const auto enter = [&](NodeState state) {
+    set_state(state, request.cause);
+    placement_.announce();
+  };
+  Status ended;
+  if (request.moves_actors) {
+    const NodeState before = placement_.states()->own().state;
+    enter(NodeState::draining);
+    // Of two members that begin at the same time, at least one now knows of the other.
+    if (const auto enough = check_survivors(); !enough && !request.is_forced) {
+      enter(before);
+      return fail(ErrorCode::cluster_quorum, enough.error().detail);
+    }
+    ended = drain(operation, request);
+  }
+
+  const bool is_complete = ended && operation.status().failed == 0;
+  const bool leaves = request.leaves && (is_complete || request.is_forced);
+  if (operation.is_cancelled() || !(is_complete || leaves)) {
+    enter(request.keeps_cordoned ? NodeState::cordoned : NodeState::active);
+  } else if (!leaves) {
+    enter(NodeState::drained);
+  } else {
+    enter(NodeState::leaving);
+    MutexLock lock(mutex_);
+    has_decided_to_leave_ = true;
+    if (on_leave_ && !is_shutting_down_) on_leave_();
+  }
+  return ended;
+}
+
+bool Drainer::has_decided_to_leave() const {
+  MutexLock lock(mutex_);
+  return has_decided_to_leave_;
+}
+
+void Drainer::drain_for_shutdown(const Cause& cause) {
+  const config::Settings settings = node_.settings();
+  if (!settings.flag("shutdown.drain") || !node_.system().is_running() || node_.is_paused() ||
+      !node_.cluster()->has_quorum() || count_active_others() == 0)
+    return;
+  const MoveLimits limits{.grace = settings.duration("shutdown.actor-grace"),
+                          .deadline = settings.duration("shutdown.drain-timeout")};
+  MutexLock lock(mutex_);
+  if (is_hurried_) return;
+  const auto operation =
+      start_locked({.cause = cause, .limits = limits, .leaves = true, .is_forced = true});
+  lock.unlock();
+  if (!operation)
+    return log_.log(LogLevel::warn, "the node stops without a drain", operation.error());
+  (*operation)->wait(limits.deadline);
+  node_.operations().abort(**operation);
+}
+
+void Drainer::shut_down() {
+  MutexLock lock(mutex_);
+  if (std::exchange(is_shutting_down_, true)) return;
+  const OperationPtr replaced = has_decided_to_leave_ ? nullptr : operation_;
+  lock.unlock();
+  if (replaced) node_.operations().abort(*replaced);
+
+  const Cause cause{.by = "shutdown"};
+  const bool was_requested = has_decided_to_leave();
+  if (!was_requested) drain_for_shutdown(cause);
+  set_state(NodeState::leaving, cause);
+  placement_.announce();
+
+  // Clients need time to finish their requests, and to fetch the result of the operation.
+  const Duration linger = node_.settings().duration("shutdown.linger");
+  lock.lock();
+  if (was_requested || placement_.is_forwarding())
+    hurried_.wait_for(lock, linger, [this]() GOAKT_REQUIRES(mutex_) { return is_hurried_; });
+  is_hurried_ = true;  // nothing is left to skip
+}
+
+bool Drainer::hurry() {
+  MutexLock lock(mutex_);
+  if (std::exchange(is_hurried_, true)) return false;
+  if (operation_) node_.operations().cancel(*operation_);
+  hurried_.notify_all();
+  return true;
+}
+
+}  // namespace goakt::node

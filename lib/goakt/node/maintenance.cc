@@ -1,0 +1,76 @@
+#include "goakt/node/maintenance.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/base/host_port.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+constexpr std::chrono::seconds kMaintenanceInterval{1};
+
+}  // namespace
+
+Maintenance::Maintenance(Node& node, cluster::PlacementService& placement,
+                         std::shared_ptr<cluster::Store> store, Logger log,
+                         std::function<void()> on_leave)
+    : placement_(placement),
+      rules_(std::make_shared<cluster::SharedRules>(store)),
+      drainer_(node, placement, *rules_, std::move(log), std::move(on_leave)),
+      rebalancer_(node, placement, *rules_) {
+  const cluster::MemberStatus initial{
+      .id = node.id(),
+      .remoting = join_host_port(node.remoting()->host(), node.remoting()->port()),
+      .birthdate = node.birthdate().time_since_epoch().count(),
+      .app_version = node.settings().text("cluster.app-version")};
+  placement_.states()->change_own([&](cluster::MemberStatus& status) { status = initial; });
+  placement_.open({*node.cluster(), node.remoting()->client(), *store, *rules_,
+                   *RemoteAccess(node.system()).options().directory, *node.mover()});
+  // The first spawns already need both. After a failure, the thread tries again.
+  static_cast<void>(rules_->read());
+  placement_.announce();
+  thread_ = std::thread([this] { run(); });
+}
+
+Maintenance::~Maintenance() {
+  close();
+}
+
+void Maintenance::set_weight(int weight) {
+  placement_.states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
+  placement_.announce();
+}
+
+void Maintenance::run() {
+  MutexLock lock(mutex_);
+  while (!closed_.wait_for(lock, kMaintenanceInterval,
+                           [this]() GOAKT_REQUIRES(mutex_) { return is_closed_; })) {
+    lock.unlock();
+    rules_->refresh();
+    placement_.announce();
+    rebalancer_.tick();
+    lock.lock();
+  }
+}
+
+void Maintenance::shut_down() {
+  rebalancer_.stop();
+  drainer_.shut_down();
+  close();
+}
+
+void Maintenance::close() {
+  {
+    MutexLock lock(mutex_);
+    is_closed_ = true;
+  }
+  closed_.notify_all();
+  if (thread_.joinable()) thread_.join();
+  placement_.close();
+}
+
+}  // namespace goakt::node

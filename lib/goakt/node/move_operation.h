@@ -1,0 +1,44 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/core/move_progress.h"
+
+#include <cstddef>
+#include <functional>
+
+namespace goakt::cluster {
+class PlacementService;
+}
+
+namespace goakt::node {
+
+class Operation;
+
+struct MoveLimits {
+  // The number of actors that move, and therefore pause, at the same time.
+  std::size_t concurrency = 32;
+  // How long an actor may take to finish its message.
+  Duration grace = std::chrono::seconds(10);
+  // No move begins after this time.
+  Duration deadline = std::chrono::hours(24);
+};
+
+// What distinguishes drains, rebalances and moves.
+struct MoveWork {
+  // Makes a plan from the current state of the cluster. After an error, it is called again for up
+  // to 30 seconds.
+  std::function<Result<cluster::MovePlan>(const cluster::MoveProgress&)> plan;
+  MoveLimits limits = {};
+  // Called before each batch. An error ends the work.
+  std::function<Status(const cluster::MoveProgress&, const cluster::MoveBatch&)> may_move = {};
+};
+
+// Moves actors as the work of an operation, until nothing is left to do or it is cancelled. In
+// every case, the result of the operation names each actor and what has become of it. Errors:
+// request_timeout at the deadline, and those of the functions of `work`.
+[[nodiscard]] GOAKT_API Status run_moves(Operation& operation, cluster::PlacementService& placement,
+                                         const MoveWork& work);
+
+}  // namespace goakt::node

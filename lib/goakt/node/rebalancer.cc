@@ -1,0 +1,164 @@
+#include "goakt/node/rebalancer.h"
+
+#include "goakt/cluster/membership.h"
+#include "goakt/cluster/placement_service.h"
+#include "goakt/cluster/shared_rules.h"
+#include "goakt/dmap/io/map_service.h"
+#include "goakt/node/move_operation.h"
+#include "goakt/node/node.h"
+
+#include <algorithm>
+
+namespace goakt::node {
+
+using cluster::PlacementRules;
+using cluster::RebalanceClaim;
+using cluster::RebalanceOptions;
+
+namespace {
+
+constexpr std::chrono::minutes kJoinRebalanceTimeout{2};
+// A GoAkt (Go) leader reports partitions as moving for up to a minute after they have moved.
+constexpr std::chrono::seconds kMapSettleTimeout{10};
+
+// While partitions move, a list of the actors may be incomplete.
+Status check_map_settled(const Node& node) {
+  const auto is_moving = [](const auto& partition) { return partition.owners.size() > 1; };
+  if (node.map() != nullptr && std::ranges::any_of(node.map()->status().partitions, is_moving))
+    return fail(ErrorCode::relocation_in_progress, "partitions of the distributed map are moving");
+  return {};
+}
+
+}  // namespace
+
+Rebalancer::Rebalancer(Node& node, cluster::PlacementService& placement,
+                       cluster::SharedRules& rules)
+    : node_(node),
+      placement_(placement),
+      rules_(rules),
+      is_joining_(node.settings().flag("cluster.rebalance-on-join")),
+      join_deadline_(SystemClock::instance().now() + kJoinRebalanceTimeout) {}
+
+Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) const {
+  GOAKT_TRY(const PlacementRules rules, rules_.read());
+  GOAKT_TRY(const auto actors, placement_.find_actors());
+  return cluster::plan_rebalance(actors, placement_.survey(), rules, options);
+}
+
+bool Rebalancer::is_own(const RebalanceClaim& claim) const {
+  return claim.owner == node_.id() && WallTime(Duration(claim.birthdate)) == node_.birthdate();
+}
+
+bool Rebalancer::is_abandoned(const RebalanceClaim& claim) const {
+  return std::ranges::none_of(node_.cluster()->members(), [&](const cluster::MemberInfo& member) {
+    return member.is_present() && member.id == claim.owner &&
+           member.birthdate == WallTime(Duration(claim.birthdate));
+  });
+}
+
+bool Rebalancer::is_oldest_goaktd() const {
+  for (const cluster::MemberInfo& member : node_.cluster()->members())
+    if (member.is_present() && member.node && member.node->goaktd) return member.self;
+  return false;
+}
+
+std::optional<std::string> Rebalancer::find_draining() const {
+  std::vector<cluster::MemberStatus> members = placement_.others();
+  members.push_back(placement_.states()->own());
+  for (const cluster::MemberStatus& member : members)
+    if (member.state == cluster::NodeState::draining) return member.id;
+  return std::nullopt;
+}
+
+OrRefusal<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
+                                          const std::string& request_id) {
+  MutexLock lock(mutex_);
+  if (is_stopped_) return fail(ErrorCode::system_shutting_down);
+  if (operation_ && !operation_->has_finished())
+    return refuse(Problem::wrong_state, "a rebalance is running",
+                  "goaktctl op watch " + operation_->id());
+  return claim_and_start({.by = by, .options = options}, false, request_id);
+}
+
+OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted, bool resumes,
+                                                    const std::string& request_id) {
+  if (!node_.cluster()->has_quorum()) return fail(ErrorCode::cluster_quorum);
+  if (const auto id = find_draining())
+    return refuse(Problem::drain_in_progress, *id + " is being drained", "try again afterwards");
+  RebalanceClaim found;
+  const auto claim = [&](PlacementRules& rules) {
+    found = rules.rebalance;
+    rules.rebalance = {node_.id(), node_.birthdate().time_since_epoch().count(), wanted.by,
+                       wanted.options};
+    return resumes ? found == wanted : is_own(found) || is_abandoned(found);
+  };
+  GOAKT_TRY(const bool is_claimed, rules_.update(claim));
+  if (!is_claimed)
+    return refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
+                  "goaktctl op list --running --node " + found.owner);
+  const auto work = [this, options = wanted.options](Operation& operation) {
+    return run(operation, options);
+  };
+  GOAKT_TRY(operation_, node_.operations().start(
+                            {"placement.rebalance", "cluster", wanted.by, request_id}, work));
+  return operation_;
+}
+
+Status Rebalancer::renew_claim(std::uint64_t remaining_moves) {
+  if (const auto id = find_draining())
+    return fail(ErrorCode::request_canceled, "the drain of " + *id + " has ended the rebalance");
+  const auto renewed = rules_.update([&](PlacementRules& rules) {
+    rules.rebalance.options.max_moves = remaining_moves;
+    return is_own(rules.rebalance);
+  });
+  // A failure of the store is no reason to end: moves are safe without the claim.
+  if (renewed.value_or(true)) return {};
+  return fail(ErrorCode::request_canceled, "another member has taken over the rebalance");
+}
+
+// After a failure, tick() tries again.
+void Rebalancer::release_claim() {
+  static_cast<void>(rules_.update(
+      [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); }));
+}
+
+Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
+  const TimePoint settle_deadline = SystemClock::instance().now() + kMapSettleTimeout;
+  MoveWork work;
+  work.limits.concurrency = options.concurrency;
+  work.plan = [&](const cluster::MoveProgress& progress) -> Result<cluster::MovePlan> {
+    if (SystemClock::instance().now() < settle_deadline) GOAKT_CHECK(check_map_settled(node_));
+    RebalanceOptions rest = options;
+    rest.max_moves -= progress.moved();
+    return plan(rest);
+  };
+  work.may_move = [&](const cluster::MoveProgress& progress, const cluster::MoveBatch& batch) {
+    return renew_claim(options.max_moves - progress.moved() - batch.names.size());
+  };
+  Status ended = run_moves(operation, placement_, work);
+  release_claim();
+  is_joining_ = false;
+  return ended;
+}
+
+void Rebalancer::tick() {
+  MutexLock lock(mutex_);
+  if (is_stopped_ || (operation_ && !operation_->has_finished())) return;
+  if (SystemClock::instance().now() >= join_deadline_) is_joining_ = false;
+  const RebalanceClaim claim = rules_.cached()->rebalance;
+  // After a refusal, the next call tries again.
+  if (is_joining_)
+    static_cast<void>(claim_and_start({.by = "cluster.rebalance-on-join"}, false, {}));
+  else if (is_own(claim))
+    release_claim();
+  else if (!claim.owner.empty() && is_abandoned(claim) && is_oldest_goaktd())
+    static_cast<void>(claim_and_start(claim, true, {}));
+}
+
+void Rebalancer::stop() {
+  MutexLock lock(mutex_);
+  is_stopped_ = true;
+  if (operation_) node_.operations().abort(*operation_);
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,93 @@
+#include "goakt/remoting/placement_requests.h"
+
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/internal/response.h"
+#include "goakt/remoting/internal/typed_handlers.h"
+
+#include <algorithm>
+#include <internal/placement.pb.h>
+#include <utility>
+
+namespace goakt::remoting {
+
+using goaktd::v1::MoveActorsRequest;
+using goaktd::v1::MoveActorsResponse;
+using goaktd::v1::StatusExchange;
+
+namespace {
+
+MoveActorsResponse write_outcomes(const std::vector<Status>& results) {
+  MoveActorsResponse response;
+  for (const Status& result : results) {
+    MoveActorsResponse::Outcome& outcome = *response.add_outcomes();
+    if (result) continue;
+    outcome.set_error(std::string(error_name(result.error().code())));
+    outcome.set_message(result.error().message());
+  }
+  return response;
+}
+
+Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
+  if (outcome.error().empty()) return {};
+  for (std::size_t i = 0; i < kErrorCodes; ++i)
+    if (const auto code = static_cast<ErrorCode>(i); error_name(code) == outcome.error())
+      return fail(code, outcome.message());
+  return fail(ErrorCode::internal, outcome.message());
+}
+
+}  // namespace
+
+std::future<Result<std::string>> send_status(Client& client, const HostPort& node,
+                                             const std::string& status, Duration timeout) {
+  StatusExchange ours;
+  ours.set_status(status);
+  auto read = [pending = client.send(node.host, node.port, ours, timeout)]() mutable {
+    StatusExchange theirs;
+    return read_response(pending.get(), theirs).map([&] { return theirs.status(); });
+  };
+  return std::async(std::launch::deferred, std::move(read));
+}
+
+Result<std::vector<Status>> request_move(Client& client, const HostPort& node,
+                                         const MoveRequest& request, Duration timeout) {
+  MoveActorsRequest query;
+  for (const std::string& name : request.names) query.add_names(name);
+  query.set_target(request.target);
+  query.set_grace_ms(static_cast<std::uint32_t>(request.grace / std::chrono::milliseconds(1)));
+  MoveActorsResponse response;
+  GOAKT_CHECK(client.call(node.host, node.port, query, response, timeout));
+  if (response.outcomes_size() != query.names_size()) return fail(ErrorCode::invalid_response);
+  std::vector<Status> results;
+  for (const auto& outcome : response.outcomes()) results.push_back(read_outcome(outcome));
+  return results;
+}
+
+bool is_cordoned(const LocalNode& node) {
+  return node.options.placement && !node.options.placement->accepts_actors();
+}
+
+void add_placement_requests(Handlers& handlers, LocalNode& node) {
+  if (!node.options.placement) return;
+  handle<StatusExchange>(handlers, [&node](const StatusExchange& theirs, const Request&) {
+    StatusExchange ours;
+    ours.set_status(node.options.placement->exchange_status(theirs.status()));
+    return RequestResult<StatusExchange>(std::move(ours));
+  });
+
+  using Work = BlockingWork<MoveActorsResponse>;
+  handle_change<MoveActorsRequest, MoveActorsResponse>(
+      handlers, node, "move",
+      [&node](const MoveActorsRequest& query, const Request&) -> RequestResult<Work> {
+        if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+        const MoveRequest request{{query.names().begin(), query.names().end()},
+                                  query.target(),
+                                  std::chrono::milliseconds(query.grace_ms())};
+        if (request.names.size() > MoveRequest::kMaxNames || request.grace > MoveRequest::kMaxGrace)
+          return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
+        return Work([&node, request] {
+          return write_outcomes(node.options.placement->move_away(request));
+        });
+      });
+}
+
+}  // namespace goakt::remoting

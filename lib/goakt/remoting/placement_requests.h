@@ -1,0 +1,68 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/result.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <future>
+#include <optional>
+#include <string>
+#include <vector>
+
+// Requests between goaktd nodes about the places of actors.
+
+namespace goakt::remoting {
+
+class Client;
+
+// The load that a node reports while it accepts no actors. An error instead would fail the whole
+// placement of a GoAkt (Go) node.
+inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
+
+struct MoveRequest {
+  static constexpr std::size_t kMaxNames = 500;
+  static constexpr std::chrono::milliseconds kMaxGrace = std::chrono::minutes(10);
+
+  std::vector<std::string> names;
+  std::string target;  // the id of a member
+  // How long an actor may take to finish its message.
+  Duration grace{};
+};
+
+// The decisions that Service needs from a member of a cluster. Implemented by cluster/.
+// Thread-safe.
+class PlacementHandler {
+ public:
+  PlacementHandler() = default;
+  PlacementHandler(const PlacementHandler&) = delete;
+  PlacementHandler& operator=(const PlacementHandler&) = delete;
+  virtual ~PlacementHandler() = default;
+
+  // Returns false while other nodes must not start actors here. Does not block.
+  virtual bool accepts_actors() const = 0;
+  // Returns the remoting address of a member that can run the actor instead of this one. Blocks.
+  virtual std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
+                                                  const std::string& role) = 0;
+  // Takes the encoded status of another member, and returns that of this one. Does not block.
+  virtual std::string exchange_status(const std::string& status) = 0;
+  // Moves actors of this node, and returns a result for each. Blocks.
+  virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
+};
+
+// Calls PlacementHandler::exchange_status of another goaktd. Does not block: get() of the result
+// does. Errors: those of Client::call.
+[[nodiscard]] GOAKT_API std::future<Result<std::string>> send_status(Client& client,
+                                                                     const HostPort& node,
+                                                                     const std::string& status,
+                                                                     Duration timeout);
+// Calls PlacementHandler::move_away of another goaktd. Blocks. After an error, which is one of
+// Client::call, it is unknown whether the actors have moved.
+[[nodiscard]] GOAKT_API Result<std::vector<Status>> request_move(Client& client,
+                                                                 const HostPort& node,
+                                                                 const MoveRequest& request,
+                                                                 Duration timeout);
+
+}  // namespace goakt::remoting

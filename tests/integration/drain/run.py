@@ -1,0 +1,286 @@
+#!/usr/bin/env python3
+"""run.py GOAKTD GOAKTCTL PLUGIN.so: tests cordons, drains, moves and rebalances in clusters on loopback."""
+
+import collections
+import json
+import pathlib
+import signal
+import sys
+import threading
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
+from cluster.run import CRASH_DETECTION, Cluster, daemon, etcd, members, rows, three_nodes  # noqa: E402
+from run import contains, equal, eventually  # noqa: E402
+
+
+def trio(folder, *flags):
+    """Returns a cluster whose members may change each other, and their ids."""
+    cluster = Cluster(folder, 3, "--remoting.insecure=true", "--demo.kinds=true", *flags)
+    cluster.seeds = cluster.gossip[:1]  # so that the first node waits for no other
+    return cluster, [cluster.id(number) for number in range(3)]
+
+
+def post(node, path, body):
+    """Returns status and document of the response. Faster than goaktctl, and never repeats the request."""
+    connection = daemon.UnixConnection(f"{node.folder}/admin.sock")
+    connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
+    response = connection.getresponse()
+    return response.status, json.loads(response.read())
+
+
+def spawn(node, prefix, count, **options):
+    """Spawns counters, and returns the node of each by name."""
+    made = {}
+    for name in (f"{prefix}{number}" for number in range(count)):
+        status, actor = post(node, "/v1/actors", {"name": name, "kind": "demo.counter", **options})
+        equal(f"status of {actor}", status, 201)
+        made[name] = actor["node"]
+    return made
+
+
+def document(node, *words, code=0):
+    return json.JSONDecoder().raw_decode(node.ctl(*words, "-y", "-o", "json", code=code))[0]
+
+
+def outcomes(operation):
+    return {actor["name"]: actor["outcome"] for actor in operation["result"]["actors"]}
+
+
+def actors(node):
+    return {actor["name"] for actor in rows(node, "ls")[0]}
+
+
+def state(node, member):
+    return members(node)[member]["state"]
+
+
+def settle(*nodes):
+    """Waits until the distributed map can lose a member."""
+    for node in nodes:
+        node.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+
+
+def spawn_busy(node, name):
+    """Spawns an actor that never finishes its message."""
+    node.ctl("spawn", name, "--kind", "demo.sleeper")
+    node.ctl("ask", name, "--json", '"3600s"', "--ask-timeout", "50ms", code=7)
+
+
+class Load:
+    """Increments counters through each node. Checks at the end that each ask has succeeded and was counted once."""
+
+    def __init__(self, nodes, names):
+        self.names = list(names)
+        self.replies = []
+        self.is_done = False
+        self.threads = [threading.Thread(target=self.run, args=(node,)) for node in nodes]
+
+    def run(self, node):
+        body = {"type": "google.protobuf.Int64Value", "message": "1", "timeoutMs": 30_000}
+        while True:
+            is_last_round = self.is_done
+            for name in self.names:
+                try:
+                    self.replies.append((name, *post(node, f"/v1/actors/{name}/ask", body)))
+                except OSError as error:
+                    self.replies.append((name, 0, error))
+            if is_last_round:
+                return
+
+    def __enter__(self):
+        for thread in self.threads:
+            thread.start()
+        eventually("the load", lambda: len({reply[0] for reply in self.replies}) == len(self.names))
+
+    def __exit__(self, failure, *_):
+        self.is_done = True
+        for thread in self.threads:
+            thread.join()
+        if failure:
+            return
+        equal("failed asks", [reply for reply in self.replies if reply[1] != 200][:5], [])
+        for name in self.names:
+            sums = sorted(int(reply["message"]) for each, _, reply in self.replies if each == name)
+            equal(f"sums of {name}", sums, list(range(1, len(sums) + 1)))
+        print(f"     {len(self.replies)} asks, none failed")
+
+
+def test_cordons_and_rules_decide_where_actors_start(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster, *[[f"--cluster.app-version={each}"] for each in ("1.10", "1.10", "1.9")]) as nodes:
+        first, second, third = nodes
+        for node in nodes:
+            eventually("versions", lambda node=node: all("appVersion" in one for one in members(node).values()))
+        equal("the newest version", set(spawn(third, "new", 4, placement="rr").values()), set(ids[:2]))
+        equal("last to upgrade", rows(second, "cluster", "upgrade-order")[0][-1]["id"], ids[0])
+        equal("outdated", first.ctl("cluster", "upgrade-order", "--app-version", "1.10", "-o", "name"), f"node/{ids[2]}\n")
+
+        first.ctl("cordon", ids[1], "--reason", "new disk")
+        for node in nodes:
+            eventually("the cordon", lambda node=node: state(node, ids[1]) == "cordoned")
+            equal("reason", members(node)[ids[1]]["cordon"]["reason"], "new disk")
+        second.ctl("health")
+        for placement in ("rr", "random", "least-load"):
+            equal(placement, set(spawn(third, placement, 3, placement=placement).values()), {ids[0]})
+        equal("through the cordoned node", spawn(second, "via", 1), {"via0": ids[0]})
+        for node in (first, second):
+            contains("by id", node.ctl("spawn", "x", "--kind", "demo.echo", "--node", ids[1], code=3), "is cordoned")
+        contains("move", first.ctl("actor", "move", "via0", "--to", ids[1], code=4), "no-eligible-node")
+        first.ctl("uncordon", ids[1])
+        first.ctl("node", "weight", "self", "1000")
+        eventually("the end of the cordon", lambda: state(first, ids[1]) == "active")
+
+        version = document(first, "placement", "set", "--kind", "demo.counter", "--strategy", "weighted")["version"]
+        equal("12 of 1000 are less than 2 of 100", set(spawn(first, "heavy", 3).values()), {ids[0]})
+        change = ("placement", "set", "--kind", "demo.counter", "--exclude", ids[0], "--if-version", str(version))
+        first.ctl(*change)
+        contains("second change", third.ctl(*change, code=4), "version-mismatch")
+        first.ctl("placement", "pin", "ruled0", ids[2])
+        equal("places", spawn(first, "ruled", 3), {"ruled0": ids[2], "ruled1": ids[1], "ruled2": ids[1]})
+        eventually("the rules spread", lambda: "rules" in second.ctl("spawn", "x", "--kind", "demo.counter", "--dry-run"))
+        equal("rules", [rule["scope"] for rule in rows(second, "placement", "get")[0]], ["demo.counter", "actor/ruled0"])
+        contains("plan", second.ctl("placement", "plan"), "the policy excludes its node")
+        contains("pinned", first.ctl("actor", "move", "ruled0", code=4), "it is pinned")
+        first.ctl("placement", "unpin", "ruled0")
+        first.ctl("placement", "unset", "--kind", "demo.counter")
+        equal("rules", rows(second, "placement", "get")[0], [])
+
+        for path in ("nodes/self/cordon", "nodes/self/drain", "nodes/self/leave", "actors/via0/move", "placement/move",
+                     "placement/rebalance"):
+            for body in ([], {"to": 7}, {"concurrency": 0}, {"tolerance": "-1"}, {"reason": "x" * 501}):
+                equal(f"{path} with {body}", post(first, f"/v1/{path}", body)[0], 400)
+        first.ctl("actor", "move", "nobody", code=3)
+        first.ctl("drain", "self", "--to", "nowhere", "-y", code=3)
+
+
+def check_moves_under_load(cluster, ids):
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        names = set(spawn(first, "n", 20))
+        spawn(first, "bound", 1, relocatable=False)
+        spawn(first, "single", 1, singleton=True)
+        with Load([third], names | {"single0"}):
+            equal("move", outcomes(document(second, "actor", "move", "n0", "--to", ids[2])), {"n0": "moved"})
+            equal("place", actors(third), {"n0"})
+            second.ctl("placement", "move", "--from", ids[2], "--to", ids[0], "-y")
+            contains("singleton", second.ctl("actor", "move", "single0", code=4), "singleton-not-movable")
+            contains("plan", second.ctl("drain", ids[0], "--dry-run"), "would move 20 actors; 2 would stay")
+
+            equal("drain", outcomes(document(second, "drain", ids[0], "--concurrency", "4")),
+                  {**dict.fromkeys(names, "moved"), "bound0": "stayed", "single0": "stayed"})
+            equal("actors", [len(actors(node)) for node in (first, second, third)], [2, 10, 10])
+            contains("readiness", first.ctl("health", code=11), "the node is drained")
+            third.ctl("wait", f"node/{ids[0]}", "--for", "drained")
+            second.ctl("node", "leave", ids[0], "-y")
+            first.ends(0)
+            second.send(signal.SIGTERM)
+            second.ends(0)
+        equal("actors of the last node", actors(third), names | {"single0"})
+        contains("last node", third.ctl("drain", "self", "-y", code=4), "no other member is active")
+
+
+def test_no_ask_fails_while_nodes_are_drained_and_leave(folder):
+    check_moves_under_load(*trio(folder))
+
+
+def test_no_ask_fails_while_nodes_are_drained_with_etcd(folder):
+    with etcd(folder) as (endpoint, _):
+        check_moves_under_load(*trio(folder, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
+
+
+def test_a_drain_that_meets_obstacles_names_every_actor(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster, [f"--plugin={daemon.PLUGIN}"], [], []) as (first, second, third):
+        settle(first, second, third)
+        first.ctl("spawn", "rare", "--kind", "ping.ponger")
+        contains("missing kind", first.ctl("drain", "self", "-y", code=4), "rare cannot move: no target has the kind")
+        equal("state", state(first, ids[0]), "active")
+        first.ctl("kill", "rare", "-y")
+
+        # Actors move in the order of their names, so this one delays the others.
+        spawn_busy(first, "busy")
+        names = set(spawn(first, "n", 4))
+        slowly = ("drain", ids[0], "--concurrency", "1", "-y")
+        late = document(first, *slowly[:-1], "--deadline", "300ms", "--leave", "--no-keep-cordoned", code=9)
+        contains("deadline", late["problem"]["detail"], "deadline")
+        equal("actors", (set(outcomes(late)), actors(first)), (names | {"busy"},) * 2)
+        equal("state", state(first, ids[0]), "active")
+
+        second.ctl(*slowly, "--actor-grace", "3s", "--to", ids[1], "--detach")
+        eventually("the drain", lambda: state(third, ids[0]) == "draining")
+        for path in (f"nodes/{ids[0]}/drain", f"nodes/{ids[0]}/uncordon", "placement/rebalance"):
+            equal(path, post(third, f"/v1/{path}", {})[1]["code"], "drain-in-progress")
+        contains("check", third.ctl("cluster", "check", "--no-drains", code=11), "is being drained")
+        cancelled = document(third, "node", "drain-cancel", ids[0], "--uncordon")
+        equal("cancelled", (cancelled["state"], set(outcomes(cancelled))), ("cancelled", names | {"busy"}))
+        equal("state", state(first, ids[0]), "active")
+
+        # A target fails after the plan was made.
+        spawn(first, "o", 4)
+        names = actors(first) - {"busy"}
+        drain = first.ctl(*slowly, "--actor-grace", "1s", "--leave", "--detach").strip()
+        first.ctl("wait", f"op/{drain}", "--for", "progress.total>0")
+        third.process.kill()
+        equal("outcomes", outcomes(document(second, "op", "wait", drain, code=10)),
+              {**dict.fromkeys(names, "moved"), "busy": "failed"})
+        equal("the node stays", (state(first, ids[0]), actors(first)), ("cordoned", {"busy"}))
+        eventually("all others run", lambda: names <= actors(second))
+
+
+def test_drains_at_once_leave_a_member_and_a_failed_source_loses_no_actor(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as nodes:
+        first, second, third = nodes
+        settle(*nodes)
+        threads = [threading.Thread(target=post, args=(node, "/v1/nodes/self/drain", {})) for node in nodes]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
+        eventually("the drains end", lambda: not any(rows(node, "op", "list", "--running")[0] for node in nodes))
+        contains("states", [state(node, own) for node, own in zip(nodes, ids)], "active")
+        for node in nodes:
+            node.ctl("uncordon", "self")
+
+        names = {*spawn(third, "a", 2), "busy", *spawn(third, "n", 4)}
+        spawn_busy(third, "busy")
+        first.ctl("cordon", "self")
+        drain = first.ctl("drain", ids[2], "--concurrency", "1", "--actor-grace", "5m", "--detach", "-y").strip()
+        first.ctl("wait", f"op/{drain}", "--for", "progress.done=2")
+        third.process.kill()
+        eventually("relocation to the active node", lambda: actors(second) == names, CRASH_DETECTION)
+        contains("operation", first.ctl("op", "get", drain, code=6), f"has ended with its node {ids[2]}")
+
+
+def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
+    cluster, ids = trio(folder)
+    with cluster.start(0) as first:
+        names = set(spawn(first.ready(), "n", 120))
+        with cluster.start(1, "--cluster.rebalance-on-join=true") as second:
+            second.ready().ctl("wait", "endpoint", "--for", "ready")
+            equal("when the node is ready", [len(actors(node)) for node in (first, second)], [63, 57])
+            with cluster.start(2) as third:
+                settle(third.ready(), second, first)
+                planned = document(third, "placement", "plan")["detail"]["moves"]
+                equal("plan", collections.Counter(move["to"] for move in planned), {ids[2]: 38})
+                equal("limit", document(third, "placement", "rebalance", "--max-moves", "5")["progress"]["done"], 5)
+                third.ctl("placement", "rebalance", "-y")
+                equal("spread", [len(actors(node)) for node in (first, second, third)], [41, 41, 38])
+
+                first.ctl("drain", "self", "--to", ids[1], "-y")
+                first.ctl("placement", "move", "--from", ids[2], "-y")
+                # Its pin keeps the rebalance busy until the leader is killed.
+                spawn_busy(second, "busy")
+                first.ctl("placement", "pin", "busy", ids[2])
+                equal("start", post(first, "/v1/placement/rebalance", {"concurrency": 1})[0], 202)
+                contains("a second one", post(third, "/v1/placement/rebalance", {})[1]["detail"], f"is running on {ids[0]}")
+                first.send(signal.SIGKILL)
+                resumed = eventually("the next leader continues", lambda: [
+                    each for each in rows(second, "op", "list")[0] if each["by"] == "socket"], CRASH_DETECTION)
+                equal("type", resumed[0]["type"], "placement.rebalance")
+                eventually("spread", lambda: len(actors(third)) >= 57)
+                eventually("each actor runs once", lambda: sorted([*actors(second), *actors(third)]) == sorted(names | {"busy"}))
+
+
+if __name__ == "__main__":
+    daemon.run_tests(globals(), "goakt-drain-")
