@@ -148,7 +148,7 @@ TEST_CASE("a node is registered in Consul as GoAkt does it, and again if the age
   for (const int i : {1, 4}) {
     const httplib::Request& request = server.requests[i];
     CHECK(request.method == "PUT");
-    CHECK(request.path == recorded["target"]);
+    CHECK(request.path == recorded["target"].get<std::string>());
     const Json sent = Json::parse(request.body);
     for (const char* const key : {"ID", "Name", "Tags", "Port", "Address"})
       CHECK(sent[key] == recorded["sent"][key]);

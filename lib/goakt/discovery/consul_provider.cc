@@ -3,10 +3,12 @@
 #include "goakt/base/host_port.h"
 #include "goakt/discovery/internal/cancellation.h"
 #include "goakt/discovery/internal/http_calls.h"
+#include "goakt/discovery/internal/json_members.h"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 namespace goakt::discovery {
@@ -125,20 +127,12 @@ Result<std::vector<std::string>> ConsulProvider::find(Duration timeout) {
     return fail(ErrorCode::connection_lost, "Consul: the response is not a list of services");
   std::vector<std::string> addresses;
   for (const Json& entry : entries) {
-    const Json service = entry.is_object() ? entry.value("Service", Json()) : Json();
-    const Json node = entry.is_object() ? entry.value("Node", Json()) : Json();
-    if (!service.is_object() || !node.is_object()) continue;
-    const auto text = [](const Json& object, const char* key) {
-      const auto found = object.find(key);
-      return found != object.end() && found->is_string() ? found->get<std::string>()
-                                                         : std::string();
-    };
-    std::string host = text(service, "Address");
-    if (host.empty()) host = text(node, "Address");
-    if (host.empty()) continue;
-    const auto port = service.find("Port");
-    const bool has_port = port != service.end() && port->is_number_integer() && *port > 0;
-    addresses.push_back(has_port ? join_host_port(host, port->get<std::int64_t>()) : host);
+    const Json& service = member(entry, "Service");
+    std::string host = text_of(member(service, "Address"));
+    if (host.empty()) host = text_of(member(entry, "Node", "Address"));
+    if (!service.is_object() || host.empty()) continue;
+    const std::int64_t port = integer_of(member(service, "Port"));
+    addresses.push_back(port > 0 ? join_host_port(host, port) : host);
   }
   // Consul omits what the token may not read.
   if (!addresses.empty())

@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/discovery/internal/cancellation.h"
 #include "goakt/discovery/internal/http_calls.h"
+#include "goakt/discovery/internal/json_members.h"
 
 #include <nlohmann/json.hpp>
 
@@ -43,28 +44,15 @@ Result<http::Address> api_address(const std::string& configured) {
                               ":" + port);
 }
 
-// Returns the member of an object, or null.
-const Json& member(const Json& object, const char* name) {
-  static const Json null;
-  if (!object.is_object()) return null;
-  const auto found = object.find(name);
-  return found == object.end() ? null : *found;
-}
-
-std::string text_of(const Json& value) {
-  return value.is_string() ? value.get<std::string>() : std::string();
-}
-
 // Returns the gossip address of a pod, or nothing if it has none or is being deleted.
 std::optional<std::string> address_of(const Json& pod, const std::string& port_name) {
-  const std::string ip = text_of(member(member(pod, "status"), "podIP"));
-  if (ip.empty() || !member(member(pod, "metadata"), "deletionTimestamp").is_null())
-    return std::nullopt;
-  for (const Json& container : member(member(pod, "spec"), "containers"))
+  const std::string ip = text_of(member(pod, "status", "podIP"));
+  if (ip.empty() || !member(pod, "metadata", "deletionTimestamp").is_null()) return std::nullopt;
+  for (const Json& container : member(pod, "spec", "containers"))
     for (const Json& port : member(container, "ports"))
       if (text_of(member(port, "name")) == port_name)
-        if (const Json& number = member(port, "containerPort"); number.is_number_integer())
-          return join_host_port(ip, number.get<std::int64_t>());
+        if (const std::int64_t number = integer_of(member(port, "containerPort")); number > 0)
+          return join_host_port(ip, number);
   return std::nullopt;
 }
 
@@ -161,8 +149,8 @@ Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
     for (const Json& pod : member(list, "items"))
       if (auto address = address_of(pod, options_.port_name))
         addresses.push_back(*std::move(address));
-    version_ = text_of(member(member(list, "metadata"), "resourceVersion"));
-    page = text_of(member(member(list, "metadata"), "continue"));
+    version_ = text_of(member(list, "metadata", "resourceVersion"));
+    page = text_of(member(list, "metadata", "continue"));
   } while (!page.empty());
   return addresses;
 }
