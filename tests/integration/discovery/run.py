@@ -3,6 +3,7 @@
 
 Every wait has a deadline that allows for a busy machine.
 """
+import contextlib
 import http.server
 import importlib.util
 import json
@@ -29,6 +30,8 @@ def load(name, path):
 
 
 clusters = load("clusters", FOLDER / "cluster" / "run.py")
+kube_server, name_server, nats_accounts = (
+    load(name, FOLDER / "discovery" / f"{name}.py") for name in ("kube_server", "name_server", "nats_accounts"))
 Etcd, metric, wait_for_members = clusters.Etcd, clusters.metric, clusters.wait_for_members
 
 
@@ -39,13 +42,29 @@ class Cluster(clusters.Cluster):
         return super().start(number, "--discovery.static.hosts=", *flags, **more)
 
 
+class ListedCluster(Cluster):
+    """Nodes that do not publish themselves: the test lists them in the server while they run."""
+
+    def __init__(self, server, folder, *flags, **process):
+        super().__init__(folder, 3, *flags)
+        self.server, self.process = server, process
+
+    @contextlib.contextmanager
+    def start(self, number):
+        self.server.add(self.gossip[number])
+        with super().start(number, **self.process) as node:
+            yield node
+        self.server.remove(self.gossip[number])
+
+
 class Nats:
     """A NATS server that can be started again at the same port."""
 
-    def __init__(self, password="secret"):
+    def __init__(self, password="secret", flags=()):
         daemon.requires("nats-server", "apt-get install nats-server")
         self.address = f"127.0.0.1:{daemon.free_ports(1)[0]}"
         self.password = password
+        self.flags = flags
         self.process = None
 
     def __enter__(self):
@@ -58,7 +77,7 @@ class Nats:
     def start(self):
         host, port = self.address.split(":")
         user = ["--user", "goakt", "--pass", self.password] if self.password else []
-        self.process = subprocess.Popen(["nats-server", "--addr", host, "--port", port, *user],
+        self.process = subprocess.Popen(["nats-server", "--addr", host, "--port", port, *user, *self.flags],
                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def stop(self):
@@ -70,10 +89,10 @@ def providers(node):
     return json.loads(node.ctl("discovery", "status", "-o", "json"))["items"]
 
 
-def check_three_nodes(cluster, server):
+def check_three_nodes(cluster, server, host="127.0.0.1"):
     """Two nodes start together, the server restarts, a third node joins, and is killed."""
     ids = [cluster.id(number) for number in range(3)]
-    gossip = sorted(f"127.0.0.1:{port}" for port in cluster.gossip[:2])
+    gossip = sorted(f"{host}:{port}" for port in cluster.gossip[:2])
 
     def has(state, node):
         [provider] = providers(node)
@@ -102,6 +121,33 @@ def test_nodes_find_each_other_through_nats(folder):
     with Nats() as server:
         check_three_nodes(Cluster(folder, 3, "--discovery.providers=nats", f"--discovery.nats.servers=nats://{server.address}",
                                   "--discovery.nats.username=goakt", "--discovery.nats.password=secret"), server)
+
+
+def test_a_credentials_file_for_nats_can_be_replaced_while_the_node_runs(folder):
+    folder = pathlib.Path(folder)
+    operator, account, stranger, user = (nats_accounts.Key(folder / f"{number}.key", role) for number, role in enumerate(
+        ("operator", "account", "account", "user")))
+    (folder / "nats.conf").write_text(nats_accounts.server_settings(operator, account), encoding="ascii")
+    file = folder / "node.creds"
+    file.write_text(nats_accounts.credentials(stranger, user), encoding="ascii")
+    with Nats(None, ["-c", folder / "nats.conf"]) as server:
+        cluster = Cluster(folder, 2, "--discovery.providers=nats", f"--discovery.nats.servers=nats://{server.address}",
+                          f"--discovery.nats.credentials={file}", "--cluster.bootstrap-timeout=1s")
+        with cluster.start(0) as first, cluster.start(1) as second:
+            first.ready(), second.ready()
+            eventually("the user is rejected", lambda: "authorization" in providers(first)[0].get("lastError", "").lower())
+            file.write_text(nats_accounts.credentials(account, user), encoding="ascii")
+            wait_for_members(first, [cluster.id(0), cluster.id(1)])
+            equal("the key in the log", user.seed in first.log(), False)
+
+
+def test_nodes_find_each_other_through_dnsmasq(folder):
+    daemon.requires("dnsmasq", "apt-get install dnsmasq-base")
+    if subprocess.run(["unshare", "--mount", "true"], check=False, capture_output=True).returncode != 0:
+        raise daemon.Skipped("the name server of a process cannot be replaced; hint: run as root")
+    with name_server.NameServer(folder) as server:
+        check_three_nodes(ListedCluster(server, folder, "--discovery.providers=dns", f"--discovery.dns.domain={server.SERVICE}",
+                                        preexec_fn=server.use), server, "node.orders.test")
 
 
 def test_nodes_of_one_machine_find_each_other_by_broadcasts(folder):
@@ -189,8 +235,11 @@ class Consul:
         http_port, *others = daemon.free_ports(4)
         self.address = f"127.0.0.1:{http_port}"
         self.command = ["consul", "agent", "-dev", "-bind=127.0.0.1", f"-http-port={http_port}", "-grpc-port=-1",
-                        "-grpc-tls-port=-1", "-dns-port=-1", *(f"-{name}-port={port}" for name, port in zip(
+                        "-dns-port=-1", *(f"-{name}-port={port}" for name, port in zip(
                             ("server", "serf-lan", "serf-wan"), others))]
+        # Consul has this port since 1.14.
+        if "-grpc-tls-port" in subprocess.getoutput("consul agent -help"):
+            self.command.append("-grpc-tls-port=-1")
         self.process = None
 
     def __enter__(self):
@@ -272,6 +321,20 @@ def test_nodes_find_each_other_through_kubernetes(folder):
         cluster = Cluster(folder, 3, *flags)
         ports.extend(cluster.gossip)
         check_three_nodes(cluster, server)
+
+
+def test_nodes_find_each_other_through_kubernetes_itself(folder):
+    daemon.requires("kube-apiserver", "kubernetes.io/releases/download")
+    with Etcd(folder) as etcd, kube_server.KubeServer(folder, etcd) as server:
+        etcd.start()
+        server.start()
+        flags = ("--discovery.providers=kubernetes", f"--discovery.kubernetes.api-server={server.url}",
+                 f"--discovery.kubernetes.account-folder={server.account}", "--discovery.kubernetes.pod-labels=app=orders")
+        with Cluster(server.folder, 1, *flags).start(0) as node:
+            contains("without rights", node.said("discovery fails, trying again")[0]["error"], "403 pods is forbidden")
+        server.allow_discovery()
+        server.add(1, app="payments")
+        check_three_nodes(ListedCluster(server, folder, *flags), server)
 
 
 def test_nodes_find_each_other_through_etcd(folder):
