@@ -11,32 +11,38 @@ import (
 	"github.com/tochemey/goakt/v4/remote"
 )
 
-// startCluster starts three members in this process. Their distributed map keeps the names in
-// memory, one copy of each, as GoAkt does by default.
-func startCluster() []actor.ActorSystem {
-	const size = 3
-	gossip := make([]int, size)
-	seeds := make([]string, size)
-	for i := range size {
-		gossip[i] = workload.FreePort()
-		seeds[i] = fmt.Sprintf("%s:%d", host, gossip[i])
-	}
-	systems := make([]actor.ActorSystem, size)
-	for i := range size {
-		cluster := actor.NewClusterConfig().
-			WithDiscovery(static.NewDiscovery(&static.Config{Hosts: seeds})).
-			WithKinds(&idle{}, &receiver{}).
-			WithDiscoveryPort(gossip[i]).
-			WithPeersPort(workload.FreePort())
-		systems[i] = start(actor.WithRemote(remote.NewConfig(host, workload.FreePort())), actor.WithCluster(cluster))
-	}
+const clusterSize = 3
+
+// startMember starts a member that joins the one with the gossip port seed. The distributed map keeps
+// the names in memory, with GoAkt's default number of copies: one in 4.2.13.
+func startMember(gossip, seed int) actor.ActorSystem {
+	cluster := actor.NewClusterConfig().
+		WithDiscovery(static.NewDiscovery(&static.Config{Hosts: []string{fmt.Sprintf("%s:%d", host, seed)}})).
+		WithKinds(&idle{}, &receiver{}, &counted{}).
+		WithDiscoveryPort(gossip).
+		WithPeersPort(workload.FreePort())
+	return start(actor.WithRemote(remote.NewConfig(host, workload.FreePort())), actor.WithCluster(cluster))
+}
+
+// awaitCluster waits until these members know all others.
+func awaitCluster(systems ...actor.ActorSystem) {
 	for _, system := range systems {
-		for len(must(system.Peers(ctx, timeout))) < size-1 {
+		for len(must(system.Peers(ctx, timeout))) < clusterSize-1 {
 			time.Sleep(10 * time.Millisecond)
 		}
 	}
 	// Names are lost or not found while the members move partitions to each other.
 	time.Sleep(5 * time.Second)
+}
+
+// startCluster starts all members in this process.
+func startCluster() []actor.ActorSystem {
+	seed := workload.FreePort()
+	systems := []actor.ActorSystem{startMember(seed, seed)}
+	for len(systems) < clusterSize {
+		systems = append(systems, startMember(workload.FreePort(), seed))
+	}
+	awaitCluster(systems...)
 	return systems
 }
 

@@ -7,6 +7,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -124,8 +125,17 @@ func spawnMany(run *workload.Run) {
 		func() { workload.Must(system.Stop(ctx)) })
 }
 
+func secondProcess(f *workload.Far, mode string) {
+	var seed, actors int
+	if _, err := fmt.Sscanf(mode, memberMode, &seed, &actors); err == nil {
+		departingMember(f, seed, actors)
+	} else {
+		far(f, mode)
+	}
+}
+
 func main() {
-	workload.Main([]workload.Workload{
+	workload.Main(append([]workload.Workload{
 		{Name: "tell-1-1", Body: tell(1, 1)},
 		{Name: "tell-2-1", Body: tell(2, 1)},
 		{Name: "tell-2-2", Body: tell(2, 2)},
@@ -142,5 +152,5 @@ func main() {
 		{Name: "cluster-spawn", Body: clusterSpawn},
 		{Name: "cluster-lookup", Body: clusterLookup},
 		{Name: "cluster-tell", Body: clusterTell},
-	}, far)
+	}, relocations()...), secondProcess)
 }

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -82,4 +83,28 @@ func (r *Run) ClusterTell(spawn func(counter *Counter), tell func()) {
 		}
 		finished.Wait()
 	})
+}
+
+// Relocate measures for how long actors are gone when their process gets a signal. begin starts that
+// process, and started counts the actors that have started in this one.
+func (r *Run) Relocate(begin func(actors int) *Peer, end os.Signal, started *atomic.Int64) {
+	const limit = 2 * time.Minute
+	actors := r.Count(10_000)
+	departing := begin(actors).command.Process
+	defer departing.Kill()
+	start := time.Now()
+	Must(departing.Signal(end))
+	until := func(count int) float64 {
+		for started.Load() < int64(count) {
+			if time.Since(start) > limit {
+				_ = departing.Kill()
+				Fail(fmt.Sprintf("%d of %d actors run again after %v", started.Load(), actors, limit))
+			}
+			time.Sleep(time.Millisecond)
+		}
+		return time.Since(start).Seconds()
+	}
+	first := until(1)
+	r.Report("", until(actors), "s")
+	r.Report("first", first, "s")
 }
