@@ -59,7 +59,8 @@ def use_each_other(node, go):
     places = {go.asks("spawn", f"placed{i}", "round-robin", event="spawned")["address"].split("/")[2] for i in range(4)}
     equal("nodes that got actors", len(places), 2)
     node.ctl("kill", "theirs", "-y")
-    equal("stopped by goaktd", go.finds("theirs"), "")
+    # GoAkt removes the record after it has responded.
+    eventually("stopped by goaktd", lambda: go.finds("theirs") == "")
     go.asks("stop", "ours")
     contains("stopped by the Go node", node.ctl("get", "ours", code=3), "actor-not-found")
 

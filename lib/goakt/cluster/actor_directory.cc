@@ -163,6 +163,11 @@ std::shared_ptr<ActorDirectory::Names> ActorDirectory::names() const {
   return names_;
 }
 
+std::shared_ptr<Store> ActorDirectory::store() const {
+  const auto names = this->names();
+  return names ? names->options.store : nullptr;
+}
+
 void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));

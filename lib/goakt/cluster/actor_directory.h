@@ -47,6 +47,8 @@ class GOAKT_API ActorDirectory final : public Directory {
   void open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
             std::shared_ptr<Registry> registry, Options options);
   void close();
+  // Returns the store of the options, or null unless the directory is open.
+  std::shared_ptr<Store> store() const;
 
   void claim(const Pid& actor, std::function<void(Status)> done) override;
   void release(std::string_view name) override;

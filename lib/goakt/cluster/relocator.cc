@@ -9,6 +9,7 @@
 #include "goakt/cluster/core/ended_sessions.h"
 #include "goakt/cluster/core/node_lease.h"
 #include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/go_records.h"
 #include "goakt/cluster/internal/pending_call.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/net/connect.h"
@@ -179,31 +180,23 @@ bool Relocator::refuses_connections(const std::string& node) const {
   return !answer && net::is_refused(answer.error());
 }
 
-bool Relocator::write(const std::vector<DepartedGoNodes::Change>& changes) const {
-  std::vector<std::future<Result<StoreWrite>>> writes;
-  for (const DepartedGoNodes::Change& change : changes)
-    writes.push_back(begin_call<StoreWrite>([&](auto done) {
-      if (change.version == 0)
-        options_.store->create(change.key, change.value, {}, std::move(done));
-      else if (change.value.empty())
-        options_.store->remove(change.key, change.version, std::move(done));
-      else
-        options_.store->replace(change.key, change.value, change.version, std::move(done));
-    }));
-  return std::all_of(writes.begin(), writes.end(),
-                     [](auto& write) { return write.get().has_value(); });
-}
-
 bool Relocator::adopt_go_actors(std::vector<StoreEntry>& records,
-                                const std::vector<std::string>& present) {
-  if (!options_.membership->is_leader()) {
-    options_.departed_go_nodes->forget_departed(present);
-    return true;
+                                const std::vector<MemberInfo>& members) {
+  const std::vector<std::string> present = present_nodes(members);
+  const bool has_go_leader = !is_goaktd(members, present.front());
+  if (has_go_leader) options_.departed_go_nodes->forget_departed(present);
+  // Only GoAkt nodes have grains.
+  std::optional<std::vector<StoreEntry>> with_grains;
+  if (!std::ranges::all_of(present, [&](const auto& node) { return is_goaktd(members, node); })) {
+    with_grains = list(kGrainPrefix);
+    if (!with_grains) return false;
+    with_grains->insert(with_grains->end(), records.begin(), records.end());
   }
-  const auto changes =
-      options_.departed_go_nodes->update(records, present, SystemClock::instance().now());
+  const auto changes = options_.departed_go_nodes->update(
+      with_grains ? *with_grains : records, present, SystemClock::instance().now(),
+      has_go_leader ? DepartedGoNodes::kGoLeaderTime : Duration::zero());
   if (changes.empty()) return true;
-  if (!write(changes)) return false;
+  if (!write_changes(*options_.store, changes)) return false;
   auto changed = list(kActorPrefix);
   if (!changed) return false;
   records = *std::move(changed);
@@ -221,7 +214,7 @@ Duration Relocator::look(const std::vector<MemberInfo>& members) {
       !relocation_.is_due(now))
     return std::min(kIdleInterval, next_full_look_ - now);
   auto records = list(kActorPrefix);
-  if (!records || !adopt_go_actors(*records, present)) return kBusyInterval;
+  if (!records || !adopt_go_actors(*records, members)) return kBusyInterval;
   // Again, because an owner's session may have begun after the first list.
   sessions = list(kSessionPrefix);
   if (!sessions) return kBusyInterval;
@@ -283,7 +276,7 @@ std::vector<Relocation::Failure> Relocator::start_on_go_node(const Relocation::B
     if (entry && *entry && (*entry)->value == batch.records[i])
       static_cast<void>(wait_for<StoreWrite>(
           [&](auto done) { options_.store->remove(key, (*entry)->version, std::move(done)); }));
-    answers.push_back(peer.spawn_again(batch.records[i]));
+    answers.push_back(peer.spawn_again(batch.records[i], /*may_run_elsewhere=*/true));
   }
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
     const auto address = answers[i].get();

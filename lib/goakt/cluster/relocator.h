@@ -54,7 +54,8 @@ struct RelocatorOptions {
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
 // failed on other members (Relocation), while this node is the oldest goaktd and the quorum is
 // present. The leader of the cluster can be a GoAkt (Go) node, which then does this for the other
-// nodes of GoAkt. Has a thread of its own. Thread-safe.
+// nodes of GoAkt; what it has left after a minute is done here. Has a thread of its own.
+// Thread-safe.
 class GOAKT_API Relocator {
  public:
   // `system` must outlive it.
@@ -89,7 +90,7 @@ class GOAKT_API Relocator {
   bool is_responsible(const std::vector<MemberInfo>& members) const;
   // Lets the actors of GoAkt nodes that have left be relocated like all others. Returns false if
   // the store has failed.
-  bool adopt_go_actors(std::vector<StoreEntry>& records, const std::vector<std::string>& present);
+  bool adopt_go_actors(std::vector<StoreEntry>& records, const std::vector<MemberInfo>& members);
   // Reads the store, and starts what is missing. Returns when to do that again.
   Duration look(const std::vector<MemberInfo>& members);
   std::optional<std::vector<StoreEntry>> list(std::string_view prefix) const;
@@ -98,8 +99,6 @@ class GOAKT_API Relocator {
                     const std::vector<MemberInfo>& members) const;
   // Returns true if no process runs at the address of the node.
   bool refuses_connections(const std::string& node) const;
-  // Makes all changes. Returns false if one has failed.
-  bool write(const std::vector<DepartedGoNodes::Change>& changes) const;
   // Returns false if no member can start actors now.
   bool start_missing(const std::vector<MemberInfo>& members);
   std::vector<Relocation::Target> find_targets(const std::vector<MemberInfo>& members) const;

@@ -1,8 +1,11 @@
 #include "goakt/node/remoting.h"
 
+#include "goakt/actor/remote.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/type_names.h"
+#include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/core/departed_go_nodes.h"
+#include "goakt/cluster/go_records.h"
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
 #include "goakt/node/audit_log.h"
@@ -172,6 +175,14 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
     options.on_leaving = [nodes = std::move(departed_go_nodes)](const std::string& node,
                                                                 std::vector<std::string> records) {
       nodes->add(node, std::move(records));
+    };
+  if (auto directory = std::static_pointer_cast<cluster::ActorDirectory>(
+          RemoteAccess(system).options().directory))
+    options.release_go_records = [directory](const auto& node, const auto& actors,
+                                             const auto& grains) -> Status {
+      const auto store = directory->store();
+      if (!store) return fail(ErrorCode::cluster_quorum, "this node has not joined the cluster");
+      return cluster::release_go_records(*store, node, actors, grains);
     };
   options.on_change = [&audit_log](const remoting::ChangeRecord& change) {
     write_audit_line(audit_log, change);

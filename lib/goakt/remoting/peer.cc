@@ -177,7 +177,8 @@ std::future<Status> Peer::forget_names(const std::vector<std::string>& names) co
                     });
 }
 
-std::future<Result<std::string>> Peer::spawn_again(const std::string& record) const {
+std::future<Result<std::string>> Peer::spawn_again(const std::string& record,
+                                                   bool may_run_elsewhere) const {
   internalpb::Actor actor;
   actor.ParseFromString(record);
   RemoteSpawnRequest request;
@@ -194,6 +195,19 @@ std::future<Result<std::string>> Peer::spawn_again(const std::string& record) co
   if (actor.has_supervisor()) *request.mutable_supervisor() = actor.supervisor();
   if (actor.has_reentrancy()) *request.mutable_reentrancy() = actor.reentrancy();
   if (actor.has_init_timeout()) *request.mutable_init_timeout() = actor.init_timeout();
+  if (actor.has_singleton() && may_run_elsewhere) {
+    // GoAkt passes a singleton on to the oldest member, which may lack the kind, and 4.2.13 allows
+    // one of each kind. Then it is better to have an ordinary actor than none.
+    RemoteSpawnRequest singleton = request;
+    *singleton.mutable_singleton() = actor.singleton();
+    return std::async(std::launch::deferred,
+                      [peer = *this, singleton, request]() -> Result<std::string> {
+                        RemoteSpawnResponse response;
+                        if (!peer.call(singleton, response))
+                          GOAKT_CHECK(peer.call(request, response));
+                        return response.address();
+                      });
+  }
   return convert_later<RemoteSpawnResponse>(
       client_.send(host_, port_, request, timeout_),
       [](const auto& response) { return response.address(); });

@@ -109,8 +109,10 @@ class GOAKT_API Peer {
 
   // Lets a GoAkt (Go) member start an actor of a node that has left, from its encoded record.
   // Returns the new address. The store must not have a record of the name. Does not block: get() of
-  // the result does.
-  [[nodiscard]] std::future<Result<std::string>> spawn_again(const std::string& record) const;
+  // the result does. GoAkt chooses the member of a singleton itself, so a singleton remains one
+  // only with `may_run_elsewhere`.
+  [[nodiscard]] std::future<Result<std::string>> spawn_again(const std::string& record,
+                                                             bool may_run_elsewhere = false) const;
 
   // A node of the cluster that is about to leave.
   struct LeavingNode {

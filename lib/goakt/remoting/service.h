@@ -48,6 +48,11 @@ struct ServiceOptions {
   // relocatable actors. `node` is HOST:PORT of its remoting. Thread-safe. Empty: this node cannot
   // relocate actors.
   std::function<void(const std::string& node, std::vector<std::string> records)> on_leaving = {};
+  // Called before this node starts actors of a GoAkt node that has left, to free their names. Gets
+  // their encoded records, and the ids of that node's grains. May block. Thread-safe.
+  std::function<Status(const std::string& node, const std::vector<std::string>& actors,
+                       const std::vector<std::string>& grains)>
+      release_go_records = {};
   // Null: this node always accepts actors, and moves none on request.
   std::shared_ptr<PlacementHandler> placement = {};
   // Creates the context of a message from its headers; an error rejects the request. Corresponds to

@@ -81,20 +81,26 @@ func (*Watcher) Receive(ctx *actor.ReceiveContext) {
 }
 
 type node struct {
-	system  actor.ActorSystem
-	echo    *actor.PID
-	watcher *actor.PID
+	system    actor.ActorSystem
+	echo      *actor.PID
+	watcher   *actor.PID
+	requester *actor.PID
+	grains    map[string]*actor.GrainIdentity
 }
 
 // A command about an actor that is found by its name in the cluster.
 func (n *node) doInCluster(ctx context.Context, command, name, text string) error {
 	switch command {
 	case "lookup":
-		address := ""
+		address, incarnation, singleton := "", "", false
 		if pid, err := n.system.ActorOf(ctx, name); err == nil {
-			address = pid.ID()
+			address, singleton = pid.ID(), pid.IsLocal() && pid.IsSingleton()
+			// GoAkt 4.2.13 has no incarnations.
+			if newer, ok := any(pid).(interface{ IncarnationID() string }); ok {
+				incarnation = newer.IncarnationID()
+			}
 		}
-		say("found", "address", address)
+		say("found", "address", address, "incarnation", incarnation, "singleton", strconv.FormatBool(singleton))
 		return nil
 	case "list":
 		pids, err := n.system.Actors(ctx, patience)
@@ -110,7 +116,11 @@ func (n *node) doInCluster(ctx context.Context, command, name, text string) erro
 		if text == "round-robin" {
 			place = actor.RoundRobin
 		}
-		pid, err := n.system.SpawnOn(ctx, name, &Echo{}, actor.WithPlacement(place), actor.WithLongLived())
+		var kind actor.Actor = &Echo{}
+		if text == "watcher" {
+			kind = &Watcher{}
+		}
+		pid, err := n.system.SpawnOn(ctx, name, kind, actor.WithPlacement(place), actor.WithLongLived())
 		if err == nil {
 			say("spawned", "address", pid.ID())
 		}
@@ -120,6 +130,10 @@ func (n *node) doInCluster(ctx context.Context, command, name, text string) erro
 	case "ask":
 		answer, err := n.echo.SendSync(ctx, name, wrapperspb.String(text), patience)
 		return sayAnswer(answer, err)
+	case "request":
+		return n.request(ctx, name, text)
+	case "grain":
+		return n.askGrain(ctx, name, text)
 	case "stop":
 		return n.system.Kill(ctx, name)
 	case "restart":
@@ -259,8 +273,10 @@ func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
 	gossip, _ := strconv.Atoi(words[0])
 	peers, _ := strconv.Atoi(words[1])
-	return actor.WithCluster(actor.NewClusterConfig().WithKinds(&Echo{}).WithDiscoveryPort(gossip).WithPeersPort(peers).
-		WithDiscovery(providerOf(system, gossip, words[2:])))
+	return actor.WithCluster(actor.NewClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}).
+		// GoAkt panics at its start if a busy machine exceeds the default of one second.
+		WithReadTimeout(patience / 3).
+		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(providerOf(system, gossip, words[2:])))
 }
 
 func start(name, compression, cluster string, port int) (*node, error) {
@@ -292,7 +308,7 @@ func start(name, compression, cluster string, port int) (*node, error) {
 	if err := system.Start(ctx); err != nil {
 		return nil, err
 	}
-	n := &node{system: system}
+	n := &node{system: system, grains: map[string]*actor.GrainIdentity{}}
 	if err := system.Register(ctx, &Echo{}); err != nil {
 		return nil, err
 	}

@@ -25,7 +25,8 @@ class Echo final : public goakt::Actor {
     if (message.value() == "fail") return ctx.err(goakt::Error::user("interop.Failed", "as told"));
     if (ctx.is_ask()) return ctx.response(text("re:" + message.value()));
     heard_ += (heard_.empty() ? "" : " ") + message.value();
-    if (message.value() == "ping") ctx.tell(ctx.sender(), text("pong"));
+    if (message.value().starts_with("ping"))
+      ctx.tell(ctx.sender(), text("pong" + message.value().substr(4)));
   }
 
   StringValue heard(const Empty&) { return text(heard_); }

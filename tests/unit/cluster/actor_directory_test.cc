@@ -76,6 +76,24 @@ TEST_CASE("an actor that has stopped does not exist, although its name has not b
   CHECK(found.error().is(ErrorCode::actor_not_found));
 }
 
+TEST_CASE("a name that does not exist fails without waiting for actors that are being relocated") {
+  Member member;
+  const ActorRecord moving{.address = *Address::parse("goakt://sys@10.0.0.9:1/moving"),
+                           .kind = "kind",
+                           .owner = {.node = "10.0.0.9:1", .birthdate = 1},
+                           .relocatable = true};
+  member.store.create("actors::moving", moving.encode(), {}, [](const auto&) {});
+  member.registry->resolve("moving", [](const Result<Address>& found) {
+    CHECK((!found && found.error().is(ErrorCode::relocation_in_progress)));
+  });
+  // The store responds before a call returns, so only a retry could delay the result.
+  bool has_failed = false;
+  member.directory.resolve("never", [&](const Result<Pid>& found) {
+    has_failed = !found && found.error().is(ErrorCode::actor_not_found);
+  });
+  CHECK(has_failed);
+}
+
 TEST_CASE("a timeout of the store is not reported as one of the actor") {
   Error error = explain_store_error(Error(ErrorCode::request_timeout));
   CHECK(error.is(ErrorCode::cluster_quorum));

@@ -89,6 +89,17 @@ TEST_CASE("the actors that a Go node has sent before it left are written once it
   CHECK(nodes.update({}, {kOther}, TimePoint(1h)).empty());
 }
 
+TEST_CASE("what a Go leader has not relocated is changed after a minute") {
+  DepartedGoNodes nodes;
+  const std::vector<StoreEntry> records = {entry("a", record("a", true))};
+  const Duration delay = DepartedGoNodes::kGoLeaderTime;
+  CHECK(nodes.update(records, {kGo, kOther}, TimePoint(1h), delay).empty());
+  CHECK(nodes.update(records, {kOther}, TimePoint(1h), delay).empty());
+  CHECK(nodes.update(records, {kOther}, TimePoint(1h) + 59s, delay).empty());
+  CHECK(nodes.is_waiting());
+  CHECK(nodes.update(records, {kOther}, TimePoint(1h) + 60s, delay).size() == 1);
+}
+
 TEST_CASE("members that do not lead forget the actors of a Go node when it has left") {
   DepartedGoNodes nodes;
   nodes.add(kGo, {record("a", true)});

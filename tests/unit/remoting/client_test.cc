@@ -5,8 +5,11 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
+#include "goakt/remoting/peer.h"
 #include "goakt/remoting/server.h"
 #include "goakt/remoting/socket_dialer.h"
+#include "goakt/wire/batch.h"
+#include "goakt/wire/sentinel.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
 
@@ -137,6 +140,65 @@ bool is_watched(const Pid& pid) {
 }
 
 }  // namespace
+
+TEST_CASE("an asynchronous request gets the reply or the error as a message") {
+  Journal replies;
+  Fixture f;
+  // The first node stands in for one of GoAkt.
+  f.a.service->handlers().set(std::string(wire::kTellType), [&](const Request& request,
+                                                                Responder responder) {
+    wire::Batch batch;
+    CHECK(wire::parse_tell(request.body, batch));
+    for (const wire::RemoteMessage& told : batch.messages) {
+      CHECK(told.receiver == f.a.scribe.path());
+      const auto reply = std::get<wire::AsyncResponse>(wire::parse_sentinel(told.payload).value());
+      const auto* text = reply.message.as<StringValue>();
+      replies.write(reply.correlation_id + "=" + (text != nullptr ? text->value() : reply.error));
+    }
+    responder.send(net::Bytes::own(frame_of(internalpb::RemoteTellResponse())));
+  });
+  SessionConnection connection;
+  const auto session = f.b.service->open(connection.transport());
+  const auto send = [&](const std::string& name, const std::string& text) {
+    const std::size_t before = replies.count();
+    const auto payload =
+        wire::encode(wire::AsyncRequest{std::to_string(before), wire::ReplyKind::actor,
+                                        f.a.scribe.path(), Message::of(words(text))});
+    wire::Buffer frame;
+    wire::BatchWriter writer(frame, wire::kTellType);
+    REQUIRE(writer.add({}, f.a.pid(9002, name).path(), *payload));
+    REQUIRE(writer.finish({}));
+    connection.receive(*session, std::string(frame.view()));
+    REQUIRE(eventually([&] { return replies.count() > before; }));
+  };
+  send("scribe", "hi");
+  send("scribe", "fail");
+  send("ghost", "hi");
+  CHECK(replies.read() == "0=re:hi 1=not enough 2=address not found");
+}
+
+TEST_CASE("a singleton is started again as a singleton, or else as an ordinary actor") {
+  Journal requests;
+  Fixture f;
+  f.b.service->handlers().set(
+      "internalpb.RemoteSpawnRequest", [&](const Request& request, Responder responder) {
+        internalpb::RemoteSpawnRequest spawn;
+        CHECK(spawn.ParseFromString(std::string(request.body)));
+        requests.write(spawn.actor_name() + (spawn.has_singleton() ? ":singleton" : ":ordinary"));
+        if (spawn.has_singleton() && spawn.actor_name() == "second")
+          return responder.fail({wire::RemoteCode::already_exists, "singleton already exists"});
+        responder.send(net::Bytes::own(frame_of(internalpb::RemoteSpawnResponse())));
+      });
+  for (const std::string name : {"first", "second"}) {
+    internalpb::Actor record;
+    record.set_address("goakt://sys@10.0.0.9:1/" + name);
+    record.mutable_singleton();
+    CHECK(Peer(*f.a.client, "127.0.0.1", 9002, kTimeout)
+              .spawn_again(record.SerializeAsString(), true)
+              .get());
+  }
+  CHECK(requests.read() == "first:singleton second:singleton second:ordinary");
+}
 
 TEST_CASE("tells to a remote actor arrive in order") {
   Fixture f;

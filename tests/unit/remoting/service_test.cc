@@ -9,6 +9,7 @@
 
 #include <future>
 #include <internal/cluster.pb.h>
+#include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 #include <stdexcept>
 #include <thread>
@@ -308,6 +309,32 @@ TEST_CASE("a member of a cluster knows the actors of all nodes") {
   CHECK(f.error_of(frame_of(named<Lookup>("office/desk"))) ==
         "1 (actor address=" + f.at("office/desk") + ") address not found");
   CHECK(f.error_of(frame_of(named<Lookup>("slow"))).ends_with("request timed out"));
+}
+
+TEST_CASE("the records of a Go node are released before its actors are relocated") {
+  internalpb::RelocateBatchRequest batch;
+  batch.set_departed_node("10.0.0.9:1");
+  internalpb::Actor& actor = *batch.add_actors();
+  actor.set_address("goakt://sys@10.0.0.9:1/a");
+  actor.set_relocatable(true);
+  batch.add_actors()->set_owner_birthdate(1);
+  batch.add_grains()->mutable_grain_id()->set_value("kind/g");
+  Journal calls;
+  ServiceOptions options;
+  options.kinds = [] { return std::vector<std::string>(); };
+  options.make_actor = [&](std::string_view, SpawnOptions&) -> Result<internal::ActorRecipe> {
+    calls.write("spawn");
+    return fail(ErrorCode::type_not_registered);
+  };
+  options.release_go_records = [&](const auto& node, const auto& actors, const auto& grains) {
+    calls.write(node + " " + std::to_string(actors.size()) + " " + grains.at(0));
+    return Status();
+  };
+  Fixture f(std::move(options));
+  const auto response = f.call<internalpb::RelocateBatchResponse>(batch);
+  CHECK(calls.read() == "10.0.0.9:1 1 kind/g spawn");
+  REQUIRE(response.failures_size() == 1);
+  CHECK(response.failures(0).id() == "a");
 }
 
 TEST_CASE("a member of a cluster tells others its load and its kinds") {

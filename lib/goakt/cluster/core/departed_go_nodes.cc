@@ -1,8 +1,10 @@
 #include "goakt/cluster/core/departed_go_nodes.h"
 
+#include "goakt/base/host_port.h"
 #include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/core/registry.h"
 
+#include <internal/grain.pb.h>
 #include <utility>
 
 namespace goakt::cluster {
@@ -26,6 +28,25 @@ std::string with_ended_session(ActorRecord record) {
 
 }  // namespace
 
+std::optional<std::string> DepartedGoNodes::owner_of(const StoreEntry& entry) {
+  if (entry.key.starts_with(kGrainPrefix)) {
+    internalpb::Grain grain;
+    if (!grain.ParseFromString(entry.value) || grain.host().empty()) return std::nullopt;
+    return join_host_port(grain.host(), grain.port());
+  }
+  const auto record = ActorRecord::decode(entry.value);
+  if (!record || record->owner.birthdate != 0) return std::nullopt;
+  return record->owner.node;
+}
+
+DepartedGoNodes::Change DepartedGoNodes::release(const StoreEntry& entry) {
+  auto record =
+      entry.key.starts_with(kActorPrefix) ? ActorRecord::decode(entry.value) : std::nullopt;
+  // GoAkt would keep the names of other actors for ever.
+  const bool is_kept = record && record->relocatable;
+  return {entry.key, is_kept ? with_ended_session(*std::move(record)) : "", entry.version};
+}
+
 void DepartedGoNodes::add(const std::string& node, std::vector<std::string> records) {
   MutexLock lock(mutex_);
   if (leaving_.size() >= kMaxLeaving) leaving_.clear();
@@ -33,8 +54,8 @@ void DepartedGoNodes::add(const std::string& node, std::vector<std::string> reco
 }
 
 std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
-    const std::vector<StoreEntry>& records, const std::vector<std::string>& present,
-    TimePoint now) {
+    const std::vector<StoreEntry>& records, const std::vector<std::string>& present, TimePoint now,
+    Duration delay) {
   MutexLock lock(mutex_);
   std::unordered_set<std::string> members(present.begin(), present.end());
   for (const std::string& node : present_)
@@ -44,20 +65,15 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
 
   is_waiting_ = false;
   std::vector<Change> changes;
-  // The node that has each name.
-  std::unordered_map<std::string_view, std::string> owners;
+  std::unordered_map<std::string_view, std::string_view> values;
   for (const StoreEntry& entry : records) {
-    auto record = ActorRecord::decode(entry.value);
-    if (!record) continue;
-    owners.emplace(entry.key, record->owner.node);
-    if (record->owner.birthdate != 0 || present_.contains(record->owner.node)) continue;
-    if (now - absent_.try_emplace(record->owner.node, now).first->second < kPatience) {
+    values.emplace(entry.key, entry.value);
+    const auto owner = owner_of(entry);
+    if (!owner || present_.contains(*owner)) continue;
+    if (now - absent_.try_emplace(*owner, now).first->second < kPatience + delay)
       is_waiting_ = true;
-      continue;
-    }
-    // GoAkt keeps the names of other actors for ever.
-    std::string value = record->relocatable ? with_ended_session(*std::move(record)) : "";
-    changes.push_back({entry.key, std::move(value), entry.version});
+    else
+      changes.push_back(release(entry));
   }
   for (auto& [node, actors] : leaving_) {
     if (present_.contains(node)) continue;
@@ -66,8 +82,10 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
       auto record = ActorRecord::decode(actor);
       if (!record) return true;
       std::string key = std::string(kActorPrefix) + std::string(record->address.name());
-      const auto owner = owners.find(key);
-      if (owner != owners.end()) return owner->second != departed;
+      if (const auto value = values.find(key); value != values.end()) {
+        const auto stored = ActorRecord::decode(value->second);
+        return !stored || stored->owner.node != departed;
+      }
       changes.push_back({std::move(key), with_ended_session(*std::move(record))});
       return false;
     });

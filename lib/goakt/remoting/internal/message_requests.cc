@@ -2,6 +2,7 @@
 #include "goakt/base/address.h"
 #include "goakt/message/context.h"
 #include "goakt/remoting/internal/ask_batch.h"
+#include "goakt/remoting/internal/async_request.h"
 #include "goakt/remoting/internal/local_node.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/wire/batch.h"
@@ -56,7 +57,6 @@ class TellBatchDelivery {
       if (!own) return dead_letter(remote, *message, own.error().message);
       context = *std::move(own);
     }
-    if (context) message = std::move(*message).with_context(std::move(context));
     // Consecutive messages often have the same receiver and sender.
     if (remote.receiver != receiver_name_) {
       const auto found = node_.find_receiver(remote.receiver);
@@ -64,6 +64,10 @@ class TellBatchDelivery {
       receiver_ = found.pid;
       receiver_name_ = remote.receiver;
     }
+    if (auto* request = message->as<wire::AsyncRequest>())
+      return answer_async_request(node_, receiver_, std::move(*request), std::move(context)) ||
+             dead_letter(remote, *message, "asynchronous requests must come from remote actors");
+    if (context) message = std::move(*message).with_context(std::move(context));
     if (auto* ended = message->as<Terminated>()) {
       for (const wire::Header& header : headers)
         if (header.key == kMovedToHeader) ended->moved_to = header.value;

@@ -16,7 +16,9 @@ Result<Message> runtime_message(wire::Sentinel sentinel) {
                                      std::chrono::time_point_cast<WallTime::duration>(ended->at));
   if (std::holds_alternative<wire::DeliveryCommand>(sentinel))
     return fail(ErrorCode::invalid_message, "reliable delivery is not supported by this node");
-  return fail(ErrorCode::invalid_message, "asynchronous requests are not supported by this node");
+  if (auto* request = std::get_if<wire::AsyncRequest>(&sentinel))
+    return Message::make<wire::AsyncRequest>(std::move(*request));
+  return fail(ErrorCode::invalid_message, "this node has not sent an asynchronous request");
 }
 
 }  // namespace

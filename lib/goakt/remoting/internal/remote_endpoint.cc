@@ -48,6 +48,7 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
     GOAKT_TRY(Address actor, Address::parse(ended->path));
     return wire::encode(wire::Terminated{std::move(actor), ended->terminated_at});
   }
+  if (const auto* response = message.as<wire::AsyncResponse>()) return wire::encode(*response);
   return serializers.encode(message);
 }
 

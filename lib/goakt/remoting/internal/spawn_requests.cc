@@ -153,7 +153,21 @@ RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node,
   return PreparedSpawn{*std::move(recipe), std::move(options)};
 }
 
-RelocateBatchResponse relocate(const LocalNode& node, const RelocateBatchRequest& query) {
+// The names of a goaktd are free when its session has ended. GoAkt nodes have no sessions.
+Status release_go_records(const LocalNode& node, const RelocateBatchRequest& query) {
+  std::vector<std::string> actors;
+  std::vector<std::string> grains;
+  for (const internalpb::Actor& record : query.actors())
+    if (record.owner_birthdate() == 0) actors.push_back(record.SerializeAsString());
+  for (const Grain& grain : query.grains()) grains.push_back(grain.grain_id().value());
+  if (!node.options.release_go_records || (actors.empty() && grains.empty())) return {};
+  return node.options.release_go_records(query.departed_node(), actors, grains);
+}
+
+RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
+                                              const RelocateBatchRequest& query) {
+  if (const Status released = release_go_records(node, query); !released)
+    return reject(RemoteCode::unavailable, released.error());
   RelocateBatchResponse response;
   const auto refuse = [&](std::string id, bool is_grain, std::string reason) {
     RelocationFailure& failure = *response.add_failures();
@@ -192,8 +206,9 @@ RelocateBatchResponse relocate(const LocalNode& node, const RelocateBatchRequest
       refuse(names[i], false, spawned[i].error().message());
   }
   for (const Grain& grain : query.grains())
-    refuse(grain.grain_id().value(), true,
-           std::string(error_text(ErrorCode::grain_not_registered)));
+    if (grain.eager_relocation())
+      refuse(grain.grain_id().value(), true,
+             std::string(error_text(ErrorCode::grain_not_registered)));
   return response;
 }
 
@@ -209,8 +224,7 @@ void add_spawn_requests(Handlers& handlers, LocalNode& node) {
           return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
         // A GoAkt leader tries other members after an error, but not for failed items.
         if (is_cordoned(node)) return cordoned();
-        return BlockingWork<RelocateBatchResponse>(
-            [&node, q] { return RequestResult<RelocateBatchResponse>(relocate(node, q)); });
+        return BlockingWork<RelocateBatchResponse>([&node, q] { return relocate(node, q); });
       });
   handle_change<RemoteSpawnRequest, RemoteSpawnResponse>(
       handlers, node, "spawn",

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/core/departed_go_nodes.h"
+
+#include <string>
+#include <vector>
+
+// Writes to the records of GoAkt (Go) nodes that have left. The functions block until the store has
+// responded, and return its first error.
+namespace goakt::cluster {
+
+class Store;
+
+// Makes each change, unless its entry has changed since it was read.
+GOAKT_API Status write_changes(Store& store, const std::vector<DepartedGoNodes::Change>& changes);
+
+// For a batch that a Go leader has sent: the encoded records of actors, and the ids of grains, of
+// the node `departed`, HOST:PORT of its remoting. The actors get a session that has ended, so this
+// node can claim their names, and Relocator finds another member for those that it cannot run. The
+// records of the grains are removed, so their next message activates them on a Go node. Records
+// that name another node by now remain.
+GOAKT_API Status release_go_records(Store& store, const std::string& departed,
+                                    const std::vector<std::string>& actors,
+                                    const std::vector<std::string>& grains);
+
+}  // namespace goakt::cluster

@@ -1,0 +1,65 @@
+#include "goakt/remoting/internal/async_request.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/remoting/internal/local_node.h"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace goakt::remoting {
+
+namespace {
+
+// Is owned by its ask, and deletes itself when that has ended.
+class AsyncResponder final : public RemoteAskHandler {
+ public:
+  AsyncResponder(LocalNode& node, const Pid& requester, std::string correlation_id)
+      : node_(node.shared_from_this()),
+        requester_(requester),
+        correlation_id_(std::move(correlation_id)) {}
+
+  void on_started(std::uint64_t origin) override { node_->ask_opened(*this, origin); }
+
+  void on_reply(Result<Message> reply) override {
+    const std::unique_ptr<AsyncResponder> self(this);
+    node_->ask_closed(*this);
+    if (!node_->check_enabled()) return;
+    // A reply that cannot be encoded becomes an error, too.
+    const Status sent = reply ? send(*std::move(reply), {}) : unexpected(std::move(reply).error());
+    if (!sent) static_cast<void>(send(Message(), sent.error().message()));
+  }
+
+ private:
+  Status send(Message reply, std::string error) const {
+    return requester_.tell(Message::make<wire::AsyncResponse>(
+        wire::AsyncResponse{correlation_id_, std::move(reply), std::move(error)}));
+  }
+
+  const std::shared_ptr<LocalNode> node_;
+  const Pid requester_;
+  const std::string correlation_id_;
+};
+
+}  // namespace
+
+bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncRequest request,
+                          ContextRef context) {
+  if (request.reply_kind != wire::ReplyKind::actor) return false;
+  const Pid requester = node.sender(request.reply_to);
+  if (!requester || requester.is_local()) return false;
+  auto* const responder = new AsyncResponder(node, requester, std::move(request.correlation_id));
+  if (!receiver) {
+    responder->on_reply(fail(ErrorCode::address_not_found));
+    return true;
+  }
+  if (context) request.message = std::move(request.message).with_context(std::move(context));
+  const TimePoint limit =
+      time_after(node.runtime.clock().now(), node.runtime.options().ask_timeout);
+  node.runtime.ask(receiver, std::move(request.message), requester, limit, *responder);
+  return true;
+}
+
+}  // namespace goakt::remoting

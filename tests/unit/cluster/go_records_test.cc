@@ -1,0 +1,75 @@
+#include "goakt/cluster/go_records.h"
+
+#include "goakt/cluster/core/actor_record.h"
+#include "goakt/cluster/core/memory_store.h"
+#include "goakt/cluster/core/registry.h"
+
+#include <doctest/doctest.h>
+
+#include <internal/grain.pb.h>
+#include <string>
+#include <vector>
+
+namespace go_records_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+
+namespace {
+
+ActorRecord actor(const std::string& host, const std::string& name) {
+  return {.address = *Address::parse("goakt://sys@" + host + ":1/" + name),
+          .kind = "main.echo",
+          .relocatable = true};
+}
+
+std::string grain_on(const std::string& host) {
+  internalpb::Grain grain;
+  grain.set_host(host);
+  grain.set_port(1);
+  return grain.SerializeAsString();
+}
+
+}  // namespace
+
+TEST_CASE("the names in a batch of a Go leader are freed, unless another node has them") {
+  FakeClock clock;
+  MemoryStore store(clock);
+  const auto put = [&](const std::string& key, const std::string& value) {
+    store.create(key, value, {}, [](const auto& written) { REQUIRE(written); });
+  };
+  put("actors::crashed", actor("gone", "crashed").encode());
+  put("actors::moved", actor("other", "moved").encode());
+  put("grains::kind/crashed", grain_on("gone"));
+  put("grains::kind/moved", grain_on("other"));
+  const auto registry =
+      Registry::create(store, clock, {.node = "here:1", .birthdate = clock.wall()});
+  registry->start([](const Status& started) { REQUIRE(started); });
+  const auto claims = [&](const std::string& name) {
+    bool is_claimed = false;
+    registry->claim(actor("here", name), [&](const Status& s) { is_claimed = s.has_value(); });
+    return is_claimed;
+  };
+  CHECK_FALSE(claims("crashed"));
+
+  std::vector<std::string> batch;
+  for (const char* name : {"crashed", "moved", "left"})
+    batch.push_back(actor("gone", name).encode());
+  batch.emplace_back("garbage");
+  CHECK(release_go_records(store, "gone:1", batch, {"kind/crashed", "kind/moved", "kind/left"}));
+  CHECK(claims("crashed"));
+  CHECK_FALSE(claims("moved"));
+  // An actor that this node does not start is not forgotten.
+  bool is_awaited = false;
+  registry->resolve("left", [&](const Result<Address>& found) {
+    is_awaited = !found && found.error().is(ErrorCode::relocation_in_progress);
+  });
+  CHECK(is_awaited);
+  std::vector<StoreEntry> grains;
+  store.list("grains::", [&](const auto& listed) { grains = *listed; });
+  registry->close();
+  REQUIRE(grains.size() == 1);
+  CHECK(grains[0].key == "grains::kind/moved");
+}
+
+}  // namespace go_records_test
