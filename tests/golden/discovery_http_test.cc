@@ -168,7 +168,7 @@ TEST_CASE("the nodes that Consul lists are found") {
   RecordedServer server({two, v6});
   const auto provider = consul(server, "127.0.0.1:17947");
   CHECK(*provider->find(kTimeout) == Texts{"127.0.0.1:17946", "127.0.0.1:17947"});
-  CHECK(server.requests.back().target == two["target"]);
+  CHECK(server.requests.back().target == two["target"].get<std::string>());
   CHECK(*provider->find(kTimeout) == Texts{"[::1]:17946"});
 }
 
