@@ -57,20 +57,35 @@ def is_included_first(header):
     return first is not None and header.endswith(first.group(1))
 
 
-def commands(build):
-    """{file of the project: (flags, folder)}; a header takes the flags of a source of its folder."""
+def compilations(build):
+    """Yields each entry of compile_commands.json with the sources of the project that it compiles."""
     with open(os.path.join(build, "compile_commands.json"), encoding="utf-8") as file:
         entries = json.load(file)
-    found, by_folder = {}, {}
     for entry in entries:
         sources = [entry["file"]]
         if "/Unity/" in entry["file"]:
             with open(entry["file"], encoding="utf-8") as unity:
                 sources = INCLUDE.findall(unity.read())
-        for source in sources:
-            name = os.path.relpath(source, ROOT)
-            if name.startswith(("..", "build")):
-                continue
+        names = (os.path.relpath(source, ROOT) for source in sources)
+        yield entry, [name for name in names if not name.startswith(("..", "build"))]
+
+
+def lock_commands(build, pattern):
+    """The analysis is about single functions, so it finds the same in a unity file, and much sooner."""
+    found, seen = {}, set()
+    for entry, names in compilations(build):
+        wanted = {name for name in names if name.startswith("lib/") and re.search(pattern, name)}
+        if not wanted <= seen:
+            seen |= wanted
+            found[entry["file"]] = (with_clang(flags(entry)), entry["directory"])
+    return found
+
+
+def commands(build, pattern):
+    """{file of the project: (flags, folder)}; a header takes the flags of a source of its folder."""
+    found, by_folder = {}, {}
+    for entry, names in compilations(build):
+        for name in names:
             found.setdefault(name, (flags(entry), entry["directory"]))
             by_folder.setdefault(os.path.dirname(name), found[name])
     for header in project_files(".h"):
@@ -81,7 +96,7 @@ def commands(build):
             folder = os.path.dirname(folder)
         if folder:
             found[header] = by_folder[folder]
-    return found
+    return {name: command for name, command in found.items() if re.search(pattern, name)}
 
 
 def compile_alone(name, command):
@@ -99,11 +114,7 @@ def main():
     parser.add_argument("pattern", nargs="?", default="", help="regular expression for file names")
     parser.add_argument("--locks", action="store_true", help="clang's thread-safety analysis")
     options = parser.parse_args()
-    files = {name: command for name, command in commands(os.path.abspath(options.build)).items()
-             if re.search(options.pattern, name)}
-    if options.locks:
-        files = {name: (with_clang(words), folder) for name, (words, folder) in files.items()
-                 if name.startswith("lib/") and name.endswith(".cc")}
+    files = (lock_commands if options.locks else commands)(os.path.abspath(options.build), options.pattern)
     if not files:
         sys.exit("no file of the project is compiled in that build")
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
