@@ -24,7 +24,8 @@ using ActorSnapshot = std::optional<std::string>;
 // What an actor brings along from its former node.
 struct Arrival {
   ActorSnapshot snapshot = {};
-  // For the Directory: the store of names, and the version of the record that the actor replaces.
+  // For the Directory: the record that the actor replaces, its store, and its version there.
+  std::string record = {};
   std::string store = {};
   std::uint64_t version = 0;
 };

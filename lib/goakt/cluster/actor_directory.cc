@@ -183,8 +183,11 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
     done(unexpected(explain_store_error(std::move(claimed).error())));
   };
   if (const Arrival* arrival = arrival_of(actor))
-    names->resolver().registry().take_over({std::move(record), arrival->store, arrival->version},
-                                           std::move(on_claimed));
+    names->resolver().registry().take_over(
+        std::move(record),
+        {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
+         arrival->version},
+        std::move(on_claimed));
   else
     names->resolver().registry().claim(std::move(record), std::move(on_claimed));
 }
@@ -195,6 +198,8 @@ void ActorDirectory::release(std::string_view name) {
   const NameResolver& resolver = names->resolver();
   if (auto offered = names->take_offer(name))
     resolver.registry().offer(std::string(name), std::move(offered));
+  else if (resolver.runtime().is_starting(name))
+    resolver.registry().give_back(std::string(name));
   else if (resolver.runtime().system().is_running())
     resolver.registry().release(std::string(name));
   else

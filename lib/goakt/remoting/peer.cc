@@ -149,7 +149,7 @@ Result<std::vector<Status>> Peer::take_over(const std::string& source,
   request.set_departed_node(source);
   for (const Moving& actor : actors) {
     MovingActor& moving = *request.add_moving();
-    moving.mutable_record()->ParseFromString(actor.record);
+    moving.mutable_record()->ParseFromString(actor.arrival.record);
     moving.set_store(actor.arrival.store);
     moving.set_version(actor.arrival.version);
     if (actor.arrival.snapshot) moving.set_snapshot(*actor.arrival.snapshot);

@@ -96,8 +96,7 @@ class GOAKT_API Peer {
   // An actor that this node has stopped so that a member continues it.
   struct Moving {
     std::string name;
-    std::string record;  // an encoded internalpb.Actor
-    Arrival arrival;
+    Arrival arrival;  // its record is an encoded internalpb.Actor
   };
 
   // Lets a goaktd member take over actors of `source`, HOST:PORT. Returns for each of them whether

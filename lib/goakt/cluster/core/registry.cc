@@ -433,12 +433,13 @@ Error Registry::not_ready() const {
 // --- Claims ---
 
 void Registry::claim(ActorRecord record, Callback<void> done) {
-  begin_claim({std::move(record)}, ClaimMode::any_free_record, std::move(done));
+  begin_claim(std::move(record), {}, ClaimMode::claim, std::move(done));
 }
 
-void Registry::begin_claim(MovingName wanted, ClaimMode mode, Callback<void> done) {
+void Registry::begin_claim(ActorRecord record, const MovingName& former, ClaimMode mode,
+                           Callback<void> done) {
   const StateChange change(mutex_, calls_);
-  const std::string name(wanted.record.address.name());
+  const std::string name(record.address.name());
   const auto refuse = [&](Error error) {
     calls_.complete<void>(std::move(done), unexpected(std::move(error)));
   };
@@ -453,21 +454,21 @@ void Registry::begin_claim(MovingName wanted, ClaimMode mode, Callback<void> don
     // The name is not released before the store responds.
     if (!is_active_) return refuse(not_ready());
     found->second.waiting.push_back(
-        [self = shared_from_this(), wanted, mode, done](Status released) {
+        [self = shared_from_this(), record, former, mode, done](Status released) {
           if (!released) return done(std::move(released));
-          self->begin_claim(wanted, mode, done);
+          self->begin_claim(record, former, mode, done);
         });
     return;
   }
   if (!is_active_ || !is_open_) return refuse(not_ready());
-  const Version replaced = wanted.store == store_identity_ ? wanted.version : 0;
-  if (mode == ClaimMode::exact_version && replaced == 0) return refuse(outdated_move());
-  wanted.record.owner = session_;
-  names_.emplace(name, Name{});
+  const Version replaced = former.store == store_identity_ ? former.version : 0;
+  if (mode == ClaimMode::take_over && replaced == 0) return refuse(outdated_move());
+  record.owner = session_;
+  names_.emplace(name,
+                 Name{.previous = mode == ClaimMode::take_over ? former.record.encode() : ""});
   cache_.erase(name);
-  write(
-      std::make_shared<Claim>(Claim{name, wanted.record.encode(), session_, mode, std::move(done)}),
-      replaced);
+  write(std::make_shared<Claim>(Claim{name, record.encode(), session_, mode, std::move(done)}),
+        replaced);
 }
 
 void Registry::write(const ClaimPtr& claim, Version replaced) {
@@ -494,12 +495,14 @@ void Registry::on_written(const ClaimPtr& claim, Result<StoreWrite> written) {
     });
     return;
   }
-  if (claim->mode == ClaimMode::exact_version) return reject(claim, outdated_move());
+  if (claim->mode == ClaimMode::take_over) return reject(claim, outdated_move());
   const StoreEntry& other = written->entry;
   if (other.version == 0) return write(claim, 0);  // removed in the meantime
   const auto record = ActorRecord::decode(other.value);
   if (!record || record->owner.birthdate == 0)
     return reject(claim, errors::actor_already_exists(claim->name));
+  if (claim->mode == ClaimMode::take_back && is_same_actor(record, claim->value))
+    return write(claim, other.version);  // the target has given it back
   if (record->owner == claim->session || record->owner.number == NodeSession::kNone)
     return remove_left(claim, other.version);
   if (ended_.contains(record->owner.to_string())) return write(claim, other.version);
@@ -664,7 +667,7 @@ void Registry::remove(const std::string& name) {
   Name& state = names_.at(name);
   state.phase = Phase::releasing;
   calls_.add([self = shared_from_this(), name, version = state.version,
-              offered = state.is_offered ? ownerless(state.value) : std::string()] {
+              offered = state.is_offered ? ownerless(state.value) : state.restored] {
     auto done = [self, name](auto written) { self->on_removed(name, std::move(written)); };
     if (offered.empty())
       self->store_->remove(actor_key(name), version, std::move(done));

@@ -141,9 +141,11 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // take_over() or take_back() succeeds. Errors: as above.
   [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
   // As claim(), on the target of a move, with the new record. Fails if the old one has changed.
-  void take_over(MovingName name, Callback<void> done);
+  void take_over(ActorRecord record, const MovingName& name, Callback<void> done);
+  // Releases the name of an actor that could not start. After take_over(), restores the old record.
+  void give_back(const std::string& name);
   // As claim(), on the source of a move. If it succeeds, take_over() fails.
-  void take_back(MovingName name, Callback<void> done);
+  void take_back(const MovingName& name, Callback<void> done);
 
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
@@ -177,14 +179,16 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     Version version = 0;
     // The encoded record.
     std::string value = {};
+    // The one that take_over() has replaced, and the one that give_back() restores.
+    std::string previous = {};
+    std::string restored = {};
     // Called when the name has been released.
     std::vector<Callback<void>> waiting = {};
   };
 
   using Names = std::unordered_map<std::string, Name>;
 
-  // Which records of others a claim replaces.
-  enum class ClaimMode : std::uint8_t { any_free_record, exact_version };
+  enum class ClaimMode : std::uint8_t { claim, take_over, take_back };
 
   // A call of claim().
   struct Claim {
@@ -225,8 +229,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   void on_lease_held(const NodeSession& session);
 
   Result<MovingName> find_movable(const std::string& name) const GOAKT_REQUIRES(mutex_);
-  // Begins with the version of `wanted`, which is 0 for a new name.
-  void begin_claim(MovingName wanted, ClaimMode mode, Callback<void> done);
+  // Begins with the version of `former`, which is 0 for a new name.
+  void begin_claim(ActorRecord record, const MovingName& former, ClaimMode mode,
+                   Callback<void> done);
   // Creates the record, or replaces the one of that version.
   void write(const ClaimPtr& claim, Version replaced) GOAKT_REQUIRES(mutex_);
   void on_written(const ClaimPtr& claim, Result<StoreWrite> written);

@@ -40,12 +40,21 @@ Result<MovingName> Registry::begin_move(const std::string& name) {
   return moving;
 }
 
-void Registry::take_over(MovingName name, Callback<void> done) {
-  begin_claim(std::move(name), ClaimMode::exact_version, std::move(done));
+void Registry::take_over(ActorRecord record, const MovingName& name, Callback<void> done) {
+  begin_claim(std::move(record), name, ClaimMode::take_over, std::move(done));
 }
 
-void Registry::take_back(MovingName name, Callback<void> done) {
-  begin_claim(std::move(name), ClaimMode::any_free_record, std::move(done));
+void Registry::give_back(const std::string& name) {
+  {
+    MutexLock lock(mutex_);
+    if (const auto found = names_.find(name); found != names_.end())
+      found->second.restored = found->second.previous;
+  }
+  release(name);
+}
+
+void Registry::take_back(const MovingName& name, Callback<void> done) {
+  begin_claim(name.record, name, ClaimMode::take_back, std::move(done));
 }
 
 void Registry::forget_name(const std::string& name) {

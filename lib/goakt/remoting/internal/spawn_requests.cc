@@ -190,7 +190,9 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
   for (const internalpb::Actor& record : query.actors()) add(record, nullptr);
   const std::size_t first_moving = names.size();
   for (const MovingActor& moving : query.moving()) {
-    Arrival arrival{.store = moving.store(), .version = moving.version()};
+    Arrival arrival{.record = moving.record().SerializeAsString(),
+                    .store = moving.store(),
+                    .version = moving.version()};
     if (moving.has_snapshot()) arrival.snapshot = moving.snapshot();
     add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
