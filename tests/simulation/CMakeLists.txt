@@ -78,4 +78,5 @@ endmacro()
 
 add_subdirectory(map)
 add_subdirectory(membership)
+add_subdirectory(moves)
 add_subdirectory(names)

@@ -1,0 +1,19 @@
+# The tests run short sweeps. To run a longer one:
+#   build/release/tests/test_sim_moves --sweep 5000
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+list(APPEND sources ../names/store.cc)
+goakt_simulation(moves LINK gossip cluster/core base ARGS --sweep 60)
+
+goakt_planted_fault(late-request-accepted cluster/core/registry.cc 1
+  "reject(claim, outdated_move())" "write(claim, written->entry.version)")
+goakt_planted_fault(record-not-given-back cluster/core/registry_moves.cc 285
+  "found->second.previous" "std::string()")
+goakt_planted_fault(resumed-without-the-name cluster/core/uncertain_move.cc 1
+  "taken.has_value()" "true")
+goakt_planted_fault(failed-start-ignored cluster/core/uncertain_move.cc 1
+  "!is_running" "false")
+goakt_planted_fault(settling-given-up cluster/core/uncertain_move.cc 1
+  "!taken.error().is(ErrorCode::system_shutting_down)" "false")
+
+goakt_fault_tests(moves FOLDERS cluster/core
+                  LINK goakt_gossip goakt_wire goakt_base nlohmann_json::nlohmann_json)
