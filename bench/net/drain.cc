@@ -1,0 +1,145 @@
+// The drain of a node whose actors get messages all the time. Both nodes share this process. The
+// sender is an actor of the second one and uses names; every actor checks its sequence.
+
+#include "bench/local/support.h"
+#include "bench/net/free_port.h"
+#include "goakt/actor/spawn_all.h"
+#include "goakt/node/node.h"
+#include "goakt/node/plugin.h"
+
+#include <google/protobuf/wrappers.pb.h>
+
+#include <algorithm>
+#include <atomic>
+#include <sstream>
+#include <thread>
+
+namespace goakt::bench {
+
+namespace {
+
+using google::protobuf::UInt64Value;
+
+constexpr std::uint64_t kActors = 10'000;
+constexpr double kMessagesPerSecond = 50'000;
+constexpr double kLimitSeconds = 120;
+
+std::vector<std::string> actor_names;
+// Milliseconds for each actor: from its snapshot to its start, and the longest time that one of its
+// messages has taken during the drain.
+std::vector<double> pauses;
+std::vector<double> delays;
+std::atomic<std::uint64_t> moved{0};
+std::atomic<std::uint64_t> in_sequence{0};
+std::atomic<bool> is_draining{false};
+Clock::time_point began;
+
+// Message n goes to actor n modulo their number, and is due n / kMessagesPerSecond after `began`.
+class Receiver final : public Actor {
+  void count(const UInt64Value& message) {
+    if (message.value() / actor_names.size() != received_++) return;
+    const double late =
+        seconds_since(began) - static_cast<double>(message.value()) / kMessagesPerSecond;
+    double& longest = delays[message.value() % actor_names.size()];
+    if (is_draining) longest = std::max(longest, 1e3 * late);
+    ++in_sequence;
+  }
+
+  std::optional<std::string> save_snapshot() const override {
+    return std::to_string(received_) + " " +
+           std::to_string(Clock::now().time_since_epoch().count());
+  }
+
+  Status restore_snapshot(std::string_view snapshot) override {
+    Clock::rep saved = 0;
+    std::istringstream(std::string(snapshot)) >> received_ >> saved;
+    pauses.at(moved++) = 1e3 * seconds_since(Clock::time_point(Clock::duration(saved)));
+    return {};
+  }
+
+  std::uint64_t received_ = 0;
+
+ public:
+  static constexpr auto handles = handlers(&Receiver::count);
+};
+
+class Sender final : public Actor {
+  void send_until(const std::uint64_t& end, ReceiveContext& ctx) {
+    for (; next_.value() < end; next_.set_value(next_.value() + 1))
+      ctx.tell(actor_names[next_.value() % actor_names.size()], next_);
+  }
+
+  UInt64Value next_;
+
+ public:
+  static constexpr auto handles = handlers(&Sender::send_until);
+};
+
+std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed) {
+  const config::Settings::KeyValues flags = {
+      {"cluster.enabled", "true"},
+      {"cluster.discovery-port", std::to_string(gossip_port)},
+      {"cluster.peers-port", std::to_string(free_port())},
+      {"remoting.port", std::to_string(free_port())},
+      {"discovery.static.hosts", "127.0.0.1:" + std::to_string(seed)},
+  };
+  Kinds kinds;
+  Plugin(kinds, "bench").actor<Receiver>("bench.receiver");
+  auto node = must(node::Node::create(must(config::Settings::load(flags, {})), std::move(kinds)));
+  must(node->start());
+  return node;
+}
+
+double p99(std::vector<double> values) {
+  std::sort(values.begin(), values.end());
+  return values[values.size() * 99 / 100];
+}
+
+template <class Condition>
+void wait_until(const char* failure, Condition is_met) {
+  while (!is_met()) {
+    if (seconds_since(began) > kLimitSeconds) give_up(Error(ErrorCode::request_timeout, failure));
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
+}  // namespace
+
+GOAKT_BENCHMARK("drain", "10,000 actors move to another node under 50,000 messages per second") {
+  const std::uint64_t actors = run.count(kActors);
+  for (std::uint64_t i = 0; i < actors; ++i) actor_names.push_back("actor-" + std::to_string(i));
+  pauses.resize(actors);
+  delays.resize(actors);
+  const std::uint16_t seed = free_port();
+  const auto staying = start_node(seed, seed);
+  const auto leaving = start_node(free_port(), seed);
+  for (auto& spawned : spawn_all<Receiver>(leaving->system(), actor_names, {}))
+    must(std::move(spawned));
+  const Pid sender = must(staying->system().spawn<Sender>("sender"));
+
+  began = Clock::now();
+  std::uint64_t sent = 0;
+  std::jthread load([&](const std::stop_token& stop) {
+    wait_until("the node has not stopped", [&] {
+      sent = static_cast<std::uint64_t>(seconds_since(began) * kMessagesPerSecond);
+      must(sender.tell(sent));
+      return stop.stop_requested();
+    });
+  });
+  wait_until("messages do not arrive", [&] { return in_sequence >= 10 * actors; });
+
+  const auto start = Clock::now();
+  is_draining = true;
+  std::jthread stopping([&] { must(leaving->stop()); });
+  wait_until("not all actors have moved", [&] { return moved == actors; });
+  const double seconds = seconds_since(start);
+  stopping.join();
+  load.request_stop();
+  load.join();
+  wait_until("messages are lost or out of order", [&] { return in_sequence == sent; });
+  run.report("", seconds, "s");
+  run.report("pause-p99", p99(pauses), "ms");
+  run.report("delay-p99", p99(delays), "ms");
+}
+
+}  // namespace goakt::bench
