@@ -7,6 +7,7 @@ import pathlib
 import signal
 import sys
 import threading
+import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 from cluster.run import CRASH_DETECTION, Cluster, daemon, etcd, members, rows, three_nodes  # noqa: E402
@@ -63,6 +64,7 @@ def settle(*nodes):
 def spawn_busy(node, name):
     """Spawns an actor that never finishes its message."""
     node.ctl("spawn", name, "--kind", "demo.sleeper")
+    node.ctl("send", name, "--json", '"3600s"')
     node.ctl("ask", name, "--json", '"3600s"', "--ask-timeout", "50ms", code=7)
 
 
@@ -250,6 +252,25 @@ def test_drains_at_once_leave_a_member_and_a_failed_source_loses_no_actor(folder
         third.process.kill()
         eventually("relocation to the active node", lambda: actors(second) == names, CRASH_DETECTION)
         contains("operation", first.ctl("op", "get", drain, code=6), f"has ended with its node {ids[2]}")
+
+
+def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folder):
+    cluster, _ = trio(folder, "--system.shutdown-timeout=1s")
+    hasty = ["--shutdown.drain-timeout=200ms", "--shutdown.actor-grace=1h"]
+    with three_nodes(cluster, [], hasty, ["--shutdown.linger=1h"]) as (first, second, third):
+        settle(first, second, third)
+        spawn(third, "n", 1)
+        third.send(signal.SIGTERM)
+        eventually("it lingers", lambda: state(third, cluster.id(2)) == "leaving")
+        contains("requests", third.ctl("ask", "n0", "--int", "1", code=6), "the node is leaving")
+        time.sleep(1)  # signals within a second count as one
+        third.send(signal.SIGTERM)
+        third.ends(0)
+
+        spawn_busy(second, "busy")
+        second.send(signal.SIGTERM)
+        second.process.wait(daemon.DEADLINE)
+        eventually("the rest is relocated", lambda: actors(first) == {"n0", "busy"})
 
 
 def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
