@@ -40,7 +40,7 @@ def settle(node):
 
 
 def test_a_goaktd_is_drained_to_a_go_node(folder):
-    with cluster(folder, "goaktd") as (node, go):
+    with cluster(folder, "goaktd", "--cluster.state-sync-interval=2s") as (node, go):
         settle(node)
         names = [f"a{i}" for i in range(10)]
         for name in names:
@@ -76,7 +76,7 @@ def test_three_goaktd_are_replaced_among_two_go_nodes(folder):
                 home, "--system.name=mixed", f"--plugins.load={daemon.PLUGIN}", "--cluster.enabled=true",
                 f"--cluster.app-version={version}", "--shutdown.linger=100ms", f"--discovery.static.hosts={seeds[seed]}",
                 f"--cluster.discovery-port={ports[number]}", f"--cluster.peers-port={ports[3 + number]}",
-                f"--remoting.port={ports[6 + number]}")).ready()
+                f"--remoting.port={ports[6 + number]}", "--cluster.state-sync-interval=2s")).ready()
 
         def update():
             for number in (2, 1, 0):
