@@ -192,7 +192,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, placement.changed, operation.changed, config.reloaded]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, split-brain.paused, split-brain.down, split-brain.resolved, placement.changed, operation.changed, config.reloaded]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -273,6 +273,8 @@ paths:
         - {name: maxDeadLettersRate, in: query, schema: {type: number, minimum: 0}, description: "dead letters per second on this node, averaged over the last minute"}
       responses: {"200": {description: "the findings, also if the cluster is unhealthy", content: {application/json: {schema: {$ref: "#/components/schemas/ClusterCheck"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/cluster/down-unreachable:
+    post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Lets this side of a split continue without the members that do not respond, which must not run", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/discovery: {get: {tags: [cluster], operationId: listDiscoveryProviders, x-role: viewer, summary: "The sources of the addresses of other members, as this member uses them", responses: {"200": {description: providers, content: {application/json: {schema: {$ref: "#/components/schemas/DiscoveryProviderList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/partitions:
     get:
@@ -486,6 +488,7 @@ components:
         members: {type: object, required: [active, suspect, dead, left], properties: {active: {type: integer, minimum: 0}, suspect: {type: integer, minimum: 0}, dead: {type: integer, minimum: 0}, left: {type: integer, minimum: 0}}}
         quorum: {type: integer, minimum: 1}
         hasQuorum: {type: boolean}
+        splitBrain: {type: object, description: "the split-brain resolver, if the store is the distributed map", required: [strategy, state, detail, unreachable], properties: {strategy: {enum: [keep-majority, static-quorum, keep-oldest, lease, "off"]}, state: {enum: [joining, active, paused, down, left, "off"]}, detail: {type: string}, unreachable: {type: array, items: {type: string}, description: members that do not respond and may still run actors}}}
         healthScore: {type: integer, minimum: 0, description: local health score of the gossip protocol; 0 is healthy}
         newsQueued: {type: integer, minimum: 0}
         partitions: {type: object, description: "those of the distributed map, if there is one", required: [total, owned, moving], properties: {total: {type: integer, minimum: 0}, owned: {type: integer, minimum: 0, description: by this member}, moving: {type: integer, minimum: 0, description: with entries that are being moved to another owner}}}

@@ -187,9 +187,10 @@ void World::open_stream(MachineId from, StreamId stream, MachineId to, Port port
 
 void World::connect(const End& from, MachineId to, Port port) {
   if (!pipes_.contains(from) || !is_alive(from)) return;
-  if (to >= machines_.size() || !machines_[to].core) return fail(from, "connection refused");
   const bool blocked =
       cut_between(from.machine, to) == Cut::all || cut_between(to, from.machine) == Cut::all;
+  const bool is_listening = to < machines_.size() && machines_[to].core;
+  if (!is_listening && !(blocked && cuts_hide_refusals)) return fail(from, "connection refused");
   if (blocked || machines_[to].paused)
     return after(kRetransmit, [this, from, to, port] { connect(from, to, port); });
 

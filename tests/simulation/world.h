@@ -95,6 +95,8 @@ class World {
 
   // -- the network
   NetworkConditions conditions;
+  // A machine without a process does not refuse connections across a cut, so that it seems lost.
+  bool cuts_hide_refusals = false;
   void cut(MachineId from, MachineId to, Cut how);
   void heal();
 

@@ -99,6 +99,9 @@ std::string status_text(const Document& cluster) {
   text += "members:  " + members + "\n";
   text += std::string("quorum:   ") + (cluster.is_true("hasQuorum") ? "yes" : "NO") + ", " +
           cell_at(cluster, "quorum") + " required\n";
+  if (const Document* const split = cluster.find("splitBrain"))
+    text += "resolver: " + printable(split->text("strategy")) + ", " +
+            printable(split->text("detail")) + "\n";
   return text;
 }
 
@@ -139,6 +142,27 @@ Command leader_command() {
           session.out().raw(cell_at(*cluster, "leader") + "\n");
         else
           session.out().document({{"leader", cluster->text("leader")}});
+        return exit;
+      },
+      .exits = {Exit::unsupported},
+  };
+}
+
+Command down_unreachable_command() {
+  return {
+      .noun = "cluster",
+      .verb = "down-unreachable",
+      .summary = "Let this side of a split continue; only if the unreachable members do not run",
+      .http = "POST /v1/cluster/down-unreachable",
+      .examples = {"goaktctl cluster down-unreachable",
+                   "goaktctl cluster down-unreachable --dry-run"},
+      .run = [](Session& session) -> int {
+        if (const auto refused =
+                session.confirm("continue without the unreachable members", "unreachable"))
+          return *refused;
+        int exit = Exit::ok;
+        const auto downed = session.post("/v1/cluster/down-unreachable", Document::object(), exit);
+        if (downed) session.out().document(*downed);
         return exit;
       },
       .exits = {Exit::unsupported},
@@ -334,9 +358,9 @@ std::vector<Command> simple_commands() {
 }  // namespace
 
 std::vector<Command> cluster_commands() {
-  std::vector<Command> commands = {status_command(),     cluster_check_command(),
-                                   leader_command(),     where_command(),
-                                   partitions_command(), drain_cancel_command()};
+  std::vector<Command> commands = {
+      status_command(),     cluster_check_command(),    leader_command(),      where_command(),
+      partitions_command(), down_unreachable_command(), drain_cancel_command()};
   for (Command& command : simple_commands()) commands.push_back(std::move(command));
   return commands;
 }

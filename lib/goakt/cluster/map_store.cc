@@ -137,30 +137,35 @@ class MapStore::Listing : public std::enable_shared_from_this<Listing> {
 };
 
 MapStore::MapStore(std::shared_ptr<dmap::MapService> service, MapStoreOptions options)
-    : service_(std::move(service)), options_(options) {}
+    : MapStore(std::bind_front(&dmap::MapService::call, std::move(service)), std::move(options)) {}
+
+MapStore::MapStore(Send send, MapStoreOptions options)
+    : send_(std::move(send)), options_(std::move(options)) {}
 
 MapStore::~MapStore() = default;
 
 void MapStore::call(std::initializer_list<std::string_view> request, Duration timeout,
                     Callback<dmap::Reply> done) {
-  service_->call(dmap::encode_request(request), timeout,
-                 [done = std::move(done)](Result<dmap::Reply> reply) {
-                   if (reply && reply->is_error()) return done(unexpected(error_of(*reply)));
-                   done(std::move(reply));
-                 });
+  if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
+  send_(dmap::encode_request(request), timeout,
+        [done = std::move(done)](Result<dmap::Reply> reply) {
+          if (reply && reply->is_error()) return done(unexpected(error_of(*reply)));
+          done(std::move(reply));
+        });
 }
 
 void MapStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
-  service_->call(dmap::encode_request({"dm.get", kMapName, key, "RW"}), options_.read_timeout,
-                 [done = std::move(done)](Result<dmap::Reply> reply) {
-                   if (!reply) return done(unexpected(std::move(reply).error()));
-                   if (reply->is_error("KEYNOTFOUND") || reply->is_error("DMAPNOTFOUND"))
-                     return done(std::nullopt);
-                   if (reply->is_error()) return done(unexpected(error_of(*reply)));
-                   auto entry = decode_entry(reply->text);
-                   if (!entry) return done(unexpected(invalid_reply()));
-                   done(std::move(entry));
-                 });
+  if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
+  send_(dmap::encode_request({"dm.get", kMapName, key, "RW"}), options_.read_timeout,
+        [done = std::move(done)](Result<dmap::Reply> reply) {
+          if (!reply) return done(unexpected(std::move(reply).error()));
+          if (reply->is_error("KEYNOTFOUND") || reply->is_error("DMAPNOTFOUND"))
+            return done(std::nullopt);
+          if (reply->is_error()) return done(unexpected(error_of(*reply)));
+          auto entry = decode_entry(reply->text);
+          if (!entry) return done(unexpected(invalid_reply()));
+          done(std::move(entry));
+        });
 }
 
 void MapStore::finish_write(const std::string& key, const Callback<StoreWrite>& done,

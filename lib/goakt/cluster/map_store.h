@@ -32,6 +32,9 @@ struct MapStoreOptions {
   std::size_t partitions = 271;
   Duration read_timeout = std::chrono::seconds(1);
   Duration write_timeout = std::chrono::seconds(1);
+  // While this fails, so do all calls. What the losing side of a split wrote would replace the
+  // entries of the winning side when the map merges.
+  std::function<Status()> check = [] { return Status(); };
 };
 
 // A Store in the distributed map that the members of the cluster have in their memory. The version
@@ -42,6 +45,10 @@ struct MapStoreOptions {
 // the network is partitioned; entries can then be lost, or have two values. It cannot watch.
 class GOAKT_API MapStore final : public Store {
  public:
+  // Sends an encoded request to the own member, as dmap::MapService::call does.
+  using Send = std::function<void(std::string request, Duration timeout, Callback<dmap::Reply>)>;
+
+  MapStore(Send send, MapStoreOptions options);
   // Stop the service before the store is destroyed, which ends the open calls.
   MapStore(std::shared_ptr<dmap::MapService> service, MapStoreOptions options);
   ~MapStore() override;
@@ -67,7 +74,7 @@ class GOAKT_API MapStore final : public Store {
   static void finish_write(const std::string& key, const Callback<StoreWrite>& done,
                            Result<dmap::Reply> reply);
 
-  const std::shared_ptr<dmap::MapService> service_;
+  const Send send_;
   const MapStoreOptions options_;
   Mutex mutex_;
   // Of the keys that were created with a ttl.

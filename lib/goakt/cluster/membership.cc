@@ -4,6 +4,7 @@
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/core/join_policy.h"
+#include "goakt/cluster/internal/resolver_link.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/gossip/io/addresses.h"
@@ -138,6 +139,8 @@ class Membership::Impl {
 
   std::size_t quorum() const { return options_.quorum; }
 
+  SplitBrainResolver* resolver() const { return options_.resolver.get(); }
+
   std::string leader() const {
     MutexLock lock(mutex_);
     return leader_;
@@ -188,6 +191,7 @@ class Membership::Impl {
   const std::string id_;
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
   std::unique_ptr<gossip::MemberlistService> service_;
+  std::optional<ResolverLink> resolver_link_;
   std::thread join_thread_;
 
   mutable Mutex mutex_;
@@ -232,7 +236,13 @@ Status Membership::Impl::start_service() {
     options_.log.warn("gossip of another node rejected",
                       {{"from", text_of(stream.from)}, {"error", stream.reason}});
   };
+  if (options_.resolver) {
+    resolver_link_.emplace(options_.resolver,
+                           MemberProcess{birthdate_, id_, service.bind.to_string()});
+    service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
+  }
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
+  if (resolver_link_) resolver_link_->start(*service_);
   return {};
 }
 
@@ -291,6 +301,7 @@ void Membership::Impl::log_conflict(const gossip::MemberEvent& event) const {
 void Membership::Impl::on_event(const gossip::MemberEvent& event) {
   using Kind = gossip::MemberEvent::Kind;
   if (event.kind == Kind::conflict) return log_conflict(event);
+  if (resolver_link_) resolver_link_->on_event(event);
   const auto& member = event.member;
   const std::string address = text_of(member.endpoint);
   const bool failed = event.kind == Kind::leave && member.state == gossip::State::dead;
@@ -433,6 +444,7 @@ void Membership::Impl::leave(Duration timeout) {
   }
   changed_.notify_all();
   if (join_thread_.joinable()) join_thread_.join();
+  if (options_.resolver) options_.resolver->leave();
   if (options_.map) options_.map->leave(kHandOverTimeout);
   const auto is_done = std::make_shared<bool>(false);
   service_->leave(timeout, [this, is_done](const gossip::CallDone& done) {
@@ -452,7 +464,7 @@ void Membership::Impl::leave(Duration timeout) {
   }
   // Gossip still reports members that leave at the same time.
   if (options_.map) options_.map->hand_over(kHandOverTimeout);
-  service_->stop();
+  stop();
 }
 
 void Membership::Impl::stop() {
@@ -462,6 +474,7 @@ void Membership::Impl::stop() {
   }
   changed_.notify_all();
   if (join_thread_.joinable()) join_thread_.join();
+  if (resolver_link_) resolver_link_->stop();
   if (service_) service_->stop();
 }
 
@@ -560,6 +573,10 @@ std::size_t Membership::size() const {
 
 std::size_t Membership::quorum() const noexcept {
   return impl_->quorum();
+}
+
+SplitBrainResolver* Membership::resolver() const noexcept {
+  return impl_->resolver();
 }
 
 std::vector<NodeMeta> Membership::peers() const {

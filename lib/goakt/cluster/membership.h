@@ -26,6 +26,8 @@ class MapService;
 
 namespace goakt::cluster {
 
+class SplitBrainResolver;
+
 // A change in the cluster. All events except `leader_changed` concern other nodes only.
 struct MembershipEvent {
   enum class Kind : std::uint8_t {
@@ -66,6 +68,8 @@ struct MembershipOptions {
   // records of the members, starts when the node has searched for others, and hands its entries
   // over when the node leaves. Null: the cluster has no map.
   std::shared_ptr<dmap::MapService> map = nullptr;
+  // Gets the members, and exchanges its heartbeats through gossip. Null: the cluster has none.
+  std::shared_ptr<SplitBrainResolver> resolver = nullptr;
   // Replaces the protocol settings of GoAkt, for tests.
   std::optional<gossip::Config> profile = {};
   Logger log = {};
@@ -163,6 +167,9 @@ class GOAKT_API Membership {
   std::size_t quorum() const noexcept;
 
   bool has_quorum() const { return size() >= quorum(); }
+
+  // Returns null if the cluster has no split-brain resolver.
+  SplitBrainResolver* resolver() const noexcept;
 
   // Returns the other members that are present. Omits those with invalid metadata.
   std::vector<NodeMeta> peers() const;

@@ -9,6 +9,7 @@
 #include "goakt/cluster/core/ended_sessions.h"
 #include "goakt/cluster/core/node_lease.h"
 #include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/cluster/go_records.h"
 #include "goakt/cluster/internal/pending_call.h"
 #include "goakt/cluster/membership.h"
@@ -38,6 +39,8 @@ constexpr Duration kFullInterval = seconds(60);
 // a list may lack some of them.
 constexpr Duration kMoveInterval = seconds(1);
 constexpr Duration kMoveTime = seconds(10);
+// How often the split-brain resolver is asked while it holds up the relocation.
+constexpr Duration kResolverInterval = std::chrono::milliseconds(50);
 constexpr Duration kQuestionTimeout = seconds(1);
 // For the start of a batch, whose actors may have slow start hooks.
 constexpr Duration kStartTimeout = seconds(30);
@@ -134,7 +137,12 @@ void Relocator::run() {
   Duration interval = kBusyInterval;
   while (wait(interval)) {
     const std::vector<MemberInfo> members = options_.membership->members();
-    if (is_responsible(members)) {
+    const SplitBrainResolver* const resolver = options_.membership->resolver();
+    if (resolver != nullptr && !resolver->is_settled()) {
+      next_full_look_ = {};
+      changed_at_ = SystemClock::instance().now();
+      interval = kResolverInterval;
+    } else if (is_responsible(members)) {
       interval = look(members);
     } else {
       options_.departed_go_nodes->forget_departed(present_nodes(members));

@@ -37,6 +37,10 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "cluster.rebalance-on-join",
     "cluster.replica-count",
     "cluster.roles",
+    "cluster.split-brain.quorum",
+    "cluster.split-brain.stable-after",
+    "cluster.split-brain.strategy",
+    "cluster.split-brain.timeout",
     "cluster.state-sync-interval",
     "cluster.store",
     "cluster.write-quorum",
@@ -204,6 +208,11 @@ void check_cluster(const Settings& settings, Checks& checks) {
   checks.different_ports("remoting.port", "cluster.discovery-port");
   checks.at_most("cluster.write-quorum", "cluster.replica-count");
   checks.at_most("cluster.read-quorum", "cluster.replica-count");
+  if (const char* const key = "cluster.split-brain.timeout";
+      settings.text(key) != "auto" && checks.are_valid(key, "cluster.enabled") &&
+      (settings.duration(key) < std::chrono::seconds(1) ||
+       settings.duration(key) > std::chrono::hours(1)))
+    checks.report(key, settings.text(key) + " is out of range (1s to 1h)");
   if (settings.flag("cluster.enabled")) check_member(settings, checks);
   if (settings.flag("datacenter.enabled")) {
     for (const char* key : {"datacenter.name", "datacenter.control-plane"})
@@ -253,6 +262,9 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
       checks.report(key.name, "has no effect unless cluster.enabled is true");
     else if (!is_one_of(key.name, kImplementedClusterKeys))
       checks.report(key.name, "has no effect in this version");
+    else if (key.name.starts_with("cluster.split-brain.") &&
+             settings.text("cluster.store") != "map")
+      checks.report(key.name, "has no effect unless cluster.store is \"map\"");
   }
   if (is_remoting_enabled(settings) && !settings.text("tls.cert").empty() &&
       !settings.flag("tls.client-auth") && !is_loopback(settings.text("remoting.bind")))

@@ -238,14 +238,21 @@ CallId Memberlist::update(TimePoint now, std::string meta, Duration timeout) {
 }
 
 CallId Memberlist::send(TimePoint now, std::string_view member, std::string bytes) {
+  const auto* to = membership_.table().find(member);
+  if (to != nullptr && to->is_present()) return send_to(now, to->endpoint, std::move(bytes));
+  const auto call = context_.next_id();
+  context_.emit(CallDone{call, 0, "no such member"});
+  return call;
+}
+
+CallId Memberlist::send_to(TimePoint now, const Endpoint& to, std::string bytes) {
   set_time(now);
   const auto call = context_.next_id();
-  const auto* to = membership_.table().find(member);
-  if (to == nullptr || to->is_gone()) {
-    context_.emit(CallDone{call, 0, "no such member"});
+  if (!running_) {
+    context_.emit(CallDone{call, 0, "stopped"});
     return call;
   }
-  streams_.send_user(to->endpoint, std::move(bytes), [this, call](const std::string& error) {
+  streams_.send_user(to, std::move(bytes), [this, call](const std::string& error) {
     context_.emit(CallDone{call, error.empty() ? std::size_t{1} : 0, error});
   });
   return call;
@@ -257,6 +264,12 @@ void Memberlist::send_best_effort(TimePoint now, std::string_view member, std::s
   if (to == nullptr || to->is_gone()) return;
   packets_.send_raw(to->endpoint, std::string(1, static_cast<char>(Kind::user)).append(bytes),
                     to->versions.supports_crc());
+}
+
+void Memberlist::send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes) {
+  set_time(now);
+  if (running_)
+    packets_.send_raw(to, std::string(1, static_cast<char>(Kind::user)).append(bytes), true);
 }
 
 void Memberlist::set_verification(bool incoming, bool outgoing) noexcept {

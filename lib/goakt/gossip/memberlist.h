@@ -82,6 +82,11 @@ class GOAKT_API Memberlist {
   // Sends application data to a member in a packet, which may get lost.
   void send_best_effort(TimePoint now, std::string_view member, std::string_view bytes);
 
+  // The same for an address, whether a member is present there or not. The error of the call is
+  // kConnectionRefused if no process listens there.
+  CallId send_to(TimePoint now, const Endpoint& to, std::string bytes);
+  void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
+
   // The keys may be changed at any time.
   Keyring& keyring() noexcept { return context_.config.wire.keyring; }
 

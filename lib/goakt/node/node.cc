@@ -223,6 +223,8 @@ Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
   if (maintenance_) maintenance_->shut_down();
   if (relocator_) relocator_->close();
+  // The split-brain resolver reports to the event log until then.
+  if (cluster_) cluster_->stop();
 }
 
 Node::Attributes Node::attributes() const {
@@ -283,19 +285,20 @@ Status Node::join() {
   if (!settings.flag("cluster.enabled")) return {};
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
-  GOAKT_TRY(JoinedCluster joined, join_cluster(settings, *remoting_, *system_, birthdate_,
-                                               store_->map, options_.log, options_.is_cancelled));
+  GOAKT_TRY(JoinedCluster joined, join_cluster(settings, *remoting_, *system_, birthdate_, *store_,
+                                               options_.log, options_.is_cancelled));
   cluster_ = std::move(joined.membership);
   peer_finder_ = std::move(joined.peer_finder);
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {
-    GOAKT_TRY(names_, ActorNames::open(*store_, *system_, *remoting_, cluster_, birthdate_,
-                                       options_.log.named("cluster"), options_.is_cancelled,
-                                       [this, is_on = settings.flag("system.relocation")](
-                                           const std::string& kind) {
-                                         return is_on && kinds_.find(kind) != nullptr;
-                                       }));
+    GOAKT_TRY(names_,
+              ActorNames::open(
+                  *store_, *system_, *remoting_, cluster_, birthdate_, *events_,
+                  options_.log.named("cluster"), options_.is_cancelled,
+                  [this, is_on = settings.flag("system.relocation")](const std::string& kind) {
+                    return is_on && kinds_.find(kind) != nullptr;
+                  }));
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
     start_relocator();
   }

@@ -6,6 +6,7 @@ Each node and etcd have a network namespace of their own. The test is skipped (e
 that.
 """
 import collections
+import contextlib
 import dataclasses
 import http.client
 import itertools
@@ -143,16 +144,14 @@ def start_etcd(folder, host):
         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, preexec_fn=host.enter)
 
 
-def start_node(folder, hosts, number, etcd=None):
-    """Without etcd, the names are in the distributed map."""
+def start_node(folder, hosts, number, etcd=None, flags=("--system.relocation=false",)):
+    """Without etcd, the names are in the distributed map. Without relocation, clients can take over names."""
     home = pathlib.Path(folder) / str(number)
     home.mkdir()
     seeds = ",".join(f"{host.address}:3322" for host in hosts)
     store = ["--cluster.store=etcd", f"--cluster.etcd.endpoints=http://{etcd.address}:2379"] if etcd else []
     return Node(home, f"--plugin={daemon.PLUGIN}", "--cluster.enabled=true", *store, f"--remoting.bind={hosts[number].address}",
-                # The clients of the test must be able to take over names.
-                "--system.relocation=false",
-                "--remoting.insecure=true", "--cluster.discovery-port=3322", f"--discovery.static.hosts={seeds}",
+                *flags, "--remoting.insecure=true", "--cluster.discovery-port=3322", f"--discovery.static.hosts={seeds}",
                 environment={"PING_RECORD": f"{home}/record"}, preexec_fn=hosts[number].enter)
 
 
@@ -215,9 +214,11 @@ def test_names_have_one_owner_while_a_node_is_cut_off(folder, network):
 
 
 def test_after_a_partition_the_distributed_map_has_one_owner_of_each_name(folder, network):
-    """With a quorum of 1, both sides continue alone."""
+    """Without the split-brain resolver, both sides continue alone."""
     *hosts, _ = network.hosts
-    with start_node(folder, hosts, 0) as first, start_node(folder, hosts, 1) as second, start_node(folder, hosts, 2) as third:
+    flags = ("--system.relocation=false", "--cluster.split-brain.strategy=off")
+    with start_node(folder, hosts, 0, flags=flags) as first, start_node(folder, hosts, 1, flags=flags) as second, \
+            start_node(folder, hosts, 2, flags=flags) as third:
         nodes = [first, second, third]
         for node in nodes:
             node.ready()
@@ -239,6 +240,92 @@ def test_after_a_partition_the_distributed_map_has_one_owner_of_each_name(folder
         lost = [line["actor"] for node in nodes
                 for line in node.lines("another node has taken over the name of an actor; it is stopped")]
         equal("stopped actors", lost, ["both"])
+
+
+@contextlib.contextmanager
+def cluster_with_a_singleton(folder, hosts, *flags):
+    """The first node is the oldest, and runs the singleton "one"."""
+    with contextlib.ExitStack() as stack:
+        nodes = []
+        for number, host in enumerate(hosts):
+            stack.callback(host.plug_in)
+            nodes.append(stack.enter_context(start_node(
+                folder, hosts[:number + 1], number, flags=("--cluster.split-brain.stable-after=2s", *flags))))
+            nodes[-1].ready()
+        for node in nodes:
+            eventually("the partitions are distributed", lambda node=node: has_partitions(node))
+        nodes[0].ctl("spawn", "one", "--kind", "ping.reader", "--singleton", "--dependency",
+                     json.dumps({"type": "ping.Note", "text": "one"}))
+        yield nodes
+
+
+def cluster_of(node):
+    return Admin(node).ask("GET", "/v1/cluster")[1]
+
+
+def has_partitions(node):
+    partitions = cluster_of(node)["partitions"]
+    return partitions["owned"] > 0 and partitions["moving"] == 0
+
+
+def actors_of(node):
+    return [actor["name"] for actor in json.loads(node.ctl("ls", "--node", "self", "-o", "json"))["items"]]
+
+
+def test_the_minority_of_a_split_stops_its_singleton_and_rejoins(folder, network):
+    *hosts, _ = network.hosts
+    with cluster_with_a_singleton(folder, hosts) as (first, second, third):
+        admin = daemon.admin_of(first.folder)
+        equal("the singleton", owner(third, "one"), "one")
+        hosts[0].unplug()
+        eventually("only the majority has the singleton", lambda: [owner(node, "one") for node in (second, first)] == ["one", None])
+        first.said("this side of the split has lost; actors stop")
+        eventually("the minority has no actors", lambda: actors_of(first) == [])
+        split = cluster_of(first)["splitBrain"]
+        equal("status", (split["state"], split["unreachable"]), ("down", [f"{host.address}:3320" for host in hosts[1:]]))
+        contains("health", first.ctl("health", code=11), "split-brain: this node has stopped its actors")
+        contains("metric", admin.ask("GET", "/metrics")[1], "\ngoakt_split_brain 1")
+        contains("event", first.ctl("event", "list", "--type", "split-brain.down", "-o", "json"), "waits to rejoin")
+        equal("spawn on the minority", spawn(first, "late", "late"), 503)
+
+        hosts[0].plug_in()
+        eventually("the minority has rejoined", lambda: spawn(first, "late", "late") == 201)
+        eventually("it finds the singleton", lambda: owner(first, "one") == "one")
+        equal("actors", [actors_of(node) for node in (first, second, third)], [["late"], ["one"], []])
+        before, after = (handled_messages([node])["one"] for node in (first, second))
+        if max(before) >= min(after):
+            raise Failed("both sides have run the singleton at the same time")
+
+
+def test_an_operator_lets_the_losing_side_of_a_split_continue(folder, network):
+    hosts = network.hosts[:2]
+    with cluster_with_a_singleton(folder, hosts) as (first, second):
+        equal("spawn", spawn(second, "own", "own"), 201)
+        hosts[0].unplug()
+        first.process.kill()
+        second.said("this side of the split has lost; actors stop")
+        lost = f"{hosts[0].address}:3320"
+        contains("plan", second.ctl("cluster", "down-unreachable", "--dry-run"), f"would continue without {lost}")
+        equal("result", json.loads(second.ctl("cluster", "down-unreachable", "-y", "-o", "json")), {"downed": [lost]})
+        eventually("all actors run again", lambda: [owner(second, name) for name in ("one", "own")] == ["one", "own"])
+
+
+def test_the_side_of_a_split_that_gets_the_lease_continues(folder, network):
+    hosts, store = network.hosts[:2], network.hosts[-1]
+    etcd = start_etcd(folder, store)
+    try:
+        endpoint = f"http://{store.address}:2379"
+        eventually("etcd runs", lambda: subprocess.run(
+            [daemon.GOAKTD, "config", "check", "--connect", "--cluster.enabled=true", "--cluster.split-brain.strategy=lease",
+             f"--cluster.etcd.endpoints={endpoint}"], preexec_fn=store.enter, capture_output=True, check=False).returncode == 0)
+        with cluster_with_a_singleton(folder, hosts, "--cluster.split-brain.strategy=lease",
+                                      f"--cluster.etcd.endpoints={endpoint}") as (first, second):
+            hosts[0].unplug()
+            eventually("the younger node has the singleton", lambda: owner(second, "one") == "one")
+            first.said("this side of the split has lost; actors stop")
+    finally:
+        etcd.kill()
+        etcd.wait()
 
 
 def test_a_second_node_with_the_same_address_does_not_start(folder, network):

@@ -18,5 +18,18 @@ goakt_planted_fault(version-goes-back dmap/internal/key_command.cc 1
 goakt_planted_fault(leftovers-forgotten dmap/table_plan.cc 1
   "contains(holders, member)" "true")
 
+# These need the orders of events in races.cc.
+goakt_planted_fault(missing-copies-ignored dmap/internal/collector.cc 1
+  "!has_failed || core_.partitions[index].is_complete" "true")
+goakt_planted_fault(changed-entry-removed dmap/internal/balancer.cc 1
+  "stored->timestamp != sent->timestamp" "false")
+goakt_planted_fault(own-entries-removed dmap/internal/balancer.cc 1
+  "core_.owns(transfer.partition)" "false")
+goakt_planted_fault(earlier-table-accepted dmap/member.cc 1
+  "update != updates_" "false")
+
+goakt_planted_fault(backup-not-promoted dmap/internal/core.cc 6
+  "primary.merge(hash, entry)" "false")
+
 goakt_fault_tests(map FOLDERS dmap dmap/internal
                   LINK goakt_gossip goakt_cluster_core goakt_base nlohmann_json::nlohmann_json ${GOAKT_RE2})

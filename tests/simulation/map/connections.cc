@@ -10,13 +10,9 @@ std::string address_of(MachineId id) {
   return "10.0.0." + std::to_string(id) + ":3320";
 }
 
-namespace {
-
 MachineId machine_at(const std::string& address) {
   return static_cast<MachineId>(std::stoul(address.substr(sizeof "10.0.0." - 1)));
 }
-
-}  // namespace
 
 void Connections::call(const std::string& address, std::string request, Duration timeout,
                        Done done) {

@@ -21,6 +21,7 @@ inline constexpr Port kMapPort = 1;
 
 // The address at which the map of a machine listens.
 std::string address_of(MachineId id);
+MachineId machine_at(const std::string& address);
 
 // The connections of one member of the map to others, and theirs to it. Each connection carries one
 // request at a time, as those of Olric do, so requests can overtake each other.
@@ -46,7 +47,8 @@ class Connections final : public dmap::Peers {
   void closed(StreamId stream);
 
  private:
-  static constexpr StreamId kFirstStream = StreamId{1} << 40;
+  // Above those of names::StoreClient.
+  static constexpr StreamId kFirstStream = StreamId{1} << 41;
 
   struct Call {
     std::string request;

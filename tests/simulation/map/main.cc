@@ -1,7 +1,8 @@
 // Simulates the distributed map, and reports violated invariants (cluster.h). Each seed determines
-// a run. The options are those of sweep.h.
+// a run; the first one also plays races.h. The options are those of sweep.h.
 
 #include "tests/simulation/map/cluster.h"
+#include "tests/simulation/map/races.h"
 #include "tests/simulation/sweep.h"
 
 #include <iostream>
@@ -12,6 +13,7 @@ namespace {
 std::optional<std::uint64_t> run(std::uint64_t seed) {
   sim::map::Cluster cluster(seed);
   try {
+    if (seed == 1) sim::map::play_races();
     cluster.run();
     return cluster.world.digest();
   } catch (const sim::Violation& violation) {

@@ -64,12 +64,16 @@ bool Node::knows(const std::vector<dmap::MemberRecord>& expected) {
 }
 
 void Node::follow_members() {
-  const auto events = gossip_.take().events;
+  const auto seen = gossip_.take();
+  const auto& events = seen.events;
   for (const auto& event : events)
     if (event.kind == goakt::gossip::MemberEvent::Kind::leave)
       if (const auto record = dmap::MemberRecord::decode(event.member.meta.bytes))
         options_.on_lost(*record);
   if (!events.empty()) member_.set_members(others());
+  for (const auto& event : events) options_.on_event(event);
+  for (const auto& bytes : seen.data) options_.on_data(bytes);
+  for (const auto& on_refused : seen.refusals) on_refused();
 }
 
 void Node::run_timers(TimePoint now) {

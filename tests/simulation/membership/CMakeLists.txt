@@ -41,6 +41,15 @@ goakt_planted_fault(stream-kept gossip/stream_sessions.cc 11
   "context_.now + context_.config.tcp_timeout" "context_.now + 99 * context_.config.tcp_timeout")
 goakt_planted_fault(absent-seed-given-up cluster/core/join_policy.cc 8
   "now + delay_after(target.attempts)" "now + 9999 * delay_after(target.attempts)")
+goakt_planted_fault(timeout-taken-for-crash gossip/crash_detector.cc 13
+  "error == kConnectionRefused" "!error.empty()")
+goakt_planted_fault(crash-never-confirmed gossip/crash_detector.cc 12
+  "check(message.node, true)" "void()")
+goakt_planted_fault(last-member-needs-witness gossip/crash_detector.cc 40
+  "others.empty()" "false")
+goakt_planted_fault(lost-connection-taken-for-crash gossip/crash_detector.cc 13
+  "check(member, false)"
+  "on_refused(std::string(member), membership_.table().find(member)->incarnation, true)")
 
 find_package(OpenSSL REQUIRED)
 goakt_fault_tests(membership FOLDERS gossip SOURCES cluster/core/join_policy.cc

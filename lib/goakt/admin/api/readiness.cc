@@ -1,5 +1,6 @@
 #include "goakt/admin/api/readiness.h"
 
+#include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
@@ -21,7 +22,10 @@ std::vector<Check> check_readiness(node::Node& node) {
                       std::to_string(cluster->size()) + " of " + std::to_string(cluster->quorum()) +
                           " members"});
   }
-  if (node.is_paused())
+  auto* const resolver = node.cluster() != nullptr ? node.cluster()->resolver() : nullptr;
+  if (const Status active = resolver != nullptr && running ? resolver->check() : Status(); !active)
+    checks.push_back({"split-brain", false, Problem::no_quorum, active.error().message()});
+  else if (node.is_paused())
     checks.push_back({"names", false, Problem::no_quorum,
                       "the store of names does not respond; the actors of this node are paused"});
   if (node::Maintenance* const maintenance = node.maintenance()) {

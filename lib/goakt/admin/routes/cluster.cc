@@ -3,6 +3,7 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/node.h"
 
@@ -32,6 +33,7 @@ Json cluster_json(node::Node& node) {
   json.set("leader", cluster.leader()).set("members", std::move(members));
   json.set("quorum", cluster.quorum()).set("hasQuorum", cluster.has_quorum());
   json.set("healthScore", facts.health).set("newsQueued", facts.queued);
+  if (cluster.resolver() != nullptr) json.set("splitBrain", split_brain_json(node));
   if (node.map() != nullptr) json.set("partitions", partition_counts(node));
   return json;
 }
@@ -88,6 +90,10 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
   check.expect(cluster.has_quorum(), "quorum",
                std::to_string(cluster.size()) + " of " + std::to_string(cluster.quorum()) +
                    " members are present");
+  if (cluster.resolver() != nullptr) {
+    const auto split = cluster.resolver()->status();
+    check.expect(split.runs_actors() && split.unreachable.empty(), "split-brain", split.describe());
+  }
   check.expect(!node.is_paused(), "names",
                "the store of names does not respond; the actors of " + node.id() + " are paused");
   check.expect(!cluster.leader().empty(), "leader", "there is no leader");

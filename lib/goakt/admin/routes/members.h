@@ -47,4 +47,7 @@ tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name, node::
 // provide what they ask for.
 std::optional<ProblemDetails> check_scope(const Request& request, node::Node& node);
 
+// The state of the split-brain resolver, which the node must have.
+Json split_brain_json(node::Node& node);
+
 }  // namespace goakt::admin

@@ -4,6 +4,7 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/cpu_time.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/cluster/relocator.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
@@ -204,8 +205,20 @@ void membership(Exposition& out, node::Node& node) {
                 "Actors of nodes that have left that could not be started on other nodes.",
                 static_cast<double>(relocator->failed()));
   }
+  if (cluster.resolver() != nullptr) {
+    const auto split = cluster.resolver()->status();
+    out.gauge("goakt_split_brain", "1 while the split-brain resolver lets this node run no actors.",
+              split.runs_actors() ? 0 : 1);
+    out.gauge("goakt_split_brain_unreachable",
+              "Members that do not respond and may still run actors.",
+              static_cast<double>(split.unreachable.size()));
+    out.counter("goakt_split_brain_downs_total",
+                "Splits of the cluster in which this node has stopped its actors.",
+                static_cast<double>(split.downs));
+  }
   out.gauge("goakt_actors_paused",
-            "1 while the actors handle no messages, because the store of names does not respond.",
+            "1 while the actors handle no messages, because the store of names does not respond or "
+            "the cluster is split.",
             node.is_paused() ? 1 : 0);
 
   const auto facts = cluster.gossip_stats();

@@ -44,6 +44,7 @@ void add_topic_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
 void add_trace_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 void add_bench_routes(Router& router, node::Node& node);
 void add_debug_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics);
+void add_split_brain_routes(Router& router, node::Node& node);
 void add_cluster_routes(Router& router, node::Node& node);
 void add_drain_routes(Router& router, node::Node& node);
 void add_move_routes(Router& router, node::Node& node);

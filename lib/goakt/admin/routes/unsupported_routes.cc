@@ -81,6 +81,7 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_trace_routes(router, node, admin_metrics);
   add_bench_routes(router, node);
   add_debug_routes(router, node, admin_metrics);
+  add_split_brain_routes(router, node);
   add_cluster_routes(router, node);
   add_drain_routes(router, node);
   add_move_routes(router, node);

@@ -65,4 +65,9 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
   return record;
 }
 
+bool ActorRecord::is_of_singleton(const std::string& bytes) {
+  internalpb::Actor record;
+  return record.ParseFromString(bytes) && record.has_singleton();
+}
+
 }  // namespace goakt::cluster

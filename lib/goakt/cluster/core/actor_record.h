@@ -53,6 +53,8 @@ struct ActorRecord {
   GOAKT_API std::string encode() const;
   // Returns nothing if the bytes are invalid or the address is not that of an actor.
   GOAKT_API static std::optional<ActorRecord> decode(std::string_view bytes);
+  // Costs less than decode().
+  GOAKT_API static bool is_of_singleton(const std::string& bytes);
 };
 
 }  // namespace goakt::cluster

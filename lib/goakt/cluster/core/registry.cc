@@ -346,6 +346,8 @@ void Registry::on_confirmed(const std::string& name, int transfer, std::string v
     state.version = entry.version;
     return confirm(name);
   }
+  if (options_.admit && (!other || other->owner.birthdate != 0))
+    return ask_for_rival(name, entry.version);
   if (is_open_ || !other) return check_loss(name);
   find_rival(name, entry.version, other->owner);
 }
@@ -467,7 +469,7 @@ void Registry::begin_claim(ActorRecord record, const MovingName& former, ClaimMo
   names_.emplace(name,
                  Name{.previous = mode == ClaimMode::take_over ? former.record.encode() : ""});
   cache_.erase(name);
-  write(std::make_shared<Claim>(Claim{name, record.encode(), session_, mode, std::move(done)}),
+  admit(std::make_shared<Claim>(Claim{name, record.encode(), session_, mode, std::move(done)}),
         replaced);
 }
 
@@ -503,6 +505,10 @@ void Registry::on_written(const ClaimPtr& claim, Result<StoreWrite> written) {
     return reject(claim, errors::actor_already_exists(claim->name));
   if (claim->mode == ClaimMode::take_back && is_same_actor(record, claim->value))
     return write(claim, other.version);  // the target has given it back
+  const auto search = searches_.find(claim->name);
+  names_.at(claim->name).is_relocated = record->owner == claim->session
+                                            ? search != searches_.end() && search->second.is_offered
+                                            : record->relocatable;
   if (record->owner == claim->session || record->owner.number == NodeSession::kNone)
     return remove_left(claim, other.version);
   if (ended_.contains(record->owner.to_string())) return write(claim, other.version);
@@ -529,6 +535,8 @@ void Registry::on_claim_checked(const ClaimPtr& claim, Version version,
 }
 
 void Registry::remove_left(const ClaimPtr& claim, Version version) {
+  // Such a store reports no removals.
+  if (options_.admit) return write(claim, version);
   calls_.add([self = shared_from_this(), claim, version] {
     self->store_->remove(actor_key(claim->name), version, [self, claim](auto removed) {
       const StateChange change(self->mutex_, self->calls_);
@@ -553,7 +561,9 @@ void Registry::reject(const ClaimPtr& claim, Error error) {
 }
 
 void Registry::withdraw(const std::string& name) {
-  searches_[name] = {.next = clock_.now()};
+  const Name& state = names_.at(name);
+  searches_[name] = {.next = clock_.now(),
+                     .is_offered = state.phase == Phase::claiming && state.is_relocated};
 }
 
 void Registry::on_search_result(const std::string& name, Result<std::optional<StoreEntry>> entry) {
@@ -569,8 +579,13 @@ void Registry::on_search_result(const std::string& name, Result<std::optional<St
     return;
   }
   // The next search shows whether this succeeds.
-  calls_.add([self = shared_from_this(), name, version = (*entry)->version] {
-    self->store_->remove(actor_key(name), version, [](const auto&) {});
+  calls_.add([self = shared_from_this(), name, left = **entry,
+              is_offered = search->second.is_offered && record->relocatable] {
+    if (is_offered)
+      self->store_->replace(actor_key(name), ownerless(left.value), left.version,
+                            [](const auto&) {});
+    else
+      self->store_->remove(actor_key(name), left.version, [](const auto&) {});
   });
 }
 
@@ -616,6 +631,7 @@ void Registry::on_record_read(const std::string& name, Version version,
   }
   // The nodes of GoAkt have no sessions.
   if (!other || other->owner.birthdate == 0) return check_loss(name);
+  if (options_.admit) return ask_for_rival(name, (*entry)->version);
   find_rival(name, (*entry)->version, other->owner);
 }
 
@@ -671,6 +687,8 @@ void Registry::remove(const std::string& name) {
     auto done = [self, name](auto written) { self->on_removed(name, std::move(written)); };
     if (offered.empty())
       self->store_->remove(actor_key(name), version, std::move(done));
+    else if (version == 0 && self->options_.admit)
+      self->store_->create(actor_key(name), offered, {}, std::move(done));
     else
       self->store_->replace(actor_key(name), offered, version, std::move(done));
   });
@@ -678,8 +696,10 @@ void Registry::remove(const std::string& name) {
 
 void Registry::on_removed(const std::string& name, Result<StoreWrite> written) {
   const StateChange change(mutex_, calls_);
+  // An offer is also made if the store has lost the record.
   if (written && !written->applied &&
-      is_same_actor(ActorRecord::decode(written->entry.value), names_.at(name).value)) {
+      (is_same_actor(ActorRecord::decode(written->entry.value), names_.at(name).value) ||
+       (options_.admit && written->entry.version == 0))) {
     names_.at(name).version = written->entry.version;
     return remove(name);
   }

@@ -7,6 +7,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/core/closable_store.h"
+#include "goakt/cluster/core/heartbeat.h"
 #include "goakt/cluster/core/name_cache.h"
 #include "goakt/cluster/core/node_lease.h"
 #include "goakt/cluster/core/serial_calls.h"
@@ -38,6 +39,9 @@ struct RegistryOptions {
   std::size_t cache_size = 100'000;
   // Returns the remoting addresses of the other members that are present. Must not block.
   std::function<std::vector<std::string>()> members = [] { return std::vector<std::string>(); };
+  // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
+  // then claimed only when it is admitted, and lost only if another member uses it.
+  std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit = {};
 
   // These are called one at a time, in order, on any thread, and must not block.
 
@@ -147,6 +151,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // As claim(), on the source of a move. If it succeeds, take_over() fails.
   void take_back(const MovingName& name, Callback<void> done);
 
+  // Returns whether this node has an actor of that name.
+  NameUse use_of(const std::string& name);
+
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
   // it), or an error of the store.
@@ -176,6 +183,8 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     bool is_released = false;
     // The record remains when the name has been released.
     bool is_offered = false;
+    // The claim replaces the record of an actor that waits for its relocation.
+    bool is_relocated = false;
     Version version = 0;
     // The encoded record.
     std::string value = {};
@@ -206,6 +215,8 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     TimePoint next;
     // The number of times that there was no such record.
     int reads = 0;
+    // The record is offered instead of removed, so that a failed relocation loses no actor.
+    bool is_offered = false;
   };
 
   // A request for a name, and the calls of resolve() that wait for it.
@@ -232,6 +243,8 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // Begins with the version of `former`, which is 0 for a new name.
   void begin_claim(ActorRecord record, const MovingName& former, ClaimMode mode,
                    Callback<void> done);
+  // Writes the record as soon as the name is admitted.
+  void admit(const ClaimPtr& claim, Version replaced) GOAKT_REQUIRES(mutex_);
   // Creates the record, or replaces the one of that version.
   void write(const ClaimPtr& claim, Version replaced) GOAKT_REQUIRES(mutex_);
   void on_written(const ClaimPtr& claim, Result<StoreWrite> written);
@@ -274,6 +287,8 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // `session` is that of the record with the version `other`, which has the name now.
   void on_rival_read(const std::string& name, int transfer, Version other,
                      const Result<std::optional<StoreEntry>>& session);
+  // Replaces the record with the version `other` unless another member uses the name.
+  void ask_for_rival(const std::string& name, Version other) GOAKT_REQUIRES(mutex_);
   // Another node seems to have taken over the name. If the store has lost its data and this node
   // has not noticed it yet, that is wrong: the record is left of a claim that will fail.
   void check_loss(const std::string& name) GOAKT_REQUIRES(mutex_);

@@ -307,6 +307,23 @@ void MemberlistService::send(std::string member, std::string bytes, Done done) {
       std::move(done));
 }
 
+void MemberlistService::send_to(const net::Endpoint& to, std::string bytes, Done done) {
+  impl_->call(
+      [to, bytes = std::move(bytes)](Memberlist& memberlist) {
+        return memberlist.send_to(NetTransport::now(), from_net(to), bytes);
+      },
+      std::move(done));
+}
+
+void MemberlistService::send_best_effort_to(const net::Endpoint& to, std::string bytes) {
+  impl_->call(
+      [to, bytes = std::move(bytes)](Memberlist& memberlist) {
+        memberlist.send_best_effort_to(NetTransport::now(), from_net(to), bytes);
+        return CallId();
+      },
+      {});
+}
+
 std::vector<MemberInfo> MemberlistService::members() const {
   return impl_->members();
 }

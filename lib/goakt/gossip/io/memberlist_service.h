@@ -62,6 +62,8 @@ class GOAKT_API MemberlistService {
   void leave(Duration timeout, Done done = {});
   void update(std::string meta, Duration timeout, Done done = {});
   void send(std::string member, std::string bytes, Done done = {});
+  void send_to(const net::Endpoint& to, std::string bytes, Done done = {});
+  void send_best_effort_to(const net::Endpoint& to, std::string bytes);
 
   // Stops without notifying other members, which will detect a failure. Pending calls end with an
   // error. Must not be called on the service's thread.

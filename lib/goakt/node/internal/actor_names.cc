@@ -6,6 +6,7 @@
 #include "goakt/dmap/io/map_service.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <future>
 #include <string>
@@ -21,6 +22,7 @@ using cluster::Registry;
 
 constexpr std::chrono::seconds kCloseTimeout{5};
 constexpr std::chrono::milliseconds kCancelPollInterval{100};
+constexpr std::chrono::milliseconds kAcceptPollInterval{10};
 // A start that takes longer is reported.
 constexpr std::chrono::seconds kQuietStart{2};
 constexpr std::chrono::seconds kMaxReportInterval{30};
@@ -74,28 +76,29 @@ void schedule_tick(const RemoteAccess& runtime, const std::shared_ptr<Registry>&
 cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& remoting,
                                           std::shared_ptr<const cluster::Membership> membership,
                                           WallTime birthdate, Duration ttl, const Logger& log,
-                                          const std::shared_ptr<std::atomic<bool>>& are_safe,
+                                          const std::shared_ptr<ActorPause>& pause,
                                           const std::shared_ptr<StoreAnnouncer>& announcer) {
   cluster::RegistryOptions options;
   options.ttl = ttl;
   options.node = join_host_port(remoting.host(), remoting.port());
   options.birthdate = birthdate;
+  if (auto* const resolver = membership->resolver();
+      resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
+    options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver);
   options.members = [membership = std::move(membership)] {
     std::vector<std::string> members;
     for (const cluster::NodeMeta& peer : membership->peers())
       if (peer.goaktd) members.push_back(peer.remoting_address());
     return members;
   };
-  options.on_suspended = [&system, log, are_safe, announcer] {
-    *are_safe = false;
+  options.on_suspended = [log, pause, announcer] {
+    pause->set(ActorPause::Reason::store, true);
     log.error("the store of names does not respond; actors wait until it does");
-    RemoteAccess(system).pause_actors();
     announcer->withdraw();
   };
-  options.on_resumed = [&system, log, are_safe] {
+  options.on_resumed = [log, pause] {
     log.info("the store of names responds again; actors continue");
-    RemoteAccess(system).resume_actors();
-    *are_safe = true;
+    pause->set(ActorPause::Reason::store, false);
   };
   options.on_lost = [&system, log](const std::string& name) {
     log.error("another node has taken over the name of an actor; it is stopped", {{"actor", name}});
@@ -146,6 +149,27 @@ Status check_partitions(const dmap::MapStatus& map) {
                         .with_hint("set cluster.partition-count = " + number + " on this node"));
 }
 
+// Waits until the split-brain resolver lets this node use the store.
+Status wait_until_accepted(const SharedStore& shared, const Logger& log,
+                           const std::function<bool()>& is_cancelled) {
+  const auto& clock = SystemClock::instance();
+  const TimePoint deadline = clock.now() + 3 * shared.session_ttl;
+  TimePoint report_at = clock.now() + kQuietStart;
+  for (;;) {
+    Status accepted = shared.resolver->check();
+    if (accepted) return {};
+    if (is_cancelled && is_cancelled()) return fail(ErrorCode::system_shutting_down);
+    if (clock.now() >= deadline)
+      return unexpected(std::move(accepted).error().with_hint(
+          "check goaktctl cluster status on another member, and cluster.split-brain.quorum"));
+    if (clock.now() >= report_at) {
+      log.warn("waiting for the split-brain resolver", {{"reason", accepted.error().message()}});
+      report_at = clock.now() + kMaxReportInterval;
+    }
+    std::this_thread::sleep_for(kAcceptPollInterval);
+  }
+}
+
 using Outcome = std::promise<Status>;
 
 // Returns a callback that sets the outcome.
@@ -161,18 +185,26 @@ bool has_cluster_names(const config::Settings& settings) {
 
 Result<std::unique_ptr<ActorNames>> ActorNames::open(
     const SharedStore& shared, ActorSystem& system, Remoting& remoting,
-    std::shared_ptr<cluster::Membership> membership, WallTime birthdate, const Logger& log,
-    const std::function<bool()>& is_cancelled,
+    std::shared_ptr<cluster::Membership> membership, WallTime birthdate, EventLog& events,
+    const Logger& log, const std::function<bool()>& is_cancelled,
     std::function<bool(const std::string& kind)> is_relocatable) {
   const RemoteAccess runtime(system);
   std::unique_ptr<ActorNames> names(new ActorNames(
-      shared.store,
+      system, shared.store,
       std::static_pointer_cast<cluster::ActorDirectory>(runtime.options().directory)));
   const auto announcer = std::make_shared<StoreAnnouncer>(shared.map ? nullptr : membership);
   names->registry_ =
       Registry::create(*names->store_, runtime.clock(),
                        registry_options(system, remoting, membership, birthdate, shared.session_ttl,
-                                        log, names->are_safe_, announcer));
+                                        log, names->pause_, announcer));
+  if (shared.resolver) {
+    shared.resolver->start({.on_state = obey_resolver(system, names->pause_, events, log),
+                            .use_of = [weak = std::weak_ptr(names->registry_)](const auto& name) {
+                              const auto registry = weak.lock();
+                              return registry ? registry->use_of(name) : cluster::NameUse::none;
+                            }});
+    GOAKT_CHECK(wait_until_accepted(shared, log, is_cancelled));
+  }
   schedule_tick(runtime, names->registry_, announcer);
   const auto outcome = std::make_shared<Outcome>();
   auto started = outcome->get_future();

@@ -10,9 +10,9 @@
 #include "goakt/cluster/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
@@ -34,8 +34,8 @@ class ActorNames {
   // other members use another store).
   [[nodiscard]] static Result<std::unique_ptr<ActorNames>> open(
       const SharedStore& shared, ActorSystem& system, Remoting& remoting,
-      std::shared_ptr<cluster::Membership> membership, WallTime birthdate, const Logger& log,
-      const std::function<bool()>& is_cancelled,
+      std::shared_ptr<cluster::Membership> membership, WallTime birthdate, EventLog& events,
+      const Logger& log, const std::function<bool()>& is_cancelled,
       std::function<bool(const std::string& kind)> is_relocatable);
 
   ~ActorNames() { close(); }
@@ -52,17 +52,20 @@ class ActorNames {
 
   std::shared_ptr<cluster::ActorDirectory> directory() const { return directory_; }
 
-  // Returns false while the actors of this node are paused, because the store does not respond.
-  bool are_safe() const { return *are_safe_; }
+  // Returns false while the actors of this node are paused, because the store does not respond or
+  // the cluster is split.
+  bool are_safe() const { return !pause_->is_paused(); }
 
  private:
-  ActorNames(std::shared_ptr<cluster::Store> store,
+  ActorNames(ActorSystem& system, std::shared_ptr<cluster::Store> store,
              std::shared_ptr<cluster::ActorDirectory> directory)
-      : store_(std::move(store)), directory_(std::move(directory)) {}
+      : store_(std::move(store)),
+        directory_(std::move(directory)),
+        pause_(std::make_shared<ActorPause>(system)) {}
 
   const std::shared_ptr<cluster::Store> store_;
   const std::shared_ptr<cluster::ActorDirectory> directory_;
-  const std::shared_ptr<std::atomic<bool>> are_safe_ = std::make_shared<std::atomic<bool>>(true);
+  const std::shared_ptr<ActorPause> pause_;
   std::shared_ptr<cluster::Registry> registry_;  // set by open()
   bool is_closed_ = false;
 };

@@ -78,18 +78,19 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
 
 Result<JoinedCluster> join_cluster(const config::Settings& settings, Remoting& remoting,
                                    ActorSystem& system, WallTime birthdate,
-                                   std::shared_ptr<dmap::MapService> map, const Logger& log,
+                                   const SharedStore& store, const Logger& log,
                                    std::function<bool()> is_cancelled) {
   cluster::MembershipOptions options;
   options.node = describe_node(settings, remoting.host(), remoting.port());
   options.birthdate = birthdate;
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
-  if (!map) options.store_kind = settings.text("cluster.store");
+  if (!store.map) options.store_kind = settings.text("cluster.store");
   options.expects_seeds = true;
   options.server_tls = remoting.tls().server;
   options.client_tls = remoting.tls().client;
   options.quorum = static_cast<std::size_t>(settings.number("cluster.minimum-peers-quorum"));
-  options.map = std::move(map);
+  options.map = store.map;
+  options.resolver = store.resolver;
   options.log = log.named("cluster");
   options.is_cancelled = std::move(is_cancelled);
   options.on_event = [&system](const cluster::MembershipEvent& event) {

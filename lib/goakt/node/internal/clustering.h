@@ -7,6 +7,7 @@
 #include "goakt/cluster/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"
+#include "goakt/node/internal/shared_store.h"
 #include "goakt/node/remoting.h"
 
 #include <cstdint>
@@ -31,8 +32,10 @@ struct JoinedCluster {
 // when the node has joined, or has become the first member. `is_cancelled` is polled meanwhile. The
 // topic relay of `system` must be a cluster::RemoteTopics. Errors: those of
 // cluster::Membership::start.
-[[nodiscard]] Result<JoinedCluster> join_cluster(
-    const config::Settings& settings, Remoting& remoting, ActorSystem& system, WallTime birthdate,
-    std::shared_ptr<dmap::MapService> map, const Logger& log, std::function<bool()> is_cancelled);
+[[nodiscard]] Result<JoinedCluster> join_cluster(const config::Settings& settings,
+                                                 Remoting& remoting, ActorSystem& system,
+                                                 WallTime birthdate, const SharedStore& store,
+                                                 const Logger& log,
+                                                 std::function<bool()> is_cancelled);
 
 }  // namespace goakt::node

@@ -7,6 +7,7 @@
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
+#include "goakt/node/internal/split_brain.h"
 
 #include <chrono>
 #include <cstddef>
@@ -58,6 +59,13 @@ std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
       std::move(options), "goakt/" + lower_case(settings.text("system.name")) + "/");
 }
 
+// Returns true if etcd has the names, or the lease of the split-brain resolver.
+bool uses_etcd(const config::Settings& settings) {
+  const std::string& kind = settings.text("cluster.store");
+  return kind == "etcd" ||
+         (kind == "map" && settings.text("cluster.split-brain.strategy") == "lease");
+}
+
 dmap::Config map_config(const config::Settings& settings) {
   const auto number = [&](std::string_view key) {
     return static_cast<std::size_t>(settings.number(key));
@@ -95,7 +103,7 @@ Result<std::shared_ptr<dmap::MapService>> open_map(const config::Settings& setti
 }  // namespace
 
 Status SharedStore::check(const config::Settings& settings) {
-  if (settings.text("cluster.store") != "etcd") return {};
+  if (!uses_etcd(settings)) return {};
   const EtcdCredentials credentials(settings);
   const auto store = open_etcd(settings, [&] { return credentials.get(); });
   const auto result = std::make_shared<std::promise<Status>>();
@@ -108,14 +116,18 @@ Status SharedStore::check(const config::Settings& settings) {
 Result<SharedStore> SharedStore::open(const config::Settings& settings, const Remoting& remoting) {
   SharedStore shared;
   const std::string& kind = settings.text("cluster.store");
-  if (kind == "etcd") {
+  if (uses_etcd(settings)) {
     const auto credentials = std::make_shared<EtcdCredentials>(settings);
     shared.store = open_etcd(settings, [credentials] { return credentials->get(); });
     shared.reload = [credentials](const config::Settings& fresh) { credentials->read(fresh); };
   }
   if (kind != "map") return shared;
   GOAKT_TRY(shared.map, open_map(settings, remoting));
+  shared.resolver = std::make_shared<cluster::SplitBrainResolver>(
+      SystemClock::instance(), split_brain_options(settings, remoting.is_secured()),
+      std::move(shared.store));
   cluster::MapStoreOptions options;
+  options.check = [resolver = shared.resolver] { return resolver->check(); };
   options.partitions = static_cast<std::size_t>(settings.number("cluster.partition-count"));
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");

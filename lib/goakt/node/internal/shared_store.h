@@ -10,6 +10,10 @@
 #include <functional>
 #include <memory>
 
+namespace goakt::cluster {
+class SplitBrainResolver;
+}
+
 namespace goakt::dmap {
 class MapService;
 }
@@ -23,6 +27,8 @@ struct SharedStore {
   // This node's part of the distributed map. Null for other stores. Stop it before `store` is
   // destroyed.
   std::shared_ptr<dmap::MapService> map = nullptr;
+  // Set together with `map`. With etcd, the sessions decide which nodes continue after a split.
+  std::shared_ptr<cluster::SplitBrainResolver> resolver = nullptr;
   // For how long the names of a node that has failed remain taken.
   Duration session_ttl = std::chrono::seconds(10);
   // Applies changed credentials. Thread-safe.

@@ -1,0 +1,57 @@
+#include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/cluster/core/split_brain_resolver.h"
+#include "goakt/cluster/membership.h"
+#include "goakt/node/node.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+Json member_ids_json(const std::vector<std::string>& ids) {
+  Json json = Json::array();
+  for (const std::string& id : ids) json.add(id);
+  return json;
+}
+
+Prepared prepare_down_unreachable(node::Node& node) {
+  if (node.cluster() == nullptr) return problem(not_clustered());
+  cluster::SplitBrainResolver* const resolver = node.cluster()->resolver();
+  if (resolver == nullptr)
+    return problem(Problem::feature_disabled,
+                   "only clusters with cluster.store = \"map\" have a split-brain resolver");
+  std::string ids;
+  for (const std::string& id : resolver->status().unreachable)
+    ids += (ids.empty() ? "" : ", ") + id;
+  return PlannedChange{"cluster.down-unreachable", node.id(),
+                       ids.empty() ? "would change nothing: no member is unreachable"
+                                   : "would continue without " + ids,
+                       [resolver]() -> HandlerResult {
+                         Json json;
+                         json.set("downed", member_ids_json(resolver->down_unreachable()));
+                         return json_response(json);
+                       }};
+}
+
+}  // namespace
+
+Json split_brain_json(node::Node& node) {
+  cluster::SplitBrainResolver& resolver = *node.cluster()->resolver();
+  const cluster::SplitBrainStatus status = resolver.status();
+  Json json;
+  json.set("strategy", resolver.options().strategy.name());
+  json.set("state", cluster::to_string(status.state)).set("detail", status.describe());
+  json.set("unreachable", member_ids_json(status.unreachable));
+  return json;
+}
+
+void add_split_brain_routes(Router& router, node::Node& node) {
+  router.change("POST", "/v1/cluster/down-unreachable", Role::admin,
+                [&node](const Request&) { return prepare_down_unreachable(node); });
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,94 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Identifies a MemberProcess in heartbeats.
+using ProcessKey = std::uint64_t;
+
+// One run of a member.
+struct MemberProcess {
+  // When it started, in nanoseconds since 1970.
+  std::int64_t birthdate = 0;
+  std::string id = {};
+  // HOST:PORT of gossip.
+  std::string address = {};
+
+  GOAKT_API ProcessKey key() const;
+
+  bool operator==(const MemberProcess&) const = default;
+};
+
+// What the split-brain resolver lets a node do.
+enum class ResolverState : std::uint8_t {
+  // The other members have not accepted the node yet.
+  joining,
+  // It runs actors.
+  active,
+  // It is not in contact with a side that wins. Its actors handle no messages.
+  paused,
+  // It has stopped its actors, and waits until it can rejoin.
+  down,
+  // It has stopped its actors for good.
+  left,
+  // It runs actors whatever happens, because its strategy is "off".
+  off
+};
+
+GOAKT_API std::string_view to_string(ResolverState state);
+
+// Whether a node has an actor of some name.
+enum class NameUse : std::uint8_t { none, claiming, held };
+
+// The message that split-brain resolvers exchange, as a request and as its response. It travels as
+// application data of gossip.
+struct Heartbeat {
+  // The names of this process are free. It must stop its actors and continue with a higher term.
+  struct Fence {
+    ProcessKey process = 0;
+    std::uint64_t term = 0;
+
+    bool operator==(const Fence&) const = default;
+  };
+
+  bool is_response = false;
+  // It travels through a connection instead of in a packet.
+  bool is_reliable = false;
+  MemberProcess sender = {};
+  ProcessKey receiver = 0;
+  // According to the sender's clock.
+  TimePoint sent{};
+  std::uint64_t term = 0;
+  ResolverState state = ResolverState::joining;
+  // A digest of the members that the sender counts.
+  std::uint64_t view = 0;
+  std::vector<Fence> fences = {};
+  // Request: the members that the sender wants to fence. Response: those of them to which the
+  // sender has not responded for longer than a response is valid.
+  std::vector<ProcessKey> silent = {};
+  // Request: the name of an actor that the sender wants to start, or empty. Response: the same.
+  std::string name = {};
+
+  // These are set in responses only.
+  TimePoint request_sent{};
+  // The receiver may count the sender as a member of its side.
+  bool is_vote = false;
+  bool has_lease = false;
+  NameUse name_use = NameUse::none;
+
+  GOAKT_API std::string encode() const;
+  // Returns nothing if the bytes are invalid. Ignores what a later version has appended.
+  GOAKT_API static std::optional<Heartbeat> decode(std::string_view bytes);
+
+  bool operator==(const Heartbeat&) const = default;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "goakt/base/export.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace goakt::cluster {
+
+// One side of a split cluster.
+struct Side {
+  std::size_t members = 0;
+  // The number of members on all sides.
+  std::size_t total = 0;
+  bool has_oldest = false;
+  // One of its members holds the SplitBrainLease.
+  bool has_lease = false;
+};
+
+// Decides which side of a split cluster continues. Of two sides without a common member, at most
+// one wins.
+struct GOAKT_API SplitBrainStrategy {
+  enum class Kind : std::uint8_t {
+    // More than half of the members, or half of them with the oldest one.
+    keep_majority,
+    // At least `quorum` members. If the cluster has grown so that two sides can have them, the side
+    // must also be the majority.
+    static_quorum,
+    // The side of the oldest member, unless that one is cut off from two or more others alone.
+    keep_oldest,
+    // The side that holds the lease.
+    lease,
+    // All sides continue.
+    off
+  };
+
+  Kind kind = Kind::keep_majority;
+  std::size_t quorum = 1;
+
+  // The names are those of the configuration, such as "keep-majority".
+  static std::optional<Kind> parse(std::string_view name);
+  std::string_view name() const;
+
+  bool wins(const Side& side) const;
+};
+
+}  // namespace goakt::cluster

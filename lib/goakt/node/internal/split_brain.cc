@@ -1,0 +1,83 @@
+#include "goakt/node/internal/split_brain.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/cluster/actor_directory.h"
+
+#include <cstddef>
+#include <string>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+// With TLS, each packet costs a connection, and gossip is five times slower as well.
+constexpr int kTlsTimeoutFactor = 5;
+
+// Stops the top-level actors. Those that no other node has taken over start again when this one has
+// rejoined.
+void give_up_actors(ActorSystem& system) {
+  const RemoteAccess runtime(system);
+  auto& directory = static_cast<cluster::ActorDirectory&>(*runtime.options().directory);
+  for (const Pid& actor : system.actors()) {
+    if (runtime.find({}, actor.name()) != actor) continue;
+    directory.offer_when_stopped(std::string(actor.name()), [](const auto&) {});
+    static_cast<void>(actor.stop());
+  }
+}
+
+}  // namespace
+
+void ActorPause::set(Reason reason, bool applies) {
+  MutexLock lock(mutex_);
+  const auto bit = static_cast<unsigned>(reason);
+  const unsigned before = std::exchange(reasons_, applies ? reasons_ | bit : reasons_ & ~bit);
+  if (applies)
+    RemoteAccess(system_).pause_actors();
+  else if (before != 0 && reasons_ == 0)
+    RemoteAccess(system_).resume_actors();
+}
+
+bool ActorPause::is_paused() const {
+  MutexLock lock(mutex_);
+  return reasons_ != 0;
+}
+
+cluster::SplitBrainOptions split_brain_options(const config::Settings& settings, bool has_tls) {
+  using Strategy = cluster::SplitBrainStrategy;
+  cluster::SplitBrainOptions options;
+  options.strategy.kind = Strategy::parse(settings.text("cluster.split-brain.strategy"))
+                              .value_or(Strategy::Kind::keep_majority);
+  if (options.strategy.kind == Strategy::Kind::static_quorum)
+    options.strategy.quorum =
+        static_cast<std::size_t>(settings.number("cluster.split-brain.quorum"));
+  if (settings.text("cluster.split-brain.timeout") != "auto")
+    options.timeout = settings.duration("cluster.split-brain.timeout");
+  else if (has_tls)
+    options.timeout *= kTlsTimeoutFactor;
+  options.stable_after = settings.duration("cluster.split-brain.stable-after");
+  return options;
+}
+
+std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(
+    ActorSystem& system, std::shared_ptr<ActorPause> pause, EventLog& events, Logger log) {
+  return [&system, &events, pause = std::move(pause),
+          log = std::move(log)](const cluster::SplitBrainStatus& status) {
+    const bool was_paused = pause->is_paused();
+    pause->set(ActorPause::Reason::split_brain, !status.runs_actors());
+    const auto report = [&](LogLevel level, const char* type, const char* text) {
+      log.log(level, text, {{"detail", status.describe()}});
+      events.add({0, SystemClock::instance().wall(), type, "", status.describe()});
+    };
+    if (status.state == cluster::ResolverState::paused) {
+      report(LogLevel::error, "split-brain.paused", "the cluster is split; actors are paused");
+    } else if (status.state == cluster::ResolverState::down) {
+      give_up_actors(system);
+      report(LogLevel::error, "split-brain.down", "this side of the split has lost; actors stop");
+    } else if (was_paused) {
+      report(LogLevel::info, "split-brain.resolved", "the split is resolved; this node continues");
+    }
+  };
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,30 @@
+# The test runs a short sweep. To run a longer one:
+#   build/release/tests/test_sim_failover --sweep 5000
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
+     ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
+goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 12)
+
+goakt_planted_fault(both-halves-win cluster/core/split_brain_strategy.cc 6
+  "2 * side.members > side.total" "2 * side.members >= side.total")
+goakt_planted_fault(lease-for-all cluster/core/split_brain_lease.cc 2
+  "written && written->applied" "written.has_value()")
+goakt_planted_fault(loser-never-pauses cluster/core/split_brain_resolver.cc 2
+  "state_ == ResolverState::active && !has_support()" "false")
+goakt_planted_fault(loser-never-stops cluster/core/split_brain_resolver.cc 2
+  "now_ - state_since_ >= options_.stable_after" "false")
+goakt_planted_fault(fenced-too-early cluster/core/split_brain_resolver.cc 13
+  "now_ - voter->answered >= options_.timeout + interval_" "true")
+goakt_planted_fault(fenced-without-votes cluster/core/split_brain_resolver.cc 2
+  "voters_.wins(options_.strategy, has_lease_, confirms)" "true")
+goakt_planted_fault(crash-taken-for-split cluster/core/split_brain_resolver.cc 10
+  "on_refused(key)" "void()")
+goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 11
+  "message.name_use == NameUse::none" "true")
+goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
+  "actor.record.is_singleton" "(std::reverse(able.begin(), able.end()), true)")
+goakt_planted_fault(role-ignored cluster/core/relocation.cc 2
+  "has_role(roles, role)" "true")
+
+goakt_fault_tests(failover FOLDERS cluster/core
+                  LINK goakt_gossip goakt_dmap_io goakt_wire goakt_base nlohmann_json::nlohmann_json)

@@ -1,0 +1,373 @@
+#include "tests/simulation/failover/cluster.h"
+
+#include <algorithm>
+#include <chrono>
+#include <ostream>
+#include <utility>
+
+namespace sim::failover {
+
+using namespace std::chrono_literals;
+using Strategy = cluster::SplitBrainStrategy::Kind;
+
+namespace {
+
+const std::string kActors[] = {"singleton-a", "singleton-b", "singleton-with-role",
+                               "actor-a",     "actor-b",     "actor-with-role"};
+// Gossip alone can need a minute to report a failure or to merge.
+constexpr Duration kRecoveryTime = 180s;
+// In this time, the map copies its entries and the nodes check their records.
+constexpr Duration kRestTime = 10s;
+
+std::vector<MachineId> able_to_run(const std::string& name, std::vector<MachineId> ids) {
+  std::erase_if(ids, [&](MachineId id) { return needs_role(name) && !has_role(id); });
+  return ids;
+}
+
+std::string text_of(const std::vector<MachineId>& ids) {
+  std::string text = "{";
+  for (const MachineId id : ids) text += " " + std::to_string(id);
+  return text + " }";
+}
+
+}  // namespace
+
+Cluster::Cluster(std::uint64_t seed) : world(seed) {
+  auto& random = world.random();
+  world.cuts_hide_refusals = true;
+  world.add(
+      [this](MachineId id) { return std::make_unique<names::StoreServer>(world, id, *disk_); });
+  disk_ = std::make_unique<names::Disk>(world, kEtcd);
+  options_.uses_etcd = seed % 4 == 0;
+  options_.map.partitions = 3 + random.below(5);
+  options_.split_brain.strategy.kind = static_cast<Strategy>(random.below(5) % 4);
+  // With the longer timeout, gossip reports a failure before the failed member has paused.
+  options_.split_brain.timeout = random.chance(0.7) ? 4s : 10s;
+  options_.split_brain.stable_after = random.chance(0.5) ? 20s : 3s;
+  has_skew_ = random.chance(0.4);
+  log(std::string(options_.uses_etcd ? "etcd" : options_.split_brain.strategy.name()) +
+      (has_skew_ ? ", clocks differ" : "") + ", timeout " +
+      std::to_string(options_.split_brain.timeout / 1s));
+  world.on_step = [this](MachineId id, std::string_view) { check_once(id); };
+}
+
+Cluster::~Cluster() {
+  for (MachineId id = 0; id < world.size(); ++id) world.crash(id);
+}
+
+void Cluster::run() {
+  world.start(kEtcd);
+  const auto size = 2 + world.random().below(4);
+  if (options_.split_brain.strategy.kind == Strategy::static_quorum)
+    options_.split_brain.strategy.quorum = size / 2 + 1;
+  for (std::uint64_t i = 0; i < size; ++i) {
+    world.start(add_machine());
+    world.run_for(1ms + up_to(1s));
+  }
+  recover();
+  for (int round = 0; round < 2; ++round) {
+    may_lose_ = false;
+    may_double_ = has_skew_ && !options_.uses_etcd;
+    const auto dice = world.random().below(10);
+    if (dice < 3)
+      end_one_node();
+    else if (dice < 6 && !options_.uses_etcd)
+      split();
+    else if (dice < 7)
+      lose_majority();
+    else
+      disturb();
+    recover();
+  }
+}
+
+// -- rounds
+
+void Cluster::end_one_node() {
+  const MachineId id = any(running());
+  const std::set<std::string> moved = node(id).actors();
+  Ids others = running();
+  std::erase(others, id);
+  const bool leaves = world.random().chance(0.4);
+  if (leaves) {
+    log(std::to_string(id) + " leaves");
+    world.call(id, [&](TimePoint) { node(id).leave(); });
+  } else {
+    kill(id);
+  }
+  const bool is_restarted = !leaves && world.random().chance(0.3);
+  if (is_restarted) {
+    world.run_for(up_to(1s));
+    return world.start(id);
+  }
+  wait_until("relocation", may_double_ || leaves ? 40s : 3s, [&] {
+    for (const MachineId other : others)
+      if (!options_.uses_etcd && !node(other).resolver().check())
+        throw Violation("relocation", std::to_string(other) + " has paused");
+    return check_actors(others);
+  });
+  for (const std::string& name : moved) {
+    Ids expected = able_to_run(name, others);
+    expected.resize(std::min<std::size_t>(expected.size(), 1));
+    if (is_singleton(name) && hosts_of(name, others) != expected)
+      throw Violation("placement", name + " does not run on " + text_of(expected));
+  }
+  if (!leaves) return;
+  wait_until("relocation", kRecoveryTime, [&] { return node(id).has_left() ? "" : "not left"; });
+  kill(id);
+}
+
+bool Cluster::should_win(const Ids& side, const Ids& other) {
+  const bool has_oldest = node(side.front()).birthdate() < node(other.front()).birthdate();
+  const auto& strategy = options_.split_brain.strategy;
+  if (strategy.kind == Strategy::keep_oldest) {
+    const bool is_alone = (has_oldest ? side : other).size() == 1 && side.size() != other.size();
+    return has_oldest != is_alone;
+  }
+  if (side.size() < strategy.quorum) return false;
+  return side.size() == other.size() ? has_oldest : side.size() > other.size();
+}
+
+void Cluster::split() {
+  auto [winners, losers] = choose_sides();
+  separate(winners, losers);
+  spawns_singletons_ = world.random().chance(0.5);
+  const bool has_lease = options_.split_brain.strategy.kind == Strategy::lease;
+  if (has_lease && world.random().chance(0.5)) separate(losers, {kEtcd});
+  run_for(2 * options_.split_brain.timeout);
+  if (has_lease ? node(losers.front()).resolver().check().has_value() : should_win(losers, winners))
+    std::swap(winners, losers);
+  if (!has_lease && !should_win(winners, losers))
+    for (const MachineId id : std::exchange(winners, {})) losers.push_back(id);
+  if (losers.size() >= options_.map.replicas) may_lose_ = may_double_ = true;
+  wait_until("split", kRecoveryTime, [this, &won = winners, &lost = losers] {
+    for (const MachineId id : lost) {
+      if (node(id).is_working()) throw Violation("split", std::to_string(id) + " continues");
+      if (!node(id).actors().empty()) return std::to_string(id) + " has actors";
+    }
+    for (const MachineId id : won)
+      if (node(id).resolver().status().state == cluster::ResolverState::down)
+        throw Violation("split", std::to_string(id) + " has stopped its actors");
+    return check_working(won) + check_actors(won);
+  });
+  run_for(up_to(15s));
+}
+
+// Machines are lost for good. If those that are left do not win, an operator intervenes.
+void Cluster::lose_majority() {
+  const auto sides = choose_sides();
+  const Ids& left = sides.first;
+  separate(left, sides.second);
+  for (const MachineId id : sides.second) kill(id);
+  if (!options_.uses_etcd) {
+    if (sides.second.size() >= options_.map.replicas) may_lose_ = may_double_ = true;
+    run_for(options_.split_brain.timeout + 1s + up_to(30s));
+    const MachineId id = any(left);
+    log("the operator lets " + std::to_string(id) + " continue");
+    world.call(id, [&](TimePoint) { node(id).resolver().down_unreachable(); });
+  }
+  wait_until("recovery", kRecoveryTime, [&] { return check_working(left) + check_actors(left); });
+}
+
+void Cluster::disturb() {
+  auto& random = world.random();
+  spawns_singletons_ = may_lose_ = true;
+  may_double_ = !options_.uses_etcd;
+  if (random.chance(0.3)) world.conditions = {.loss = 0.1, .duplication = 0.05, .max_delay = 100ms};
+  // Two new processes that find only each other would be a cluster of their own.
+  bool may_start = true;
+  for (auto faults = 2 + random.below(4); faults > 0; --faults) {
+    const MachineId id = any(running());
+    const auto dice = random.below(8);
+    if (dice < 3 && running().size() > 1) {
+      log("the network heals");
+      world.heal();
+      const auto [one, other] = choose_sides();
+      separate(one, other);
+      if (random.chance(0.5)) separate(one, {kEtcd});
+    } else if (dice < 5) {
+      const MachineId other = any(running());
+      log(std::to_string(id) + " cannot reach " + std::to_string(other));
+      if (id != other) world.cut(id, other, random.chance(0.8) ? Cut::all : Cut::packets);
+    } else if (dice == 5) {
+      log(std::to_string(id) + " is frozen");
+      frozen_.insert(id);
+      world.pause(id, up_to(30s));
+    } else if (std::exchange(may_start, false)) {
+      const bool is_new = world.size() <= 6 && random.chance(0.4);
+      if (!is_new) kill(id);
+      run_for(up_to(2s));
+      world.start(is_new ? add_machine() : id);
+    }
+    run_for(up_to(random.chance(0.5) ? 6s : 20s));
+  }
+}
+
+void Cluster::recover() {
+  log("the faults end");
+  world.heal();
+  world.conditions = {};
+  for (MachineId id = 0; id < world.size(); ++id)
+    if (!world.is_up(id)) {
+      world.start(id);
+      world.run_for(1s);
+    }
+  const auto check = [this] {
+    const std::string problem = check_working(running());
+    return problem.empty() ? check_actors(running()) : problem;
+  };
+  wait_until("recovery", kRecoveryTime, check);
+  spawns_singletons_ = false;
+  run_for(kRestTime);
+  wait_until("recovery", kRecoveryTime, [&] {
+    const std::string problem = check();
+    return problem.empty() ? check_lookups() : problem;
+  });
+}
+
+// -- faults
+
+MachineId Cluster::add_machine() {
+  const auto factory = [this](MachineId id) {
+    Node::Options options = options_;
+    for (MachineId other = 1; other < world.size(); ++other)
+      if (other != id) options.seeds.push_back(other);
+    options.log = [this, id](const std::string& text) { log(std::to_string(id) + " " + text); };
+    options.log("is started");
+    return std::make_unique<Node>(world, id, *disk_, std::move(options));
+  };
+  const Duration offset = has_skew_ ? 1h * static_cast<int>(world.random().below(3)) : 0h;
+  return world.add(factory, offset, 0.9999 + 0.0002 * world.random().uniform());
+}
+
+void Cluster::kill(MachineId id) {
+  log(std::to_string(id) + " ends");
+  world.crash(id);
+  frozen_.erase(id);
+  for (const MachineId other : running())
+    if (!frozen_.contains(other))
+      world.call(other, [&](TimePoint) { node(other).connection_lost(id); });
+}
+
+void Cluster::separate(const Ids& one, const Ids& other) {
+  log(text_of(one) + " are cut off from " + text_of(other));
+  for (const MachineId a : one)
+    for (const MachineId b : other) {
+      world.cut(a, b, Cut::all);
+      world.cut(b, a, Cut::all);
+    }
+}
+
+std::pair<Cluster::Ids, Cluster::Ids> Cluster::choose_sides() {
+  for (;;) {
+    Ids one, other;
+    for (const MachineId id : running()) (world.random().chance(0.5) ? one : other).push_back(id);
+    if (!one.empty() && !other.empty()) return {one, other};
+  }
+}
+
+void Cluster::run_for(Duration how_long) {
+  for (const TimePoint end = world.now() + how_long; world.now() < end;) {
+    const MachineId id = any(running());
+    if (spawns_singletons_ && !frozen_.contains(id))
+      world.call(id, [&](TimePoint) { node(id).spawn(kActors[world.random().below(2)]); });
+    world.run_until(std::min(end, world.now() + up_to(1s)));
+  }
+}
+
+// -- invariants
+
+void Cluster::check_once(MachineId id) {
+  frozen_.erase(id);
+  if (id == kEtcd || !node(id).is_working()) return;
+  for (const std::string& name : node(id).actors()) {
+    if (may_double_ && !is_singleton(name)) continue;
+    for (MachineId other = 1; other < world.size(); ++other)
+      if (other != id && world.is_up(other) && node(other).actors().contains(name) &&
+          node(other).is_working() && !frozen_.contains(other))
+        throw Violation("once", name + " runs on " + text_of({id, other}));
+  }
+}
+
+void Cluster::wait_until(const std::string& invariant, Duration most, const Check& check) {
+  const TimePoint end = world.now() + most;
+  for (std::string problem = check(); !problem.empty(); problem = check()) {
+    if (world.now() >= end) throw Violation(invariant, problem);
+    run_for(500ms);
+  }
+}
+
+std::string Cluster::check_working(const Ids& ids) {
+  for (const MachineId id : ids) {
+    const std::string name = std::to_string(id);
+    if (frozen_.contains(id) || !node(id).is_working()) return name + " does not work. ";
+    if (node(id).members() != ids) return name + " has the members " + text_of(node(id).members());
+    if (!options_.uses_etcd && !node(id).resolver().is_settled()) return name + " is unsettled. ";
+    if (node(id).registry().store_identity().empty()) return name + " cannot claim names. ";
+  }
+  return {};
+}
+
+std::string Cluster::check_actors(const Ids& ids) {
+  std::string problems;
+  for (const std::string& name : kActors) {
+    const Ids able = able_to_run(name, ids);
+    const Ids hosts = hosts_of(name, able);
+    if (able.empty() || hosts.size() == 1) continue;
+    problems += name + " runs on " + text_of(hosts) + ". ";
+    if (!hosts.empty() || !may_lose_) continue;
+    const MachineId id = any(able);
+    world.call(id, [&](TimePoint) { node(id).spawn(name); });
+  }
+  return problems;
+}
+
+std::string Cluster::check_lookups() {
+  const Ids ids = running();
+  const auto wrong = std::make_shared<std::multiset<std::string>>();
+  for (const std::string& name : kActors)
+    for (const MachineId id : ids) {
+      wrong->insert(name);
+      node(id).registry().resolve(
+          name, [=, host = map::address_of(hosts_of(name, ids).front())](const auto& address) {
+            if (address && address->host_port() == host) wrong->erase(wrong->find(name));
+          });
+    }
+  world.run_for(500ms);
+  return wrong->empty() ? "" : *wrong->begin() + " is not found";
+}
+
+// -- helpers
+
+Cluster::Ids Cluster::running() {
+  Ids ids;
+  for (MachineId id = 1; id < world.size(); ++id)
+    if (world.is_up(id)) ids.push_back(id);
+  std::stable_sort(ids.begin(), ids.end(), [this](MachineId a, MachineId b) {
+    return node(a).birthdate() < node(b).birthdate();
+  });
+  return ids;
+}
+
+Cluster::Ids Cluster::hosts_of(const std::string& name, Ids ids) {
+  std::erase_if(ids, [&](MachineId id) { return !node(id).actors().contains(name); });
+  return ids;
+}
+
+MachineId Cluster::any(const Ids& ids) {
+  return ids[world.random().below(ids.size())];
+}
+
+Duration Cluster::up_to(Duration most) {
+  return std::chrono::duration_cast<Duration>(most * world.random().uniform());
+}
+
+void Cluster::log(const std::string& text) {
+  log_.push_back(std::to_string((world.now().time_since_epoch() - 1h) / 1ms) + " ms  " + text);
+}
+
+void Cluster::print_history(std::ostream& out) const {
+  for (const std::string& line : log_) out << "  " << line << "\n";
+}
+
+}  // namespace sim::failover

@@ -1,0 +1,95 @@
+#pragma once
+
+#include "tests/simulation/failover/node.h"
+#include "tests/simulation/names/store.h"
+#include "tests/simulation/world.h"
+
+#include <cstdint>
+#include <functional>
+#include <iosfwd>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace sim::failover {
+
+// Two to six nodes with singletons and other actors. A seed chooses the store, the strategy of the
+// split-brain resolver, whether the clocks are hours apart, and two rounds of faults.
+//
+// Invariants:
+// - once: no two nodes handle the messages of a singleton at the same time, whatever happens. The
+//   same holds for other actors, with the exceptions below.
+// - relocation: when a node leaves or is killed, its actors soon run elsewhere, and the resolver
+//   pauses no other node.
+// - placement: such a singleton runs on the oldest member that has its role.
+// - split: the side that the strategy names continues, and all others stop their actors.
+// - recovery: after the faults, all nodes work, have the same members and the same leader, and find
+//   each actor on the one node that runs it.
+//
+// What is not guaranteed:
+// - The map loses records if all of their copies are cut off, and lets sessions expire early if the
+//   clocks differ. An actor that is no singleton may then run twice for some seconds.
+// - An actor whose record is lost, or whose relocation is interrupted by a further fault, may have
+//   to be spawned again.
+class Cluster {
+ public:
+  explicit Cluster(std::uint64_t seed);
+  ~Cluster();
+
+  void run();
+  void print_history(std::ostream& out) const;
+
+  World world;
+
+ private:
+  using Ids = std::vector<MachineId>;
+  // Returns what is wrong, or an empty text.
+  using Check = std::function<std::string()>;
+
+  // -- rounds
+  void end_one_node();
+  void split();
+  void lose_majority();
+  void disturb();
+  void recover();
+
+  // -- faults
+  MachineId add_machine();
+  void kill(MachineId id);
+  void separate(const Ids& one, const Ids& other);
+  // Returns two random sides, each with its oldest node first.
+  std::pair<Ids, Ids> choose_sides();
+  // Lets time pass, while applications may try to spawn the singletons on any node.
+  void run_for(Duration how_long);
+
+  // -- invariants
+  void check_once(MachineId id);
+  void wait_until(const std::string& invariant, Duration most, const Check& check);
+  std::string check_working(const Ids& ids);
+  // Checks that each actor that these nodes can run does so on exactly one of them.
+  std::string check_actors(const Ids& ids);
+  std::string check_lookups();
+  bool should_win(const Ids& side, const Ids& other);
+
+  // Returns the nodes that are up, the oldest first.
+  Ids running();
+  Ids hosts_of(const std::string& name, Ids ids);
+  MachineId any(const Ids& ids);
+  Duration up_to(Duration most);
+  void log(const std::string& text);
+
+  Node& node(MachineId id) { return static_cast<Node&>(world.machine(id)); }
+
+  std::unique_ptr<names::Disk> disk_;
+  Node::Options options_;
+  bool has_skew_ = false;
+  bool spawns_singletons_ = false;
+  // The exceptions above apply to this round.
+  bool may_double_ = false;
+  bool may_lose_ = true;
+  std::set<MachineId> frozen_;
+  std::vector<std::string> log_;
+};
+
+}  // namespace sim::failover

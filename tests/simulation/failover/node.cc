@@ -1,0 +1,320 @@
+#include "tests/simulation/failover/node.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace sim::failover {
+
+using namespace std::chrono_literals;
+using goakt::Status;
+
+namespace {
+
+// Begins the request to start an actor, which replaces RelocateBatch.
+constexpr std::string_view kStartRequest = "start ";
+// An internalpb.Actor with an empty field `singleton`.
+constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
+
+bool is_to_etcd(StreamId stream) {
+  return names::StoreClient::owns(stream) && !map::Connections::owns(stream);
+}
+
+goakt::WallTime wall_time(std::int64_t nanoseconds) {
+  return goakt::WallTime(std::chrono::nanoseconds(nanoseconds));
+}
+
+}  // namespace
+
+Node::Node(World& world, MachineId id, names::Disk& disk, Options options)
+    : world_(world),
+      id_(id),
+      options_(std::move(options)),
+      clock_(world, id),
+      member_(world, id,
+              {.map = options_.map,
+               .seeds = options_.seeds,
+               .random_seed = world.random()(),
+               .on_lost = [this](const auto& record) { registry_->forget_node(record.name); },
+               .on_event = [this](const auto& event) { on_event(event); },
+               .on_data = [this](const auto& bytes) { on_data(bytes); }}),
+      etcd_(std::make_shared<names::StoreClient>(world, id, kEtcd, disk, true)),
+      resolver_(clock_, options_.split_brain, etcd_),
+      map_(std::bind_front(&Node::call_map, this),
+           {.partitions = options_.map.partitions, .check = [this] { return resolver_.check(); }}),
+      store_(options_.uses_etcd ? static_cast<cluster::Store&>(*etcd_) : map_),
+      registry_(cluster::Registry::create(store_, clock_, registry_options())) {
+  if (!options_.uses_etcd) open_resolver();
+}
+
+Node::~Node() {
+  registry_->close();
+  resolver_.close();
+  etcd_->close();
+  for (auto& [number, call] : std::exchange(map_calls_, {}))
+    call.done(goakt::fail(goakt::ErrorCode::system_shutting_down));
+}
+
+cluster::RegistryOptions Node::registry_options() {
+  cluster::RegistryOptions result{.node = map::address_of(id_),
+                                  .birthdate = wall_time(birthdate()),
+                                  .ttl = options_.uses_etcd ? 10s : 20s};
+  result.members = [this] { return present_nodes(); };
+  if (!options_.uses_etcd)
+    result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
+  result.on_suspended = [this] {
+    options_.log("has lost its session");
+    is_suspended_ = true;
+  };
+  result.on_resumed = [this] {
+    options_.log("has a session again");
+    is_suspended_ = false;
+  };
+  result.on_lost = [this](const std::string& name) {
+    options_.log("has lost " + name);
+    actors_.erase(name);
+  };
+  return result;
+}
+
+void Node::open_resolver() {
+  cluster::SplitBrainResolver::Transport transport;
+  transport.send_packet = [this](const std::string& to, const std::string& bytes) {
+    member_.gossip().send_packet(clock_.now(), map::machine_at(to), bytes);
+  };
+  transport.send_reliably = [this](const std::string& to, std::string bytes, auto on_refused) {
+    member_.gossip().send_reliably(clock_.now(), map::machine_at(to), std::move(bytes), on_refused);
+  };
+  transport.join = [this](const std::string& to) {
+    member_.gossip().join(clock_.now(), {map::machine_at(to)});
+  };
+  resolver_.open({birthdate(), map::address_of(id_), map::address_of(id_)}, std::move(transport));
+}
+
+void Node::call_map(std::string request, Duration timeout, ReplyCallback done) {
+  map_calls_[++last_map_call_] = {clock_.now() + timeout, std::move(done)};
+  posted_.push_back([this, number = last_map_call_, request = std::move(request)] {
+    goakt::dmap::Arguments arguments;
+    if (!goakt::dmap::parse_request(request, arguments)) throw Violation("protocol", request);
+    member_.request(arguments, [this, number](const goakt::dmap::Reply& reply) {
+      if (const auto call = map_calls_.extract(number)) call.mapped().done(reply);
+    });
+  });
+}
+
+// -- actors
+
+void Node::spawn(const std::string& name) {
+  if (!has_started_) return;
+  cluster::ActorRecord record{
+      .address = *goakt::Address::parse("goakt://sys@" + map::address_of(id_) + "/" + name,
+                                        goakt::Uuid(1, world_.random()())),
+      .kind = "kind",
+      .relocatable = true};
+  if (needs_role(name)) record.role = "role";
+  if (is_singleton(name)) record.options = kSingletonOptions;
+  registry_->claim(std::move(record), [this, name](const Status& claimed) {
+    if (!claimed) return;
+    options_.log("starts " + name);
+    actors_.insert(name);
+  });
+}
+
+void Node::leave() {
+  is_stopping_ = true;
+  for (const std::string& name : std::exchange(actors_, {})) registry_->hand_over(name);
+  registry_->stop([this](const Status&) {
+    posted_.push_back([this] {
+      resolver_.leave();
+      member_.leave();
+    });
+  });
+}
+
+void Node::on_resolver_state(const cluster::SplitBrainStatus& status) {
+  options_.log("is " + std::string(to_string(status.state)));
+  is_split_off_ = !status.runs_actors();
+  if (status.state != cluster::ResolverState::down) return;
+  for (const std::string& name : std::exchange(actors_, {}))
+    registry_->offer(name, [](const auto&) {});
+}
+
+// -- members
+
+void Node::connection_lost(MachineId other) {
+  member_.gossip().connection_lost(clock_.now(), membership::name_of(other));
+}
+
+void Node::on_event(const goakt::gossip::MemberEvent& event) {
+  using cluster::Presence;
+  const auto record = *goakt::dmap::MemberRecord::decode(event.member.meta.bytes);
+  const MachineId other = map::machine_at(record.name);
+  known_[other] = {record.name, wall_time(record.birthdate), event.member.is_gone()};
+  next_look_ = {};
+  if (other == id_) return;
+  options_.log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
+  const Presence absence =
+      event.member.state == goakt::gossip::State::left ? Presence::left : Presence::failed;
+  resolver_.on_member({record.birthdate, record.name, record.name},
+                      event.member.is_present() ? Presence::present : absence, true);
+}
+
+void Node::on_data(const std::string& bytes) {
+  if (bytes.starts_with(kStartRequest)) return spawn(bytes.substr(kStartRequest.size()));
+  resolver_.on_message(bytes);
+}
+
+std::vector<MachineId> Node::members() const {
+  std::vector<MachineId> ids;
+  for (const auto& [id, node] : known_)
+    if (!node.is_gone) ids.push_back(id);
+  std::stable_sort(ids.begin(), ids.end(), [this](MachineId a, MachineId b) {
+    return known_.at(a).birthdate < known_.at(b).birthdate;
+  });
+  return ids;
+}
+
+std::vector<std::string> Node::present_nodes() const {
+  std::vector<std::string> nodes;
+  for (const MachineId id : members()) nodes.push_back(map::address_of(id));
+  return nodes;
+}
+
+// -- the leader
+
+void Node::look() {
+  if (!has_started_ || is_stopping_ || is_looking_ || clock_.now() < next_look_) return;
+  if (!options_.uses_etcd && !resolver_.is_settled()) return;
+  next_look_ = clock_.now() + 5s;
+  if (members().front() != id_) {
+    relocation_ = {};
+    return;
+  }
+  list(cluster::kActorPrefix, [this](const Entries& records) {
+    list(cluster::kSessionPrefix, [this, records](const Entries& sessions) {
+      if (!options_.uses_etcd && !resolver_.is_settled()) return;
+      end_sessions(sessions);
+      relocate(records, sessions);
+    });
+  });
+}
+
+void Node::list(std::string_view prefix, std::function<void(const Entries&)> next) {
+  is_looking_ = true;
+  store_.list(std::string(prefix), [this, next = std::move(next)](const auto& entries) {
+    is_looking_ = false;
+    if (entries) next(*entries);
+    if (!entries || relocation_.is_busy()) next_look_ = clock_.now() + 250ms;
+  });
+}
+
+void Node::end_sessions(const Entries& sessions) {
+  std::vector<cluster::KnownNode> nodes;
+  for (const auto& [id, node] : known_) nodes.push_back(node);
+  const auto ended = cluster::find_ended_sessions(sessions, nodes);
+  const auto remove = [this](const cluster::StoreEntry& session) {
+    store_.remove(session.key, session.version, [this](const auto&) { next_look_ = {}; });
+  };
+  for (const auto& session : ended.certain) remove(session);
+  for (const auto& session : ended.probable) {
+    if (options_.uses_etcd)
+      member_.gossip().send_reliably(clock_.now(), map::machine_at(session.value), {},
+                                     [=] { remove(session); });
+    else
+      remove(session);
+  }
+}
+
+void Node::relocate(const Entries& records, const Entries& sessions) {
+  const TimePoint now = clock_.now();
+  std::vector<cluster::Relocation::Target> targets;
+  for (const MachineId id : members())
+    targets.push_back({map::address_of(id), {has_role(id) ? "role" : "other"}, {"kind"}});
+  relocation_.update(records, sessions, present_nodes(), now);
+  for (const auto& batch : relocation_.next(std::move(targets), now)) {
+    for (const std::string& name : batch.names)
+      member_.gossip().send_reliably(now, map::machine_at(batch.target),
+                                     std::string(kStartRequest) + name, [] {});
+    // The next look finds the actors that have not started.
+    relocation_.finish(batch, {}, now);
+  }
+}
+
+// -- the machine
+
+void Node::continue_start() {
+  // Except for the first node, the quorum for the start is 2.
+  if (!has_searched_ && (options_.seeds.empty() || known_.size() > 1)) {
+    has_searched_ = true;
+    resolver_.start({.on_state = [this](const auto& status) { on_resolver_state(status); },
+                     .use_of = [this](const auto& name) { return registry_->use_of(name); }});
+  }
+  if (!has_searched_ || is_starting_ || (!options_.uses_etcd && !resolver_.check())) return;
+  is_starting_ = true;
+  registry_->start([this](const Status& started) {
+    options_.log(started ? "has started" : "cannot start: " + started.error().message());
+    has_started_ = started.has_value();
+    is_starting_ = false;
+  });
+}
+
+void Node::run_timers(TimePoint now) {
+  if (now < next_tick_) return;
+  next_tick_ = now + 200ms;
+  resolver_.tick();
+  etcd_->tick();
+  while (!map_calls_.empty() && map_calls_.begin()->second.deadline <= now)
+    map_calls_.extract(map_calls_.begin())
+        .mapped()
+        .done(goakt::fail(goakt::ErrorCode::request_timeout));
+  if (now >= next_registry_tick_) {
+    next_registry_tick_ = now + registry_->tick_interval();
+    registry_->tick();
+  }
+  if (!has_started_) continue_start();
+  look();
+}
+
+void Node::run_posted() {
+  while (!posted_.empty())
+    for (const auto& task : std::exchange(posted_, {})) task();
+}
+
+void Node::start(TimePoint now) {
+  member_.start(now);
+}
+
+void Node::packet_received(TimePoint now, MachineId from, std::string_view bytes) {
+  run_timers(now);
+  member_.packet_received(now, from, bytes);
+  run_posted();
+}
+
+StreamId Node::stream_accepted(TimePoint now, MachineId from, Port port) {
+  run_timers(now);
+  return member_.stream_accepted(now, from, port);
+}
+
+void Node::stream_opened(TimePoint now, StreamId stream) {
+  run_timers(now);
+  is_to_etcd(stream) ? etcd_->opened(stream) : member_.stream_opened(now, stream);
+}
+
+void Node::stream_received(TimePoint now, StreamId stream, std::string_view bytes) {
+  run_timers(now);
+  is_to_etcd(stream) ? etcd_->received(stream, bytes) : member_.stream_received(now, stream, bytes);
+  run_posted();
+}
+
+void Node::stream_closed(TimePoint now, StreamId stream, const std::string& why) {
+  run_timers(now);
+  is_to_etcd(stream) ? etcd_->closed(stream) : member_.stream_closed(now, stream, why);
+}
+
+void Node::advance(TimePoint now) {
+  run_timers(now);
+  member_.advance(now);
+  run_posted();
+}
+
+}  // namespace sim::failover

@@ -1,0 +1,147 @@
+#pragma once
+
+#include "goakt/cluster/core/ended_sessions.h"
+#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/core/relocation.h"
+#include "goakt/cluster/core/split_brain_resolver.h"
+#include "goakt/cluster/map_store.h"
+#include "tests/simulation/map/node.h"
+#include "tests/simulation/names/store.h"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace sim::failover {
+
+namespace cluster = goakt::cluster;
+
+// The machine of etcd. All others run nodes.
+inline constexpr MachineId kEtcd = 0;
+
+// The name of an actor says what it is.
+inline bool is_singleton(std::string_view name) {
+  return name.starts_with("singleton");
+}
+
+inline bool needs_role(std::string_view name) {
+  return name.ends_with("-with-role");
+}
+
+inline bool has_role(MachineId id) {
+  return id % 2 == 0;
+}
+
+// A node with the real cores of gossip, the map, the split-brain resolver, the registry and
+// relocation. It connects them as node::ActorNames and cluster::Relocator do.
+class Node final : public Machine {
+ public:
+  struct Options {
+    // The names are in etcd instead of in the map, and there is no resolver.
+    bool uses_etcd = false;
+    cluster::SplitBrainOptions split_brain = {};
+    goakt::dmap::Config map = {};
+    std::vector<MachineId> seeds = {};
+    std::function<void(const std::string&)> log = {};
+  };
+
+  Node(World& world, MachineId id, names::Disk& disk, Options options);
+  ~Node() override;
+
+  void spawn(const std::string& name);
+  void leave();
+  void connection_lost(MachineId other);
+
+  cluster::Registry& registry() { return *registry_; }
+
+  cluster::SplitBrainResolver& resolver() { return resolver_; }
+
+  bool has_left() const { return member_.has_left(); }
+
+  // Returns true if its actors handle messages.
+  bool is_working() const { return has_started_ && !is_suspended_ && !is_split_off_; }
+
+  const std::set<std::string>& actors() const { return actors_; }
+
+  std::int64_t birthdate() const { return member_.record().birthdate; }
+
+  // Returns the members that gossip reports as present, the leader first.
+  std::vector<MachineId> members() const;
+
+  void start(TimePoint now) override;
+  void packet_received(TimePoint now, MachineId from, std::string_view bytes) override;
+  StreamId stream_accepted(TimePoint now, MachineId from, Port port) override;
+  void stream_opened(TimePoint now, StreamId stream) override;
+  void stream_received(TimePoint now, StreamId stream, std::string_view bytes) override;
+  void stream_closed(TimePoint now, StreamId stream, const std::string& why) override;
+
+  std::optional<TimePoint> wakeup() const override { return member_.wakeup(); }
+
+  void advance(TimePoint now) override;
+
+ private:
+  using Entries = std::vector<cluster::StoreEntry>;
+  using ReplyCallback = cluster::Store::Callback<goakt::dmap::Reply>;
+
+  struct MapCall {
+    TimePoint deadline;
+    ReplyCallback done;
+  };
+
+  cluster::RegistryOptions registry_options();
+  void open_resolver();
+  void call_map(std::string request, Duration timeout, ReplyCallback done);
+
+  // After a pause of the process, its timers run before any input.
+  void run_timers(TimePoint now);
+  // Runs what other threads would.
+  void run_posted();
+  void continue_start();
+
+  void on_event(const goakt::gossip::MemberEvent& event);
+  void on_data(const std::string& bytes);
+  void on_resolver_state(const cluster::SplitBrainStatus& status);
+
+  // The steps of the leader's search for missing actors.
+  void look();
+  void list(std::string_view prefix, std::function<void(const Entries&)> next);
+  void end_sessions(const Entries& sessions);
+  void relocate(const Entries& records, const Entries& sessions);
+  std::vector<std::string> present_nodes() const;
+
+  World& world_;
+  const MachineId id_;
+  const Options options_;
+  MachineClock clock_;
+  map::Node member_;
+  const std::shared_ptr<names::StoreClient> etcd_;
+  cluster::SplitBrainResolver resolver_;
+  cluster::MapStore map_;
+  cluster::Store& store_;
+  std::shared_ptr<cluster::Registry> registry_;
+  cluster::Relocation relocation_;
+
+  std::map<MachineId, cluster::KnownNode> known_;
+  std::set<std::string> actors_;
+  std::vector<std::function<void()>> posted_;
+  std::map<std::uint64_t, MapCall> map_calls_;
+  std::uint64_t last_map_call_ = 0;
+  TimePoint next_tick_{};
+  TimePoint next_registry_tick_{};
+  TimePoint next_look_{};
+  bool has_searched_ = false;
+  bool is_starting_ = false;
+  bool has_started_ = false;
+  bool is_suspended_ = false;
+  bool is_split_off_ = false;
+  bool is_looking_ = false;
+  bool is_stopping_ = false;
+};
+
+}  // namespace sim::failover

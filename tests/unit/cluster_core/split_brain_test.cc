@@ -1,0 +1,273 @@
+#include "goakt/cluster/core/memory_store.h"
+#include "goakt/cluster/core/split_brain_resolver.h"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace split_brain_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+using namespace std::chrono_literals;
+using Kind = SplitBrainStrategy::Kind;
+using Ids = std::vector<std::size_t>;
+
+constexpr Kind kStrategies[] = {Kind::keep_majority, Kind::static_quorum, Kind::keep_oldest,
+                                Kind::lease};
+
+// Resolvers on a network without delays. The one with the lowest number is the oldest.
+class Members {
+ public:
+  explicit Members(std::size_t size, Kind kind = Kind::keep_majority) {
+    Ids all;
+    for (std::size_t i = 0; i < size; ++i) {
+      add({kind, kind == Kind::static_quorum ? size / 2 + 1 : 1}, all);
+      all.push_back(i);
+    }
+    run_for(1s);
+  }
+
+  // Starts a member that gossip introduces to these others.
+  void add(SplitBrainStrategy strategy, const Ids& others) {
+    const std::size_t id = resolvers_.size();
+    const auto send = [this, id](const std::string& address, const std::string& bytes,
+                                 const std::function<void()>& on_refused) {
+      const std::size_t to = std::stoul(address);
+      if (cuts.contains({id, to}) || cuts.contains({to, id})) return;
+      if (killed.contains(to)) return in_flight_.push_back(on_refused);
+      in_flight_.push_back([this, to, bytes] { resolvers_[to].on_message(bytes); });
+    };
+    resolvers_.emplace_back(clock_, SplitBrainOptions{.strategy = strategy}, etcd_);
+    resolvers_[id].open(process(id), {[this, send](const auto& to, const auto& bytes) {
+                                        if (!drops_packets) send(to, bytes, [] {});
+                                      },
+                                      send, [](const auto&) {}});
+    report({id}, others, Presence::present);
+    resolvers_[id].start({.use_of = [id](const std::string& name) {
+      return name == "on-" + std::to_string(id) ? NameUse::held : NameUse::none;
+    }});
+  }
+
+  static MemberProcess process(std::size_t id) {
+    return {static_cast<std::int64_t>(id) + 1, std::to_string(id), std::to_string(id)};
+  }
+
+  // Gossip reports each side to the other one.
+  void report(const Ids& one, const Ids& other, Presence presence) {
+    for (const std::size_t a : one)
+      for (const std::size_t b : other) {
+        resolvers_[a].on_member(process(b), presence, true);
+        resolvers_[b].on_member(process(a), presence, true);
+      }
+  }
+
+  void split(const Ids& one, const Ids& other) {
+    for (const std::size_t a : one)
+      for (const std::size_t b : other) cuts.insert({a, b});
+    report(one, other, Presence::failed);
+  }
+
+  void heal(const Ids& one, const Ids& other) {
+    cuts.clear();
+    report(one, other, Presence::present);
+  }
+
+  // Returns the first letter of the state of each member afterwards.
+  std::string run_for(Duration time) {
+    for (; time > 0s; time -= 200ms) {
+      for (auto& resolver : resolvers_) resolver.tick();
+      for (; !in_flight_.empty(); in_flight_.pop_front()) in_flight_.front()();
+      clock_.advance(200ms);
+    }
+    std::string states;
+    for (auto& resolver : resolvers_) states += to_string(resolver.status().state).front();
+    return states;
+  }
+
+  // The result is set when the call has ended.
+  auto admit(std::size_t id, const std::string& name, bool asks_all) {
+    auto result = std::make_shared<std::optional<Status>>();
+    resolvers_[id].admit(name, asks_all, [result](Status status) { *result = std::move(status); });
+    return result;
+  }
+
+  SplitBrainResolver& operator[](std::size_t id) { return resolvers_[id]; }
+
+  std::set<std::pair<std::size_t, std::size_t>> cuts;
+  std::set<std::size_t> killed;
+  bool drops_packets = false;
+
+ private:
+  FakeClock clock_;
+  std::shared_ptr<Store> etcd_ = std::make_shared<MemoryStore>(clock_);
+  std::deque<SplitBrainResolver> resolvers_;
+  std::deque<std::function<void()>> in_flight_;
+};
+
+TEST_CASE("no strategy lets both sides win") {
+  for (const Kind kind : kStrategies) {
+    const SplitBrainStrategy strategy{kind, 2};
+    CHECK(SplitBrainStrategy::parse(strategy.name()) == kind);
+    for (std::size_t total = 2; total < 9; ++total)
+      for (std::size_t size = 1; size < total; ++size)
+        CHECK_FALSE((strategy.wins({size, total, true, true}) &&
+                     strategy.wins({total - size, total, false, false})));
+  }
+}
+
+TEST_CASE("each strategy decides splits of 2 and 3 and of 2 and 2 members, which then heal") {
+  const auto outcome = [](Kind kind, const Ids& one, const Ids& other) {
+    Members members(one.size() + other.size(), kind);
+    members.split(one, other);
+    const std::string states = members.run_for(30s);
+    members.heal(one, other);
+    CHECK(members.run_for(12s) == std::string(states.size(), 'a'));
+    return states;
+  };
+  CHECK(outcome(Kind::keep_majority, {0, 1}, {2, 3, 4}) == "ddaaa");
+  CHECK(outcome(Kind::keep_majority, {0, 3}, {1, 2}) == "adda");
+  CHECK(outcome(Kind::static_quorum, {0, 1}, {2, 3, 4}) == "ddaaa");
+  CHECK(outcome(Kind::static_quorum, {0, 3}, {1, 2}) == "dddd");
+  CHECK(outcome(Kind::keep_oldest, {0, 1}, {2, 3, 4}) == "aaddd");
+  CHECK(outcome(Kind::keep_oldest, {0, 3}, {1, 2}) == "adda");
+  CHECK(outcome(Kind::keep_oldest, {0}, {1, 2}) == "daa");
+  CHECK(outcome(Kind::lease, {0, 1}, {2, 3, 4}) == "ddaaa");
+  CHECK(outcome(Kind::lease, {0, 3}, {1, 2}) == "adda");
+}
+
+TEST_CASE("members that are connected only indirectly take no names from each other") {
+  for (const Kind kind : kStrategies) {
+    Members members(3, kind);
+    members.split({1}, {2});
+    const auto admitted = members.admit(1, "on-2", false);
+    // The member that does not reach the holder of the lease loses.
+    CHECK(members.run_for(30s) == (kind == Kind::lease ? "aad" : "aaa"));
+    CHECK(admitted->value().has_value() == (kind == Kind::lease));
+  }
+}
+
+TEST_CASE("the winning side admits a name only after the losing side has paused") {
+  Members members(3);
+  members.split({0, 1}, {2});
+  const auto admitted = members.admit(0, "on-2", true);
+  CHECK(members.run_for(3600ms) == "aap");
+  CHECK_FALSE(admitted->has_value());
+  CHECK(members[2].status().unreachable == std::vector<std::string>{"0", "1"});
+  members.run_for(2s);
+  CHECK(admitted->value().has_value());
+  // Its names may have been taken over, so it stops its actors before stable-after.
+  members.heal({0, 1}, {2});
+  CHECK(members.run_for(1s) == "aad");
+}
+
+TEST_CASE("after a short split without a winner, all actors continue") {
+  Members members(3);
+  members.cuts = {{0, 1}, {0, 2}, {1, 2}};
+  CHECK(members.run_for(15s) == "ppp");
+  members.cuts.clear();
+  CHECK(members.run_for(2s) == "aaa");
+  CHECK(members[0].status().downs == 0);
+}
+
+TEST_CASE("a leave and the end of a process are no split") {
+  for (const Kind kind : kStrategies) {
+    Members members(3, kind);
+    members[0].leave();
+    members[1].close();
+    members.killed = {1};
+    members.report({1}, {2}, Presence::failed);
+    members.run_for(200ms);
+    CHECK(members[2].is_settled());
+    CHECK(members.run_for(10s) == "lla");
+  }
+}
+
+TEST_CASE("new members do not make a minority win") {
+  Members members(3);
+  members.split({0}, {1, 2});
+  members.add({}, {0});
+  members.add({}, {0, 3});
+  CHECK(members.run_for(30s) == "daajj");
+}
+
+TEST_CASE("a member that changes sides does not make the losing side win") {
+  Members members(5);
+  members.split({0, 1}, {2, 3, 4});
+  members.run_for(10s);
+  members.heal({0, 1}, {4});
+  members.split({0, 1, 4}, {2, 3});
+  CHECK(members.run_for(40s) == "ddaad");
+}
+
+TEST_CASE("an operator lets a minority continue through one of its members") {
+  Members members(5);
+  CHECK(members[3].down_unreachable().empty());
+  for (std::size_t id = 0; id < 3; ++id) members[id].close();
+  members.split({0, 1, 2}, {3, 4});
+  CHECK(members.run_for(30s) == "llldd");
+  CHECK(members[3].down_unreachable() == std::vector<std::string>{"0", "1", "2"});
+  CHECK(members.run_for(1s) == "lllaa");
+}
+
+TEST_CASE("a singleton is not admitted while another member has it") {
+  Members members(3);
+  const auto taken = members.admit(0, "on-2", true);
+  const auto unused = members.admit(0, "unused", true);
+  members.run_for(200ms);
+  REQUIRE_FALSE(taken->value().has_value());
+  CHECK(taken->value().error().is(ErrorCode::actor_already_exists));
+  CHECK(unused->value().has_value());
+}
+
+TEST_CASE("heartbeats use connections if the network drops packets") {
+  Members members(3);
+  members.drops_packets = true;
+  CHECK(members.run_for(10s) == "aaa");
+}
+
+TEST_CASE("a member whose resolver is off counts while gossip reports it, and never stops") {
+  Members members(2);
+  members.add({Kind::off}, {0, 1});
+  members.run_for(2s);
+  members.split({0}, {1, 2});
+  CHECK(members.run_for(30s) == "dao");
+}
+
+TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no harm") {
+  const Heartbeat message{.is_response = true,
+                          .sender = Members::process(1),
+                          .receiver = Members::process(0).key(),
+                          .sent = TimePoint(5s),
+                          .term = 7,
+                          .state = ResolverState::down,
+                          .view = UINT64_MAX,
+                          .fences = {{1, 2}},
+                          .silent = {3, 4},
+                          .name = "billing",
+                          .request_sent = TimePoint(6s),
+                          .is_vote = true,
+                          .name_use = NameUse::held};
+  const std::string bytes = message.encode();
+  CHECK(Heartbeat::decode(bytes + "later") == message);
+  FakeClock clock;
+  SplitBrainResolver resolver(clock, {});
+  const auto ignore = [](const auto&...) {};
+  resolver.open(Members::process(0), {ignore, ignore, ignore});
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    CHECK_FALSE(Heartbeat::decode(bytes.substr(0, i)));
+    for (const char byte : {'\0', '\x7f', '\x80', '\xcf', '\xff'})
+      resolver.on_message(std::string(bytes).replace(i, 1, 1, byte));
+  }
+}
+
+}  // namespace split_brain_test
