@@ -192,7 +192,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, split-brain.paused, split-brain.down, split-brain.resolved, placement.changed, operation.changed, config.reloaded]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, split-brain.paused, split-brain.down, split-brain.resolved, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -307,10 +307,27 @@ paths:
     parameters: [{name: actor, in: path, required: true, schema: {type: string}}]
     put: {tags: [cluster], operationId: pin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pins an actor to a node, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PinRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     delete: {tags: [cluster], operationId: unpin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Removes a pin, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: removed}, default: {$ref: "#/components/responses/Problem"}}}
-  /v1/dcs: {get: {tags: [cluster], operationId: listDcs, x-role: viewer, summary: Data centers, responses: {default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/dcs/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getDc, x-role: viewer, summary: One data center, responses: {default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/dcs/{id}/drain: {parameters: [{$ref: "#/components/parameters/id"}], post: {tags: [cluster], operationId: drainDc, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Excludes a data center from placement, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/dcs/{id}/activate: {parameters: [{$ref: "#/components/parameters/id"}], post: {tags: [cluster], operationId: activateDc, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Includes a data center in placement, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/dcs: {get: {tags: [cluster], operationId: listDcs, x-role: viewer, summary: "The active and the drained datacenters, as this node sees them", responses: {"200": {description: datacenters, content: {application/json: {schema: {$ref: "#/components/schemas/DatacenterList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/dcs/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getDc, x-role: viewer, summary: "One datacenter, by its id or its name", responses: {"200": {description: the datacenter, content: {application/json: {schema: {$ref: "#/components/schemas/Datacenter"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/dcs/{id}/drain:
+    parameters: [{$ref: "#/components/parameters/id"}]
+    post:
+      tags: [cluster]
+      operationId: drainDc
+      x-role: admin
+      summary: "Excludes a datacenter from placement; supports If-Match"
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {reason: {type: string, maxLength: 256}}}}}}
+      responses: {"200": {description: "the datacenter, or the plan of a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Datacenter"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/dcs/{id}/activate:
+    parameters: [{$ref: "#/components/parameters/id"}]
+    post:
+      tags: [cluster]
+      operationId: activateDc
+      x-role: admin
+      summary: "Includes a datacenter in placement again; supports If-Match"
+      parameters: [{$ref: "#/components/parameters/dryRun"}]
+      responses: {"200": {description: "the datacenter, or the plan of a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Datacenter"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/grains: {get: {tags: [grain], operationId: listGrains, x-role: viewer, summary: Grains, responses: {default: {$ref: "#/components/responses/Problem"}}}}
   /v1/grains/{kind}/{name}: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], get: {tags: [grain], operationId: getGrain, x-role: viewer, summary: One grain, responses: {default: {$ref: "#/components/responses/Problem"}}}}
   /v1/grains/{kind}/{name}/activate: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], post: {tags: [grain], operationId: activateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Activates a grain, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -408,6 +425,7 @@ components:
       required: [kind, id, host, remotingPort, roles, state, leader, impl]
       properties:
         kind: {const: Node}
+        dc: {type: string, description: the id of the datacenter}
         id: {type: string}
         host: {type: string}
         discoveryPort: {type: integer}
@@ -482,6 +500,7 @@ components:
       required: [kind, system, node, leader, members, quorum, hasQuorum, healthScore, newsQueued]
       properties:
         kind: {const: Cluster}
+        dc: {type: string, description: the id of the datacenter}
         system: {type: string}
         node: {type: string, description: this member}
         leader: {type: string, description: the oldest member that is present; empty if it is unknown}
@@ -535,6 +554,27 @@ components:
         movingFrom: {type: array, items: {type: string}, description: members that have not handed their entries over to the owner yet}
         entries: {type: integer, minimum: 0, description: only if this member is the owner}
     PartitionList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Partition"}}}}
+    Datacenter:
+      type: object
+      required: [kind, id, name, region, zone, labels, state, impl, nodes, endpoints, leaseExpiry, version, local, stale]
+      properties:
+        kind: {const: Datacenter}
+        id: {type: string, description: "zone, region and name without separators"}
+        name: {type: string}
+        region: {type: string}
+        zone: {type: string}
+        labels: {type: object, additionalProperties: {type: string}}
+        state: {enum: [active, draining]}
+        impl: {enum: [cpp, go], description: of its leader}
+        nodes: {type: integer, minimum: 1}
+        endpoints: {type: array, items: {type: string}, description: "remoting addresses of its members, the leader first"}
+        leaseExpiry: {type: string, format: date-time, description: according to the clock of its leader}
+        version: {type: integer, minimum: 1, description: every heartbeat changes it}
+        local: {type: boolean, description: this node belongs to it}
+        stale: {type: boolean, description: this node has not read the records within datacenter.max-staleness}
+        reason: {type: string, description: why it was drained}
+        warning: {enum: [peer-may-reset], description: "its leader runs GoAkt (Go), which does not keep a drain"}
+    DatacenterList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Datacenter"}}}}
     DiscoveryProvider:
       type: object
       required: [kind, name, state, addresses]
@@ -651,7 +691,10 @@ components:
         node: {type: string, description: the member that runs the actor}
         placement: {enum: [rr, random, local, least-load], default: local, description: "how to choose the member: one after the other, at random, this one, or the one with the fewest actors. Only for actors without a parent, and not with a node"}
         role: {type: string, description: only members with this role are chosen}
-        dc: {type: string}
+        dc: {type: string, description: "the id or name of the datacenter; the same as NAME@DATACENTER. Like region, zone and dcLabels, not with a parent, node, role or singleton"}
+        region: {type: string, description: only datacenters in this region are chosen}
+        zone: {type: string, description: only datacenters in this zone are chosen}
+        dcLabels: {type: object, additionalProperties: {type: string}, description: only datacenters with these labels are chosen}
         relocatable: {type: boolean}
         stash: {type: boolean}
         initTimeoutMs: {type: integer, minimum: 1}
@@ -781,7 +824,7 @@ components:
         more: {type: integer, minimum: 1, description: number of children that are not included}
         actors: {type: integer, minimum: 0, description: number of all user actors; only for the user guardian}
         stateReason: {type: string, description: why the actor is suspended}
-    Tree: {type: object, required: [kind, system, node, root], properties: {kind: {const: Tree}, system: {type: string}, node: {type: string}, root: {$ref: "#/components/schemas/TreeNode"}}}
+    Tree: {type: object, required: [kind, system, node, root], properties: {kind: {const: Tree}, dc: {type: string, description: the id of the datacenter}, system: {type: string}, node: {type: string}, root: {$ref: "#/components/schemas/TreeNode"}}}
     Kind:
       type: object
       required: [kind, name, type, from, accepts, nodes]

@@ -13,6 +13,7 @@ if(Python3_FOUND)
   file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*-actors.md
        ${PROJECT_SOURCE_DIR}/docs/actors/*.md
        ${PROJECT_SOURCE_DIR}/docs/clustering.md
+       ${PROJECT_SOURCE_DIR}/docs/datacenters.md
        ${PROJECT_SOURCE_DIR}/docs/using-the-library.md)
   goakt_script_test(
     NAME unit.docs

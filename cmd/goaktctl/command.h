@@ -57,6 +57,7 @@ std::vector<Command> config_commands();
 std::vector<Command> context_commands();
 std::vector<Command> deadletter_commands();
 std::vector<Command> debug_commands();
+std::vector<Command> datacenter_commands();
 std::vector<Command> discovery_commands();
 std::vector<Command> event_commands();
 std::vector<Command> grain_commands();

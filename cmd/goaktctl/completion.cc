@@ -49,6 +49,7 @@ constexpr Source kSources[] = {
     {"@kind", "/v1/kinds", "from"},
     {"@type", "/v1/types?limit=200", "from"},
     {"@node", "/v1/nodes", "state"},
+    {"@dc", "/v1/dcs", "state"},
     {"@op", "/v1/operations?limit=50", "type"},
     {"@schedule", "/v1/schedules?limit=50", "target"},
     {"@topic", "/v1/topics", "subscribers"},

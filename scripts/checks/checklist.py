@@ -6,7 +6,7 @@ A test names the rows that it proves at the end of its title: TEST_CASE("... [31
 generates docs/runtime-checklist.md from both (--write), or reports inconsistencies (default): a row with
 neither a test nor a reason, a test of an unknown row, an outdated page.
 
-docs/clustering-checklist.tsv and docs/discovery-checklist.tsv name the tests themselves: number, text, and one or more
+The tables of PAGES name the tests themselves: number, text, and one or more
 columns "FILE: TEXT", where the file contains the text, or "open: REASON", or "none: REASON" if the row does not apply.
 """
 import os
@@ -20,6 +20,8 @@ PAGE = os.path.join(ROOT, "docs", "runtime-checklist.md")
 PAGES = [
     ("clustering-checklist", "Guarantees of clusters and their tests",
      "Numbers have gaps where features are in development."),
+    ("datacenter-checklist", "Guarantees of datacenters and their tests",
+     "Tests of integration and interop use a real etcd and a real NATS server."),
     ("discovery-checklist", "Guarantees of discovery and their tests",
      "Tests of integration and interop use the real servers, and say so if one is not installed."),
 ]

@@ -6,7 +6,7 @@
     /v1/actors/slow       no answer
     /v1/actors/page       a proxy's page instead of an answer
     /v1/actors/broken     200 with something that is no JSON
-    /v1/actors/STATUS.CODE  that problem, with Retry-After
+    /v1/actors/STATUS.CODE  that problem, with Retry-After; also below /v1/dcs
     /v1/operations/OP     runs the first two times, then is what its name says
     /v1/cluster           a cluster of three
     PATH?nodes=...        three nodes: one responds, one does not, and one runs GoAkt (Go)
@@ -124,7 +124,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(502, "<html>bad gateway</html>", "text/html")
         elif path == "/v1/actors/broken":
             self.answer(200, "not json")
-        elif found := re.fullmatch(r"/v1/actors/(\d{3})\.([a-z-]+)", path):
+        elif found := re.fullmatch(r"/v1/(?:actors|dcs)/(\d{3})\.([a-z-]+)(?:/drain|/activate)?", path):
             self.answer(int(found[1]), json.dumps({"code": found[2], "detail": "as wished"}),
                         "application/problem+json")
         elif path.startswith("/v1/operations/"):

@@ -20,6 +20,7 @@ goakt_memberlist_test(interop.memberlist memberlist_test.cc)
 # Runs in two network namespaces whose link can be cut.
 goakt_memberlist_test(interop.memberlist_partition memberlist_partition_test.cc network.cc)
 
+add_subdirectory(controlplane)
 add_subdirectory(discovery)
 add_subdirectory(etcd)
 add_subdirectory(nats)
@@ -44,6 +45,7 @@ if(Python3_FOUND AND TARGET goaktd AND TARGET goaktctl AND TARGET interop_plugin
     set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED ${peer})
   endfunction()
 
+  goakt_peer_test(interop.datacenters go_datacenter.py goakt-peer GOAKT_BUILT_PEER)
   goakt_peer_test(interop.goakt goakt_nodes.py goakt-peer GOAKT_BUILT_PEER)
   goakt_peer_test(interop.cluster mixed_cluster.py goakt-peer GOAKT_BUILT_PEER)
   goakt_peer_test(interop.map map_nodes.py olric-peer GOAKT_MAP_PEER)

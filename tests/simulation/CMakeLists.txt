@@ -76,6 +76,7 @@ macro(goakt_fault_tests name)
   endforeach()
 endmacro()
 
+add_subdirectory(datacenters)
 add_subdirectory(failover)
 add_subdirectory(map)
 add_subdirectory(membership)

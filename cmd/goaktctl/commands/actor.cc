@@ -136,7 +136,8 @@ Command actor_spawn_command() {
     bool stash = false;
     bool if_absent = false;
     // Effective in clusters only.
-    std::string placement, dc;
+    std::string placement, dc, region, zone;
+    std::vector<std::string> dc_labels;
     bool singleton = false;
     std::chrono::milliseconds spawn_timeout{0};
     std::chrono::milliseconds wait_interval{0};
@@ -177,7 +178,10 @@ Command actor_spawn_command() {
             "how to choose the node: rr (one after the other), random, least-load or local (the "
             "default: the node that the endpoint belongs to)",
             false, "rr|random|local|least-load"},
-           {"--dc", &o->dc, "data center in which the actor is spawned"},
+           {"--dc", &o->dc, "id or name of the datacenter that runs the actor", false, "@dc"},
+           {"--region", &o->region, "only datacenters in this region"},
+           {"--zone", &o->zone, "only datacenters in this zone"},
+           {"--dc-label", &o->dc_labels, "only datacenters with this label, KEY=VALUE; repeatable"},
            {"--singleton", &o->singleton, "spawn the actor as a cluster singleton"},
            {"--spawn-timeout", &o->spawn_timeout, "singleton: timeout of the whole spawn"},
            {"--wait-interval", &o->wait_interval, "singleton: time between two attempts"},
@@ -195,6 +199,13 @@ Command actor_spawn_command() {
         if (o->if_absent) body["ifAbsent"] = true;
         if (!o->placement.empty()) body["placement"] = o->placement;
         if (!o->dc.empty()) body["dc"] = o->dc;
+        if (!o->region.empty()) body["region"] = o->region;
+        if (!o->zone.empty()) body["zone"] = o->zone;
+        for (const std::string& label : o->dc_labels) {
+          const auto sign = label.find('=');
+          if (sign == std::string::npos) return session.usage("--dc-label must be KEY=VALUE");
+          body["dcLabels"][label.substr(0, sign)] = label.substr(sign + 1);
+        }
         if (o->singleton) body["singleton"] = true;
         if (o->spawn_timeout.count() > 0) body["spawnTimeoutMs"] = o->spawn_timeout.count();
         if (o->wait_interval.count() > 0) body["waitIntervalMs"] = o->wait_interval.count();

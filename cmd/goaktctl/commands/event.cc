@@ -123,7 +123,7 @@ std::vector<Flag> with_watch_flags(std::vector<Flag> flags, EventOptions& o) {
        "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node.joined|"
        "node.left|node.failed|node.state|node.leader-changed|relocation.started|"
        "relocation.finished|relocation.failed|placement.changed|operation.changed|"
-       "split-brain.paused|split-brain.down|split-brain.resolved|config.reloaded"});
+       "split-brain.paused|split-brain.down|split-brain.resolved|config.reloaded|dc.changed"});
   flags.push_back(
       {"--since", &o.since,
        "include stored events since this time: a duration such as 10m, or an RFC 3339 timestamp"});

@@ -8,7 +8,6 @@ const RequestPart kMoveTo{"--to", "to", As::text, "id of the target node", "@nod
 const RequestPart kStopStart{
     "--allow-stop-start", "allowStopStart", As::on,
     "stop the actor and start it on the target node if it cannot be moved live"};
-const RequestPart kDc{"ID", "id", As::path, "id of the data center"};
 const RequestPart kOfKind{"--kind", "kind", As::text, "only actors of this kind", "@kind"};
 const RequestPart kMaxMoves{"--max-moves", "maxMoves", As::number,
                             "maximum number of actors to move"};
@@ -128,65 +127,6 @@ std::vector<Command> placement_commands() {
           .example = "goaktctl placement unpin order-7",
           .parts = {{"NAME", "actor", As::path, "name of the actor", "@actor"}},
           .prints = "placement",
-      },
-      {
-          .noun = "dc",
-          .verb = "list",
-          .aliases = {"dcs"},
-          .summary = "List data centers",
-          .method = "GET",
-          .path = "/v1/dcs",
-          .example = "goaktctl dcs",
-      },
-      {
-          .noun = "dc",
-          .verb = "get",
-          .summary = "Show a data center",
-          .method = "GET",
-          .path = "/v1/dcs/{id}",
-          .example = "goaktctl dc get fra1",
-          .parts = {kDc},
-      },
-      {
-          .noun = "dc",
-          .verb = "endpoints",
-          .summary = "Show the endpoints of a data center",
-          .method = "GET",
-          .path = "/v1/dcs/{id}?fields=id,endpoints",
-          .example = "goaktctl dc endpoints fra1",
-          .parts = {kDc},
-      },
-      {
-          .noun = "dc",
-          .verb = "ping",
-          .summary = "Show whether a data center is alive",
-          .method = "GET",
-          .path = "/v1/dcs/{id}?fields=id,state,leaseExpiry,stale",
-          .example = "goaktctl dc ping fra1",
-          .parts = {kDc},
-      },
-      {
-          .noun = "dc",
-          .verb = "drain",
-          .summary = "Drain a data center: other data centers stop selecting it",
-          .method = "POST",
-          .path = "/v1/dcs/{id}/drain",
-          .example = "goaktctl dc drain fra1",
-          .parts = {kDc,
-                    {"--if-version", "version", As::if_match,
-                     "fail unless this is the current version of the record"}},
-          .confirms = true,
-      },
-      {
-          .noun = "dc",
-          .verb = "activate",
-          .summary = "Activate a data center: other data centers may select it again",
-          .method = "POST",
-          .path = "/v1/dcs/{id}/activate",
-          .example = "goaktctl dc activate fra1",
-          .parts = {kDc,
-                    {"--if-version", "version", As::if_match,
-                     "fail unless this is the current version of the record"}},
       },
   });
 }

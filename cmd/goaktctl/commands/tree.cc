@@ -71,7 +71,8 @@ std::string render_tree(const Document& tree, bool counts, const Printer::Option
     kind = std::max(kind, display_width(line.kind));
     state = std::max(state, display_width(line.state));
   }
-  std::string out = cell_at(tree, "system", "") + " @ " + cell_at(tree, "node", "") + "\n";
+  std::string out = cell_at(tree, "system", "") + " @ " + cell_at(tree, "node", "");
+  out += tree.find("dc") ? " in " + cell_at(tree, "dc") + "\n" : "\n";
   const auto cell = [](const std::string& text, std::size_t width) {
     return text + std::string(width - std::min(width, display_width(text)) + 2, ' ');
   };

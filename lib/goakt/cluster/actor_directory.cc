@@ -45,9 +45,10 @@ ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
 class ActorDirectory::Names {
  public:
   Names(ActorSystem& system, std::shared_ptr<remoting::Client> client,
-        std::shared_ptr<Registry> registry, Options chosen)
+        std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others, Options chosen)
       : options(std::move(chosen)),
-        resolver_(std::make_shared<NameResolver>(system, std::move(client), std::move(registry))) {}
+        resolver_(std::make_shared<NameResolver>(system, std::move(client), std::move(registry),
+                                                 std::move(others))) {}
 
   const Options options;
 
@@ -145,10 +146,14 @@ class ActorDirectory::RunClaimer : public std::enable_shared_from_this<RunClaime
 ActorDirectory::ActorDirectory() = default;
 ActorDirectory::~ActorDirectory() = default;
 
+void ActorDirectory::set_other_clusters(std::shared_ptr<OtherClusters> others) {
+  others_ = std::move(others);
+}
+
 void ActorDirectory::open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
                           std::shared_ptr<Registry> registry, Options options) {
-  auto names =
-      std::make_shared<Names>(system, std::move(client), std::move(registry), std::move(options));
+  auto names = std::make_shared<Names>(system, std::move(client), std::move(registry), others_,
+                                       std::move(options));
   MutexLock lock(mutex_);
   names_ = std::move(names);
 }
@@ -210,6 +215,12 @@ void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pi
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
   names->resolver().resolve(std::string(name), std::move(done));
+}
+
+void ActorDirectory::discover(std::string_view name, std::function<void(Result<Pid>)> done) {
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  names->resolver().discover(std::string(name), std::move(done));
 }
 
 Result<Pid> ActorDirectory::handle_of(std::string_view name) {

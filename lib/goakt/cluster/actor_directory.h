@@ -5,6 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/other_clusters.h"
 
 #include <functional>
 #include <map>
@@ -43,6 +44,8 @@ class GOAKT_API ActorDirectory final : public Directory {
     std::shared_ptr<Store> store = {};
   };
 
+  // Sets what discover() and handles search after this cluster. Call it before open().
+  void set_other_clusters(std::shared_ptr<OtherClusters> others);
   // `system` must exist until close().
   void open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
             std::shared_ptr<Registry> registry, Options options);
@@ -53,6 +56,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   void claim(const Pid& actor, std::function<void(Status)> done) override;
   void release(std::string_view name) override;
   void resolve(std::string_view name, std::function<void(Result<Pid>)> done) override;
+  void discover(std::string_view name, std::function<void(Result<Pid>)> done) override;
   [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
   void forget_node(std::string_view node) override;
   void forget_name(std::string_view name) override;
@@ -76,6 +80,7 @@ class GOAKT_API ActorDirectory final : public Directory {
 
   std::shared_ptr<Names> names() const;
 
+  std::shared_ptr<OtherClusters> others_;  // constant after open()
   mutable Mutex mutex_;
   std::shared_ptr<Names> names_ GOAKT_GUARDED_BY(mutex_);
 };

@@ -6,10 +6,10 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/core/relocation.h"
 #include "goakt/cluster/core/uncertain_move.h"
-#include "goakt/cluster/internal/pending_call.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 

@@ -1,9 +1,9 @@
 #include "goakt/cluster/go_records.h"
 
+#include "goakt/base/pending_call.h"
 #include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/core/store.h"
-#include "goakt/cluster/internal/pending_call.h"
 
 #include <future>
 #include <optional>

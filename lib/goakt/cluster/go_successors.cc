@@ -1,9 +1,9 @@
 #include "goakt/cluster/go_successors.h"
 
+#include "goakt/base/pending_call.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/core/registry.h"
-#include "goakt/cluster/internal/pending_call.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/remoting/peer.h"
 

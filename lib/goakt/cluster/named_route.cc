@@ -28,8 +28,12 @@ Error explain_store_error(Error error) {
 // -- NameResolver
 
 NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client> client,
-                           std::shared_ptr<Registry> registry)
-    : runtime_(system), client_(std::move(client)), registry_(std::move(registry)) {}
+                           std::shared_ptr<Registry> registry,
+                           std::shared_ptr<OtherClusters> others)
+    : runtime_(system),
+      client_(std::move(client)),
+      registry_(std::move(registry)),
+      others_(std::move(others)) {}
 
 void NameResolver::resolve(const std::string& name, std::function<void(Result<Pid>)> done) const {
   if (const Pid local = runtime_.find({}, name)) return done(local);
@@ -63,6 +67,33 @@ Result<Pid> NameResolver::actor_at(const Address& address) const {
   return unexpected(errors::actor_not_found(name));
 }
 
+void NameResolver::discover(const std::string& name, std::function<void(Result<Pid>)> done) const {
+  if (!others_) return resolve(name, std::move(done));
+  const auto local = others_->local_name(name);
+  if (!local) return find_elsewhere(name, std::move(done));
+  resolve(*local, [self = shared_from_this(), name, done = std::move(done)](Result<Pid> pid) {
+    // After any other error, this cluster may have the actor.
+    if (pid || !pid.error().is(ErrorCode::actor_not_found)) return done(std::move(pid));
+    self->find_elsewhere(name, done);
+  });
+}
+
+void NameResolver::find_elsewhere(const std::string& name,
+                                  std::function<void(Result<Pid>)> done) const {
+  others_->find(name, [self = shared_from_this(), done = std::move(done)](Result<Address> address) {
+    if (!address) return done(unexpected(std::move(address).error()));
+    done(self->client_->pid_of(*address));
+  });
+}
+
+Pid NameResolver::cached_anywhere(const std::string& name) const {
+  if (!others_) return cached(name);
+  if (const auto local = others_->local_name(name))
+    if (const Pid pid = cached(*local)) return pid;
+  const auto address = others_->cached(name);
+  return address ? client_->pid_of(*address).value_or(Pid()) : Pid();
+}
+
 Pid NameResolver::cached(const std::string& name) const {
   if (const Pid local = runtime_.find({}, name)) return local;
   const auto address = registry_->cached(name);
@@ -80,7 +111,11 @@ bool NameResolver::can_forward(const Pid& former) const {
 Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResolver> resolver,
                                                        std::string_view name) {
   const RemoteAccess& runtime = resolver->runtime();
-  GOAKT_TRY(Address address, Address::parse(runtime.prefix() + std::string(name)));
+  // An address cannot contain the datacenter of NAME@DATACENTER as it is.
+  std::string text = runtime.prefix().append(name);
+  if (const auto at = name.find('@'); at != std::string_view::npos)
+    text.replace(text.size() - name.size() + at, 1, "%40");
+  GOAKT_TRY(Address address, Address::parse(text));
   auto route = std::make_shared<NamedRoute>(std::move(resolver), std::string(name));
   GOAKT_TRY(route->handle_, runtime.make_pid(std::move(address), route));
   const Pid local = runtime.find({}, name);
@@ -117,7 +152,7 @@ Status NamedRoute::deliver(const Address&, Envelope* envelope) {
   {
     // Also while sending, so that no flush gets between the choice of the actor and the message.
     MutexLock lock(mutex_);
-    const Pid actor = is_resolving_ ? Pid() : resolver_->cached(name_);
+    const Pid actor = is_resolving_ ? Pid() : cached();
     if (actor && !could_overtake(actor)) {
       note_receiver(actor);
       resolver_->runtime().forward(actor, std::move(message));
@@ -131,8 +166,17 @@ Status NamedRoute::deliver(const Address&, Envelope* envelope) {
   return {};
 }
 
+void NamedRoute::find(std::function<void(Result<Pid>)> done) const {
+  if (fallback_) return resolver_->resolve(name_, std::move(done));
+  resolver_->discover(name_, std::move(done));
+}
+
+Pid NamedRoute::cached() const {
+  return fallback_ ? resolver_->cached(name_) : resolver_->cached_anywhere(name_);
+}
+
 void NamedRoute::resolve() {
-  resolver_->resolve(name_, [self = shared_from_this()](const Result<Pid>& actor) {
+  find([self = shared_from_this()](const Result<Pid>& actor) {
     if (!actor && self->fallback_) return self->on_resolved(self->fallback_);
     self->on_resolved(actor);
   });
@@ -186,20 +230,20 @@ void NamedRoute::flush(Duration timeout, std::function<void(Status)> done) {
 }
 
 void NamedRoute::watch(const Address&, const Pid& watcher) {
-  resolver_->resolve(name_, [self = shared_from_this(), watcher](const Result<Pid>& actor) {
+  find([self = shared_from_this(), watcher](const Result<Pid>& actor) {
     if (actor) self->resolver_->runtime().watch(*actor, watcher);
   });
 }
 
 void NamedRoute::unwatch(const Address&, const Pid& watcher) {
-  if (const Pid actor = resolver_->cached(name_)) resolver_->runtime().unwatch(actor, watcher);
+  if (const Pid actor = cached()) resolver_->runtime().unwatch(actor, watcher);
 }
 
 void NamedRoute::command(const Address&, RemoteCommand command, Duration timeout,
                          std::function<void(Status)> done) {
   if (command == RemoteCommand::flush) return flush(timeout, std::move(done));
-  resolver_->resolve(name_, [self = shared_from_this(), command, timeout,
-                             done = std::move(done)](Result<Pid> actor) mutable {
+  find([self = shared_from_this(), command, timeout,
+        done = std::move(done)](Result<Pid> actor) mutable {
     if (actor)
       self->resolver_->runtime().command(*actor, command, timeout, std::move(done));
     else if (done)

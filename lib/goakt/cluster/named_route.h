@@ -5,6 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/other_clusters.h"
 
 #include <chrono>
 #include <cstddef>
@@ -31,9 +32,9 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   // How long it waits for an actor that is being relocated, as in GoAkt.
   static constexpr Duration kRelocationTimeout = std::chrono::seconds(3);
 
-  // `system` must outlive it.
+  // `system` must outlive it. `others` is null if there are no other datacenters.
   NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client> client,
-               std::shared_ptr<Registry> registry);
+               std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others = {});
 
   const RemoteAccess& runtime() const { return runtime_; }
 
@@ -46,8 +47,12 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   // Calls `done` once, on any thread, possibly before it returns. Errors: actor_not_found,
   // relocation_in_progress, cluster_quorum (the store does not respond), and those of the store.
   void resolve(const std::string& name, std::function<void(Result<Pid>)> done) const;
+  // The same, including other datacenters: see Directory::discover.
+  void discover(const std::string& name, std::function<void(Result<Pid>)> done) const;
   // Returns the actor if it is known without asking the store, else an empty handle.
   Pid cached(const std::string& name) const;
+  // The same, including other datacenters.
+  Pid cached_anywhere(const std::string& name) const;
   // Returns false if the node of that actor has left, or runs GoAkt (Go), whose actors do not move.
   bool can_forward(const Pid& former) const;
 
@@ -55,12 +60,14 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   // Returns the handle for an address that the registry has. Error: relocation_in_progress if it is
   // one of this node, but the actor is still starting or has moved.
   Result<Pid> actor_at(const Address& address) const;
+  void find_elsewhere(const std::string& name, std::function<void(Result<Pid>)> done) const;
   void resolve_until(TimePoint limit, const std::string& name,
                      std::function<void(Result<Pid>)> done) const;
 
   const RemoteAccess runtime_;
   const std::shared_ptr<remoting::Client> client_;
   const std::shared_ptr<Registry> registry_;
+  const std::shared_ptr<OtherClusters> others_;
 };
 
 // The messages to one name. They go to the actor that has the name when they are sent. While the
@@ -99,6 +106,9 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   // Returns true if messages to `actor` could overtake those that went to its former node.
   bool could_overtake(const Pid& actor) const GOAKT_REQUIRES(mutex_);
   void note_receiver(const Pid& actor) GOAKT_REQUIRES(mutex_);
+  // Find the actor. One that has moved is in this cluster, so its route searches no others.
+  void find(std::function<void(Result<Pid>)> done) const;
+  Pid cached() const;
   void resolve();
   void on_resolved(const Result<Pid>& actor);
   void flush(Duration timeout, std::function<void(Status)> done);

@@ -1,8 +1,8 @@
 #include "goakt/cluster/shared_rules.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/cluster/core/store.h"
-#include "goakt/cluster/internal/pending_call.h"
 
 #include <atomic>
 #include <utility>

@@ -2,6 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/log.h"
+#include "goakt/base/text.h"
 #include "goakt/config/remoting.h"
 
 #include <algorithm>
@@ -45,6 +46,34 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "cluster.store",
     "cluster.write-quorum",
     "cluster.write-timeout",
+    "datacenter.cache-refresh",
+    "datacenter.control-plane",
+    "datacenter.enabled",
+    "datacenter.etcd.endpoints",
+    "datacenter.etcd.namespace",
+    "datacenter.etcd.password",
+    "datacenter.etcd.ttl",
+    "datacenter.etcd.username",
+    "datacenter.fail-on-stale",
+    "datacenter.heartbeat",
+    "datacenter.jitter",
+    "datacenter.labels",
+    "datacenter.leader-check",
+    "datacenter.max-backoff",
+    "datacenter.max-staleness",
+    "datacenter.name",
+    "datacenter.nats.bucket",
+    "datacenter.nats.credentials",
+    "datacenter.nats.password",
+    "datacenter.nats.ttl",
+    "datacenter.nats.url",
+    "datacenter.nats.username",
+    "datacenter.region",
+    "datacenter.request-timeout",
+    "datacenter.tls.ca",
+    "datacenter.tls.cert",
+    "datacenter.tls.key",
+    "datacenter.zone",
     "discovery.consul.address",
     "discovery.consul.datacenter",
     "discovery.consul.timeout",
@@ -149,6 +178,13 @@ class Checks {
     }
   }
 
+  // The duration `one` must be at least `times` as long as `other`.
+  void spans(std::string_view one, int times, std::string_view other) {
+    if (are_valid(one, other) && settings_.duration(one) < times * settings_.duration(other))
+      report(one, settings_.text(one) + " must be at least " + std::to_string(times) + " times " +
+                      std::string(other) + ", which is " + settings_.text(other));
+  }
+
   void readable(std::string_view key) {
     const std::string& path = settings_.text(key);
     if (path.empty()) return;
@@ -201,6 +237,36 @@ void check_member(const Settings& settings, Checks& checks) {
   }
 }
 
+void check_datacenter(const Settings& settings, Checks& checks) {
+  for (const char* key : {"datacenter.name", "datacenter.control-plane"})
+    if (settings.text(key).empty() && checks.are_valid(key, "datacenter.enabled"))
+      checks.report("datacenter.enabled", std::string("requires ") + key);
+  if (settings.text("cluster.store") == "none")
+    checks.report("datacenter.enabled", "requires common names: cluster.store = map or etcd");
+  // They are part of the key of the record, and of NAME@DATACENTER.
+  for (const char* key : {"datacenter.name", "datacenter.region", "datacenter.zone"}) {
+    const std::string& text = settings.text(key);
+    if (!std::all_of(text.begin(), text.end(),
+                     [](char c) { return is_letter_or_digit(c) || c == '-' || c == '_'; }))
+      checks.report(key, "\"" + text + "\" may contain only letters, digits, - and _");
+  }
+  for (const auto& [label, value] : settings.map("datacenter.labels"))
+    if (label.starts_with("goaktd."))
+      checks.report("datacenter.labels", "\"" + label + "\" has the reserved prefix goaktd.");
+  for (const char* key : {"datacenter.heartbeat", "datacenter.cache-refresh",
+                          "datacenter.leader-check", "datacenter.request-timeout"})
+    if (settings.duration(key).count() <= 0) checks.report(key, "must be greater than 0");
+  if (settings.real("datacenter.jitter") > 0.5)
+    checks.report("datacenter.jitter", settings.text("datacenter.jitter") + " exceeds 0.5");
+  checks.spans("datacenter.max-staleness", 2, "datacenter.cache-refresh");
+  const std::string& plane = settings.text("datacenter.control-plane");
+  if (plane.empty()) return;
+  checks.requires_value("datacenter.control-plane",
+                        plane == "etcd" ? "datacenter.etcd.endpoints" : "datacenter.nats.url");
+  checks.spans(plane == "etcd" ? "datacenter.etcd.ttl" : "datacenter.nats.ttl", 3,
+               "datacenter.heartbeat");
+}
+
 void check_cluster(const Settings& settings, Checks& checks) {
   checks.requires_flag("datacenter.enabled", "cluster.enabled");
   checks.different_ports("cluster.discovery-port", "cluster.peers-port");
@@ -214,11 +280,7 @@ void check_cluster(const Settings& settings, Checks& checks) {
        settings.duration(key) > std::chrono::hours(1)))
     checks.report(key, settings.text(key) + " is out of range (1s to 1h)");
   if (settings.flag("cluster.enabled")) check_member(settings, checks);
-  if (settings.flag("datacenter.enabled")) {
-    for (const char* key : {"datacenter.name", "datacenter.control-plane"})
-      if (settings.text(key).empty() && checks.are_valid(key, "datacenter.enabled"))
-        checks.report("datacenter.enabled", std::string("requires ") + key);
-  }
+  if (settings.flag("datacenter.enabled")) check_datacenter(settings, checks);
 }
 
 }  // namespace
@@ -238,7 +300,8 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   checks.requires_value("tls.cert", "tls.ca");
   checks.requires_value("tls.key", "tls.cert");
   checks.requires_value("tls.ca", "tls.cert");
-  for (const std::string server : {"cluster.etcd", "discovery.consul", "discovery.etcd"}) {
+  for (const std::string server :
+       {"cluster.etcd", "datacenter", "discovery.consul", "discovery.etcd"}) {
     checks.requires_value(server + ".tls.cert", server + ".tls.key");
     checks.requires_value(server + ".tls.key", server + ".tls.cert");
   }

@@ -143,7 +143,7 @@ std::string section_doc(std::string_view section) {
            std::pair{"remoting", "Messages between nodes."},
            std::pair{"cluster", "Cluster membership and the distributed map."},
            std::pair{"discovery", "How members of a cluster find each other."},
-           std::pair{"datacenter", "Connections between clusters in several data centers."},
+           std::pair{"datacenter", "Connections between clusters in several datacenters."},
            std::pair{"tls", "TLS between nodes."},
            std::pair{"admin", "Admin API, which goaktctl uses."},
            std::pair{"log", "Log output."},

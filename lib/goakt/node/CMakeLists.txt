@@ -1,3 +1,4 @@
 find_package(Protobuf REQUIRED)
 goakt_component(NAME node DEPENDS base config actor observe net remoting cluster discovery
+                datacenter controlplane/etcd controlplane/nats
                 EXTERNAL protobuf::libprotobuf)

@@ -20,11 +20,13 @@
 #include "goakt/cluster/relocator.h"
 #include "goakt/cluster/remote_topics.h"
 #include "goakt/config/remoting.h"
+#include "goakt/datacenter/datacenters.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/audit_log.h"
 #include "goakt/node/internal/actor_names.h"
 #include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
@@ -83,13 +85,16 @@ std::shared_ptr<cluster::ActorMover> make_mover(
 
 // Returns true if only this node can run the actor.
 bool is_bound_here(const SpawnRequest& request) {
-  if (request.options.singleton) return false;
+  if (request.options.singleton || !request.datacenter.empty()) return false;
   return !request.parent.empty() || (request.placement == Placement::local &&
                                      request.node.empty() && request.options.role.empty());
 }
 
 SpawnOnOptions choice_of(const SpawnRequest& request) {
-  return {.placement = request.placement, .node = request.node, .actor = request.options};
+  return {.placement = request.placement,
+          .node = request.node,
+          .actor = request.options,
+          .datacenter = request.datacenter};
 }
 
 }  // namespace
@@ -167,7 +172,6 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
       birthdate_(SystemClock::instance().wall()),
       reloader_(settings, options_.types,
                 {options_.load_settings, options_.before_reload, options_.after_reload}) {
-  system_->set_placer(placer_);
   for (const DependencyType* type : kinds_.dependencies()) system_->inject(type->name, type->make);
   for (const Kind* kind : kinds_.all())
     if (kind->type != nullptr) system_->name_kind(*kind->type, kind->name);
@@ -181,6 +185,7 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
       return remoting_->tls().prepare_reload();
     });
   }
+  datacenters_ = set_up_datacenters(*this, placer_, options_.log.named("dc"));
   // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
   // Ids of operations contain only the node, so that any run can tell whose they are.
   const std::string name = settings.text("system.name");
@@ -222,6 +227,7 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
 Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
   if (maintenance_) maintenance_->shut_down();
+  if (datacenters_) datacenters_->stop();
   if (relocator_) relocator_->close();
   // The split-brain resolver reports to the event log until then.
   if (cluster_) cluster_->stop();
@@ -276,6 +282,7 @@ Status Node::start() {
     static_cast<void>(stop());
     return joined;
   }
+  if (datacenters_) start_datacenters(*this, datacenters_);
   started_ = true;
   return {};
 }
@@ -365,6 +372,7 @@ Status Node::stop() {
   Status stopped = system_->stop();
   placer_->close();
   if (names_) names_->close();
+  if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();
   // Same order as GoAkt: the node stays a member until its actors have stopped.
   if (cluster_) cluster_->leave(kLeaveTimeout);
@@ -463,10 +471,14 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
 }
 
 Result<Pid> Node::find_existing(const SpawnRequest& request) {
+  if (datacenters_ && !request.datacenter.empty()) {
+    GOAKT_TRY(const auto places, datacenters_->choose(request.datacenter, request.name));
+    return system_->actor_of(request.name + "@" + places.front().id);
+  }
   auto here = find(request.full_name());
   if (here || !names_ || !request.parent.empty() || !here.error().is(ErrorCode::actor_not_found))
     return here;
-  return system_->actor_of(request.name);
+  return names_->resolve(request.name, ask_timeout_);
 }
 
 Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existing) const {
@@ -513,7 +525,8 @@ Result<Pid> Node::find(std::string_view name, NameMatch match) {
 
 Result<std::optional<std::string>> Node::find_other_node(std::string_view actor) {
   if (!names_ || names::is_reserved(actor) || find(actor)) return std::nullopt;
-  auto found = system_->actor_of(actor);
+  if (!system_->is_running()) return fail(ErrorCode::actor_system_not_started);
+  auto found = names_->resolve(actor, ask_timeout_);
   if (!found && found.error().is(ErrorCode::actor_not_found)) return std::nullopt;
   if (!found)
     return unexpected(std::move(found).error().while_doing("finding the node of the actor"));
@@ -528,8 +541,8 @@ Result<Pid> Node::find_on_any_node(std::string_view name) {
   if (here || !here.error().is(ErrorCode::actor_not_found)) return here;
   const std::string_view top = name.substr(0, name.find('/'));
   GOAKT_TRY(const auto other, find_other_node(top));
+  if (name == top && (other || datacenters_)) return system_->actor_of(name);
   if (!other) return find(name);  // it may have arrived meanwhile
-  if (name == top) return system_->actor_of(name);
   // The names of children are known to their own node only.
   const HostPort address = parse_host_port(*other).value_or(HostPort());
   const remoting::Peer peer(remoting_->client(), address.host, address.port, kPeerTimeout);

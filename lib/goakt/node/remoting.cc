@@ -9,6 +9,7 @@
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
 #include "goakt/node/audit_log.h"
+#include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/remote_nodes.h"
@@ -161,6 +162,7 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
                                                dialer_options(parts_->settings, parts_->tls)),
       client_options(parts_->settings));
   remoting::ServiceOptions options;
+  options.datacenter = datacenter_id(parts_->settings);
   options.make_actor = [&kinds](std::string_view name,
                                 SpawnOptions& defaults) -> Result<internal::ActorRecipe> {
     const Kind* kind = kinds.find(name);

@@ -1,6 +1,7 @@
 #include "goakt/node/server_check.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
 
@@ -31,6 +32,7 @@ std::vector<Error> check_servers(const config::Settings& settings) {
       add("discovery." + std::string(provider->name()), provider->check(kMaxCheckTime));
   }
   add("cluster." + settings.text("cluster.store"), SharedStore::check(settings));
+  add("datacenter." + settings.text("datacenter.control-plane"), check_control_plane(settings));
   return errors;
 }
 

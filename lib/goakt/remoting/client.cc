@@ -9,6 +9,7 @@
 
 #include <google/protobuf/message_lite.h>
 
+#include <atomic>
 #include <internal/remoting.pb.h>
 #include <limits>
 #include <utility>
@@ -50,6 +51,24 @@ class BlockingCall {
  private:
   std::promise<Result<std::string>> promise_;
   bool is_set_ = false;
+};
+
+// The same for a callback. Only the first result counts. Thread-safe.
+class CallbackCall {
+ public:
+  explicit CallbackCall(std::function<void(Result<std::string>)> done) : done_(std::move(done)) {}
+
+  ~CallbackCall() { set(fail(ErrorCode::system_shutting_down)); }
+
+  void set(Result<std::string_view> response) {
+    if (is_set_.exchange(true)) return;
+    if (response) return done_(std::string(*response));
+    done_(unexpected(std::move(response).error()));
+  }
+
+ private:
+  const std::function<void(Result<std::string>)> done_;
+  std::atomic<bool> is_set_{false};
 };
 
 }  // namespace
@@ -109,6 +128,25 @@ std::future<Result<std::string>> Client::send(const std::string& host, std::uint
                  pending.set(unexpected(std::move(result).error()));
              });
   return future;
+}
+
+void Client::send(const std::string& host, std::uint16_t port,
+                  const google::protobuf::MessageLite& request, wire::Header header,
+                  Duration timeout, std::function<void(Result<std::string>)> done) {
+  wire::Metadata metadata;
+  metadata.headers = {header};
+  metadata.remaining = timeout;
+  wire::Buffer bytes;
+  Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);
+  if (!written) return done(unexpected(std::move(written).error()));
+  const auto pending = std::make_shared<CallbackCall>(std::move(done));
+  const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
+  runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
+    if (const auto late = weak.lock()) late->set(fail(ErrorCode::request_timeout));
+  });
+  endpoint_of(host, port)
+      ->call(net::Bytes::own(std::move(bytes)), deadline,
+             [pending](Result<std::string_view> result) { pending->set(std::move(result)); });
 }
 
 Status Client::call(const std::string& host, std::uint16_t port,

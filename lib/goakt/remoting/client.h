@@ -10,6 +10,7 @@
 #include "goakt/net/function.h"
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/frame.h"
+#include "goakt/wire/metadata.h"
 #include "goakt/wire/serializers.h"
 
 #include <chrono>
@@ -78,6 +79,12 @@ class GOAKT_API Client {
   [[nodiscard]] std::future<Result<std::string>> send(const std::string& host, std::uint16_t port,
                                                       const google::protobuf::MessageLite& request,
                                                       Duration timeout);
+
+  // Sends a request with one header, and returns at once. Calls `done` once with the frame of the
+  // response, on any thread. `timeout` includes the time to connect.
+  void send(const std::string& host, std::uint16_t port,
+            const google::protobuf::MessageLite& request, wire::Header header, Duration timeout,
+            std::function<void(Result<std::string>)> done);
 
   // Rejects further messages, waits at most `timeout` until queued messages have been sent and
   // acknowledged, and closes all connections. Messages that remain become dead letters. Only the

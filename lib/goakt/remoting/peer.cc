@@ -96,6 +96,21 @@ Result<Address> Peer::find(std::string_view name) const {
   return address_in(found.address());
 }
 
+void Peer::find_in(std::string_view datacenter, std::string_view name,
+                   std::function<void(Result<Address>)> done) const {
+  RemoteLookupRequest request;
+  request.set_host(host_);
+  request.set_port(port_);
+  request.set_name(std::string(name));
+  client_.send(host_, port_, request, {kDatacenterHeader, datacenter}, timeout_,
+               [done = std::move(done)](const Result<std::string>& received) {
+                 RemoteLookupResponse response;
+                 Status read = read_response(received, response);
+                 if (!read) return done(unexpected(std::move(read).error()));
+                 done(address_in(response.address()));
+               });
+}
+
 Result<Address> Peer::spawn(const RemoteSpawn& spawn) const {
   if (spawn.parent.empty()) {
     RemoteSpawnRequest request;

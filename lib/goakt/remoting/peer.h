@@ -10,6 +10,7 @@
 #include "goakt/base/result.h"
 
 #include <cstdint>
+#include <functional>
 #include <future>
 #include <optional>
 #include <string>
@@ -23,6 +24,9 @@ class MessageLite;
 namespace goakt::remoting {
 
 class Client;
+
+// The header of a lookup that names the datacenter for which it is meant.
+inline constexpr std::string_view kDatacenterHeader = "goaktd-datacenter";
 
 // An actor to be spawned on another node. Go nodes have no options of kinds: there, the actor is
 // not passivated unless `options` say so.
@@ -70,6 +74,10 @@ class GOAKT_API Peer {
   [[nodiscard]] Result<Duration> ping() const;
 
   [[nodiscard]] Result<Address> find(std::string_view name) const;
+  // The same for a member of the datacenter with that id. Does not block: calls `done` once, on any
+  // thread. Error: also datacenter_record_not_found if the node is a goaktd outside of it.
+  void find_in(std::string_view datacenter, std::string_view name,
+               std::function<void(Result<Address>)> done) const;
   // Returns the address of the new actor, or that of the actor that is running on that node under
   // the same name. Errors: type_not_registered, actor_already_exists.
   [[nodiscard]] Result<Address> spawn(const RemoteSpawn& spawn) const;

@@ -64,6 +64,8 @@ struct ServiceOptions {
   // Empty: changes are not recorded.
   std::function<void(const ChangeRecord& change)> on_change = {};
   std::uint32_t max_frame_size = wire::kLargestMaxFrameSize;
+  // The id of this node's datacenter. Lookups that are meant for another one are rejected.
+  std::string datacenter = {};
 };
 
 // Handles the requests of other nodes about the actors of a system. Requests must name the system's

@@ -139,6 +139,10 @@ func (n *node) doInCluster(ctx context.Context, command, name, text string) erro
 	case "restart":
 		_, err := n.system.ReSpawn(ctx, name)
 		return err
+	case "endpoints":
+		return sayEndpoints(ctx, name)
+	case "spawn-in":
+		return n.spawnIn(ctx, name, text)
 	case "leave":
 		return n.system.Stop(ctx)
 	}
@@ -273,7 +277,7 @@ func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
 	gossip, _ := strconv.Atoi(words[0])
 	peers, _ := strconv.Atoi(words[1])
-	return actor.WithCluster(actor.NewClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}).
+	return actor.WithCluster(newClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}).
 		// GoAkt panics at its start if a busy machine exceeds the default of one second.
 		WithReadTimeout(patience / 3).
 		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(providerOf(system, gossip, words[2:])))

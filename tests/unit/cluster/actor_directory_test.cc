@@ -1,6 +1,7 @@
 #include "goakt/cluster/actor_directory.h"
 
 #include "goakt/actor/system.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/cluster/core/memory_store.h"
 #include "goakt/cluster/named_route.h"
 #include "goakt/remoting/client.h"
@@ -9,8 +10,10 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <functional>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace actor_directory_test {
@@ -92,6 +95,30 @@ TEST_CASE("a name that does not exist fails without waiting for actors that are 
     has_failed = !found && found.error().is(ErrorCode::actor_not_found);
   });
   CHECK(has_failed);
+}
+
+TEST_CASE("other datacenters are searched only for names that are not found") {
+  struct HasEveryActor final : OtherClusters {
+    std::optional<std::string> local_name(const std::string& name) const override { return name; }
+
+    void find(const std::string& name, std::function<void(Result<Address>)> done) override {
+      done(Address::parse("goakt://far@10.0.0.1:1/" + name));
+    }
+
+    std::optional<Address> cached(const std::string&) override { return std::nullopt; }
+  };
+
+  Member member;
+  member.directory.set_other_clusters(std::make_shared<HasEveryActor>());
+  member.directory.open(*member.system, member.client, member.registry, {});
+  const auto discover = [&] {
+    return begin_call<Pid>([&](auto done) { member.directory.discover("a", done); }).get();
+  };
+  CHECK(discover().value_or(Pid()).path() == "goakt://far@10.0.0.1:1/a");
+  // Lookups of other nodes use resolve(), so they cannot circle between datacenters.
+  CHECK_FALSE(member.resolve("a"));
+  member.registry->close();
+  CHECK_FALSE(discover());
 }
 
 TEST_CASE("a timeout of the store is not reported as one of the actor") {

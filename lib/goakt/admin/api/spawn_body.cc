@@ -3,8 +3,10 @@
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/pipeline/node_router.h"
+#include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/text.h"
+#include "goakt/datacenter/selection.h"
 #include "goakt/node/maintenance.h"
 
 #include <memory>
@@ -163,6 +165,26 @@ void read_place(Fields& fields, const Request& request, node::SpawnRequest& spaw
     fields.add_error("placement", "cannot be combined with a node");
 }
 
+void read_datacenter(Fields& fields, const Request& request, node::SpawnRequest& spawn,
+                     const node::Node& node) {
+  DatacenterSelector& selector = spawn.datacenter;
+  selector.name = fields.text("dc").value_or("");
+  selector.region = fields.text("region").value_or("");
+  selector.zone = fields.text("zone").value_or("");
+  if (const auto labels = fields.text_map("dcLabels"))
+    selector.labels.insert(labels->begin(), labels->end());
+  const auto [actor, place] = datacenter::split_name(spawn.name);
+  if (!place.empty() && node.datacenters() != nullptr) {
+    if (!selector.name.empty()) fields.add_error("dc", "cannot be combined with NAME@DATACENTER");
+    selector.name = place;
+    spawn.name.resize(actor.size());
+  }
+  if (!selector.empty() &&
+      (!spawn.parent.empty() || !spawn.node.empty() || !request.target_node.empty() ||
+       !spawn.options.role.empty() || spawn.options.singleton))
+    fields.add_error("dc", "cannot be combined with a parent, a node, a role or a singleton");
+}
+
 ProblemDetails unsupported(const char* feature, const node::Node& node) {
   if (node.cluster() == nullptr)
     return {Problem::not_clustered, std::string(feature) + " need a cluster"};
@@ -210,8 +232,9 @@ tl::expected<node::SpawnRequest, ProblemDetails> read_spawn(const Request& reque
   node::SpawnRequest spawn = read_actor(fields, node.kinds());
   spawn.if_absent = fields.flag("ifAbsent").value_or(false);
   read_place(fields, request, spawn, node);
-  if (const auto dc = fields.text("dc"); dc && !dc->empty())
-    return problem(unsupported("data centers", node));
+  read_datacenter(fields, request, spawn, node);
+  if (!spawn.datacenter.empty() && node.datacenters() == nullptr)
+    return problem(datacenters_disabled(node));
   if (spawn.options.singleton && node.cluster() == nullptr)
     return problem(unsupported("singletons", node));
   if (spawn.options.singleton && node.relocator() == nullptr)

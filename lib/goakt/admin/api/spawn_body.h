@@ -15,7 +15,7 @@ node::SpawnRequest read_actor(Fields& fields, const Kinds& kinds);
 std::string_view placement_word(Placement placement);
 
 // Reads the body of a spawn request, for this node or for the request's target node. Errors:
-// not_clustered, or feature_disabled in a cluster, for singletons and data centers.
+// not_clustered, or feature_disabled in a cluster, for singletons and datacenters.
 tl::expected<node::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
                                                             node::Node& node);
 

@@ -4,6 +4,7 @@
 #include "goakt/admin/api/peer_actor.h"
 #include "goakt/admin/api/spawn_body.h"
 #include "goakt/base/address.h"
+#include "goakt/datacenter/selection.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
@@ -44,6 +45,8 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::N
 
 // " on 10.0.0.4:3320", or nothing for this node.
 std::string place_text(const node::SpawnRequest& spawn, const node::Node& node) {
+  if (!spawn.datacenter.empty())
+    return " in a datacenter with " + datacenter::describe(spawn.datacenter);
   if (!spawn.node.empty()) return " on " + node.member_id(spawn.node);
   if (spawn.placement == Placement::local) return {};
   if (node.maintenance() != nullptr) {

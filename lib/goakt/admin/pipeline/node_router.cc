@@ -3,6 +3,7 @@
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/json.h"
+#include "goakt/admin/pipeline/datacenter_routing.h"
 #include "goakt/admin/routes/member_routes.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/peer_routes.h"
@@ -130,8 +131,13 @@ tl::expected<const Router*, ProblemDetails> NodeRouter::route(Request& request) 
                                     "--nodes all --type actor.relocated"));
     address = owner->node->remoting_address();
   }
+  if (name.empty() && !address && !is_leaving(node_)) {
+    auto elsewhere = route_to_datacenter(request, node_);
+    if (!elsewhere) return problem(std::move(elsewhere).error());
+    address = *std::move(elsewhere);
+  }
   if (const std::string actor = named_actor(request);
-      !actor.empty() && name.empty() && request.role != Role::none) {
+      !actor.empty() && name.empty() && !address && request.role != Role::none) {
     // Nothing has been sent yet, so the client can safely turn to another endpoint.
     if (is_leaving(node_) && !node_.find(actor))
       return problem(Problem::stopping, "the node is leaving the cluster");

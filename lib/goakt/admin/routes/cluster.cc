@@ -1,6 +1,7 @@
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
+#include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/core/split_brain_resolver.h"
@@ -34,6 +35,7 @@ Json cluster_json(node::Node& node) {
   json.set("quorum", cluster.quorum()).set("hasQuorum", cluster.has_quorum());
   json.set("healthScore", facts.health).set("newsQueued", facts.queued);
   if (cluster.resolver() != nullptr) json.set("splitBrain", split_brain_json(node));
+  add_datacenter(json, node);
   if (node.map() != nullptr) json.set("partitions", partition_counts(node));
   return json;
 }
@@ -102,6 +104,8 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
       check.expect(false, "discovery",
                    provider.provider + " has failed since " + time_text(*provider.failing_since) +
                        ": " + provider.last_error);
+  for (const std::string& finding : datacenter_findings(node))
+    check.expect(false, "datacenter", finding);
   check.expect(cluster.size() >= static_cast<std::size_t>(*min_members), "members",
                std::to_string(cluster.size()) + " members are present, fewer than " +
                    std::to_string(*min_members));

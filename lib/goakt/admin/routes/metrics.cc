@@ -1,5 +1,6 @@
 #include "goakt/actor/inspect.h"
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/cpu_time.h"
@@ -376,6 +377,7 @@ std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics, bo
   membership(out, node);
   distributed_map(out, node);
   discovery_providers(out, node);
+  add_datacenter_metrics(out, node);
   administration(out, node, admin_metrics);
   certificates(out, node, admin_metrics);
   process(out, node);

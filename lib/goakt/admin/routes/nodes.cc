@@ -4,6 +4,7 @@
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/readiness.h"
+#include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
@@ -62,6 +63,7 @@ Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view,
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
   json.set("actors", node.system().num_actors()).set("weight", node.attributes().weight);
   json.set("logLevel", to_string(node.log_level().level()));
+  add_datacenter(json, node);
   const DispatcherStats dispatcher = inspect_dispatcher(node.system());
   if (dispatcher.workers > 0)
     json.set("load",
@@ -86,8 +88,8 @@ void add_details(Json& json, const Response& response) {
     return;
   }
   Fields fields(*received);
-  for (const char* const key :
-       {"ready", "version", "uptimeSeconds", "actors", "mailbox", "load", "weight", "logLevel"})
+  for (const char* const key : {"ready", "version", "uptimeSeconds", "actors", "mailbox", "load",
+                                "weight", "logLevel", "dc"})
     if (const auto value = fields.raw(key)) json.set_raw(key, *value);
 }
 

@@ -2,6 +2,7 @@
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/rates.h"
+#include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 
@@ -69,6 +70,7 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
 
   Json json;
   json.set("kind", "Tree").set("system", node.system().name()).set("node", node.id());
+  add_datacenter(json, node);
   if (!root.empty()) {
     const auto pid = node.find(root, NameMatch::unambiguous);
     if (!pid) return problem(pid.error());

@@ -2,7 +2,6 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 
-#include <functional>
 #include <string_view>
 
 namespace goakt::admin {
@@ -13,13 +12,6 @@ struct UnsupportedRoute {
   const char* method;
   const char* path;
   Role role;
-};
-
-constexpr UnsupportedRoute kClusterOnly[] = {
-    {"GET", "/v1/dcs", Role::viewer},
-    {"GET", "/v1/dcs/{id}", Role::viewer},
-    {"POST", "/v1/dcs/{id}/drain", Role::admin},
-    {"POST", "/v1/dcs/{id}/activate", Role::admin},
 };
 
 constexpr UnsupportedRoute kNotBuilt[] = {
@@ -38,27 +30,16 @@ ProblemDetails not_clustered() {
       .with_hint("set cluster.enabled = true to join one");
 }
 
-void add_unsupported_routes(Router& router, const node::Node& node) {
-  const auto add_all = [&router](const UnsupportedRoute& route,
-                                 const std::function<ProblemDetails()>& why) {
-    if (std::string_view(route.method) == "GET")
-      router.add(route.method, route.path, route.role,
-                 [why](const Request&) -> HandlerResult { return problem(why()); });
-    else
-      router.change(route.method, route.path, route.role,
-                    [why](const Request&) -> Prepared { return problem(why()); });
+void add_unsupported_routes(Router& router) {
+  const auto refuse = [](const Request&) {
+    return problem(Problem::feature_disabled, "this version does not support grains");
   };
-  for (const UnsupportedRoute& route : kClusterOnly)
-    add_all(route, [&node] {
-      if (node.cluster() == nullptr) return not_clustered();
-      return ProblemDetails(Problem::feature_disabled,
-                            "this version does not support this cluster feature")
-          .with_hint("supported are goaktctl members, status, cluster where and cluster check");
-    });
-  for (const UnsupportedRoute& route : kNotBuilt)
-    add_all(route, [] {
-      return ProblemDetails(Problem::feature_disabled, "this version does not support grains");
-    });
+  for (const UnsupportedRoute& route : kNotBuilt) {
+    if (std::string_view(route.method) == "GET")
+      router.add(route.method, route.path, route.role, refuse);
+    else
+      router.change(route.method, route.path, route.role, refuse);
+  }
 }
 
 void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
@@ -87,8 +68,9 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_move_routes(router, node);
   add_placement_routes(router, node);
   add_partition_routes(router, node);
+  add_datacenter_routes(router, node);
   add_discovery_routes(router, node);
-  add_unsupported_routes(router, node);
+  add_unsupported_routes(router);
 }
 
 }  // namespace goakt::admin

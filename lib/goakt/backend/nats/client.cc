@@ -173,6 +173,12 @@ bool Client::is_closed() const {
   return natsConnection_IsClosed(impl_->connection.get());
 }
 
+bool Client::close_if_disconnected() {
+  if (natsConnection_Status(impl_->connection.get()) == NATS_CONN_STATUS_CONNECTED) return false;
+  natsConnection_Close(impl_->connection.get());
+  return true;
+}
+
 Status Client::publish(const std::string& subject, std::string_view data,
                        const std::string& reply_to) {
   const int size = static_cast<int>(std::min<std::size_t>(data.size(), INT32_MAX));

@@ -72,6 +72,9 @@ class GOAKT_API Client {
   // Returns true if servers have rejected the credentials repeatedly. Then there are no further
   // attempts, and only another client can connect.
   bool is_closed() const;
+  // If the connection is lost at the moment, gives up reconnecting and returns true. Calls then
+  // fail at once instead of waiting for the next connection.
+  bool close_if_disconnected();
 
   [[nodiscard]] Status publish(const std::string& subject, std::string_view data,
                                const std::string& reply_to = {});

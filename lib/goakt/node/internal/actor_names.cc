@@ -235,6 +235,15 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
   return names;
 }
 
+Result<Pid> ActorNames::resolve(std::string_view name, Duration timeout) const {
+  // Shared with the callback, which may come late, or not at all if the node stops.
+  const auto outcome = std::make_shared<std::promise<Result<Pid>>>();
+  auto found = outcome->get_future();
+  directory_->resolve(name, [outcome](Result<Pid> pid) { outcome->set_value(std::move(pid)); });
+  if (found.wait_for(timeout) != std::future_status::ready) return fail(ErrorCode::request_timeout);
+  return found.get();
+}
+
 void ActorNames::close() {
   if (std::exchange(is_closed_, true)) return;
   const auto outcome = std::make_shared<Outcome>();

@@ -16,6 +16,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 namespace goakt::node {
 
@@ -47,6 +48,10 @@ class ActorNames {
   // few seconds for the store; names that it has not released then become free when the lease
   // expires. Stop the actors first. Only the first call has an effect.
   void close();
+
+  // Finds a top-level actor in this cluster, but not in other datacenters. Blocks. Errors: those of
+  // Directory::resolve, request_timeout.
+  [[nodiscard]] Result<Pid> resolve(std::string_view name, Duration timeout) const;
 
   std::shared_ptr<cluster::Store> store() const { return store_; }
 

@@ -7,6 +7,7 @@
 #include "goakt/base/text.h"
 #include "goakt/remoting/internal/actor_spec.h"
 #include "goakt/remoting/internal/typed_handlers.h"
+#include "goakt/remoting/peer.h"
 #include "goakt/wire/durations.h"
 
 #include <algorithm>
@@ -138,6 +139,11 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
     RemoteLookupRequest query;
     if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
       return responder.abort();
+    const wire::Header* const meant =
+        wire::find_header(request.metadata.headers, kDatacenterHeader);
+    if (meant != nullptr && meant->value != node.options.datacenter)
+      return responder.fail(wire::to_remote(RemoteCode::failed_precondition,
+                                            Error(ErrorCode::datacenter_record_not_found)));
     const auto found = named_actor(node, query, request, kContext);
     if (query.flush()) return flush(node, found, time_left(node, request), std::move(responder));
     if (found && *found != node.runtime.find_moved(query.name()))

@@ -6,9 +6,9 @@
 #include <memory>
 #include <utility>
 
-namespace goakt::cluster {
+namespace goakt {
 
-// Begins an asynchronous call of the store or the directory: start(done). get() of the future waits
+// Begins an asynchronous call: start(done). get() of the future waits
 // for its result.
 template <class T, class Start>
 std::future<Result<T>> begin_call(const Start& start) {
@@ -18,4 +18,4 @@ std::future<Result<T>> begin_call(const Start& start) {
   return result;
 }
 
-}  // namespace goakt::cluster
+}  // namespace goakt

@@ -1,0 +1,2 @@
+find_package(Protobuf REQUIRED)
+goakt_add_plugin(NAME orders SOURCES plugin.cc LINK protobuf::libprotobuf)

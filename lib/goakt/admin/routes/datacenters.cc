@@ -1,0 +1,172 @@
+#include "goakt/admin/routes/datacenters.h"
+
+#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/datacenter/datacenters.h"
+#include "goakt/datacenter/selection.h"
+#include "goakt/node/node.h"
+#include "goakt/observe/exposition.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::size_t kMaxDatacenterReason = 256;
+
+std::string version_tag(const controlplane::Record& record) {
+  return "\"" + std::to_string(record.version) + "\"";
+}
+
+Json datacenter_json(const controlplane::Record& record, const datacenter::Snapshot& known,
+                     const node::Node& node) {
+  const controlplane::Datacenter& place = record.datacenter;
+  const bool is_goaktd = place.labels.contains(controlplane::kImplLabel);
+  Json labels;
+  for (const auto& [key, value] : place.labels)
+    if (!key.starts_with(controlplane::kReservedLabelPrefix)) labels.set(key, value);
+  Json endpoints = Json::array();
+  for (const std::string& endpoint : record.endpoints) endpoints.add(endpoint);
+  Json json;
+  json.set("kind", "Datacenter").set("id", record.id).set("name", place.name);
+  json.set("region", place.region).set("zone", place.zone).set("labels", std::move(labels));
+  json.set("state", to_string(record.state)).set("impl", is_goaktd ? "cpp" : "go");
+  json.set("nodes", record.endpoints.size()).set("endpoints", std::move(endpoints));
+  json.set("leaseExpiry", time_text(record.lease_expiry)).set("version", record.version);
+  json.set("local", place.is_same(node.datacenters()->self()) && known.conflict.empty());
+  json.set("stale", known.is_stale);
+  if (const auto reason = record.drain_reason()) {
+    json.set("reason", *reason);
+    if (!is_goaktd) json.set("warning", "peer-may-reset");
+  }
+  return json;
+}
+
+Response datacenter_response(const controlplane::Record& record, const node::Node& node) {
+  Response response = json_response(datacenter_json(record, node.datacenters()->snapshot(), node));
+  response.set_header("ETag", version_tag(record));
+  return response;
+}
+
+// Stale records are returned, too: operators need them most while the control plane is down.
+tl::expected<datacenter::Snapshot, ProblemDetails> known_datacenters(const node::Node& node) {
+  if (node.datacenters() == nullptr) return problem(datacenters_disabled(node));
+  datacenter::Snapshot known = node.datacenters()->snapshot();
+  if (!known.is_ready) return problem(datacenter::staleness_error(known));
+  return known;
+}
+
+tl::expected<controlplane::Record, ProblemDetails> named_datacenter(const Request& request,
+                                                                    const node::Node& node) {
+  const auto known = known_datacenters(node);
+  if (!known) return problem(known.error());
+  auto record = datacenter::find_record(known->records, request.param("id"));
+  if (!record) return problem(record.error());
+  return *std::move(record);
+}
+
+HandlerResult list_datacenters(const node::Node& node) {
+  const auto known = known_datacenters(node);
+  if (!known) return problem(known.error());
+  Json items = Json::array();
+  for (const auto& record : known->records) items.add(datacenter_json(record, *known, node));
+  return json_response(list_json(std::move(items)));
+}
+
+Prepared plan_datacenter_state(const Request& request, const node::Node& node, bool drains) {
+  const auto record = named_datacenter(request, node);
+  if (!record) return problem(record.error());
+  const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  std::optional<std::string> reason;
+  if (drains) reason = fields.text("reason").value_or("");
+  if (reason && reason->size() > kMaxDatacenterReason)
+    fields.add_error("reason", "exceeds " + std::to_string(kMaxDatacenterReason) + " bytes");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  std::optional<controlplane::Version> version;
+  if (const auto expected = request.header("if-match"); !expected.empty() && expected != "*") {
+    if (expected != version_tag(*record))
+      return problem(Problem::version_mismatch,
+                     "the record has changed; its version is " + version_tag(*record));
+    version = record->version;
+  }
+  const std::string verb = drains ? "drain" : "activate";
+  return PlannedChange{"dc." + verb, record->id, "would " + verb + " the datacenter " + record->id,
+                       [&node, id = record->id, reason, version]() -> HandlerResult {
+                         const auto written = node.datacenters()->set_drained(id, reason, version);
+                         if (!written) return problem(written.error());
+                         return datacenter_response(*written, node);
+                       }};
+}
+
+}  // namespace
+
+void add_datacenter(Json& json, const node::Node& node) {
+  if (node.datacenters() != nullptr) json.set("dc", node.datacenters()->self().id());
+}
+
+void add_datacenter_metrics(observe::Exposition& out, const node::Node& node) {
+  if (node.datacenters() == nullptr) return;
+  constexpr auto kGauge = observe::Exposition::Type::gauge;
+  const controlplane::Datacenter& self = node.datacenters()->self();
+  const datacenter::Snapshot known = node.datacenters()->snapshot();
+  out.family("goakt_dc_info", kGauge, "The datacenter of this node.");
+  out.sample({{"dc", self.id()}, {"name", self.name}, {"region", self.region}, {"zone", self.zone}},
+             1);
+  out.family("goakt_dc_nodes", kGauge, "Members of each active or drained datacenter.");
+  for (const auto& record : known.records)
+    out.sample({{"dc", record.id}, {"state", to_string(record.state)}},
+               static_cast<double>(record.endpoints.size()));
+  out.gauge("goakt_dc_control_plane_up", "1 if the last requests to the control plane succeeded.",
+            known.is_ready && known.error.empty());
+  out.gauge("goakt_dc_stale", "1 if the records are older than datacenter.max-staleness.",
+            known.is_stale);
+  out.gauge("goakt_dc_conflict", "1 on a leader whose datacenter's id another cluster uses.",
+            !known.conflict.empty());
+  out.counter("goakt_dc_changes_total", "Changes of the states and the members of datacenters.",
+              static_cast<double>(node.datacenters()->changes()));
+}
+
+std::vector<std::string> datacenter_findings(const node::Node& node) {
+  if (node.datacenters() == nullptr) return {};
+  const datacenter::Snapshot known = node.datacenters()->snapshot();
+  const std::string id = node.datacenters()->self().id();
+  if (known.is_stale) return {datacenter::staleness_error(known).message()};
+  std::vector<std::string> findings;
+  if (!known.error.empty()) findings.push_back("the control plane fails: " + known.error);
+  if (!known.conflict.empty())
+    findings.push_back("another cluster, led by " + known.conflict + ", has the id " + id);
+  if (std::none_of(known.records.begin(), known.records.end(),
+                   [&](const auto& record) { return record.id == id; }))
+    findings.push_back("the leader has not registered " + id);
+  return findings;
+}
+
+ProblemDetails datacenters_disabled(const node::Node& node) {
+  if (node.cluster() == nullptr) return not_clustered();
+  return ProblemDetails(Problem::feature_disabled, "this cluster is not connected to datacenters")
+      .with_hint("set datacenter.enabled, datacenter.name and datacenter.control-plane");
+}
+
+void add_datacenter_routes(Router& router, node::Node& node) {
+  router.add("GET", "/v1/dcs", Role::viewer,
+             [&node](const Request&) { return list_datacenters(node); });
+  router.add("GET", "/v1/dcs/{id}", Role::viewer, [&node](const Request& request) -> HandlerResult {
+    const auto record = named_datacenter(request, node);
+    if (!record) return problem(record.error());
+    return datacenter_response(*record, node);
+  });
+  router.change("POST", "/v1/dcs/{id}/drain", Role::admin, [&node](const Request& request) {
+    return plan_datacenter_state(request, node, true);
+  });
+  router.change("POST", "/v1/dcs/{id}/activate", Role::admin, [&node](const Request& request) {
+    return plan_datacenter_state(request, node, false);
+  });
+}
+
+}  // namespace goakt::admin

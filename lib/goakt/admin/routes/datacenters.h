@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/admin/router.h"
+
+#include <string>
+#include <vector>
+
+namespace goakt::node {
+class Node;
+}
+
+namespace goakt::observe {
+class Exposition;
+}
+
+// What other routes say about datacenters. If these are not enabled, the functions add nothing.
+namespace goakt::admin {
+
+// Sets the member "dc" to the id of this node's datacenter.
+void add_datacenter(Json& json, const node::Node& node);
+void add_datacenter_metrics(observe::Exposition& out, const node::Node& node);
+// Returns what is wrong with the connection to other datacenters.
+std::vector<std::string> datacenter_findings(const node::Node& node);
+// The problem of a request that needs datacenters, on a node without them.
+ProblemDetails datacenters_disabled(const node::Node& node);
+
+}  // namespace goakt::admin

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/result.h"
+
+#include <functional>
+#include <optional>
+#include <string>
+
+namespace goakt::cluster {
+
+// Finds actors in the clusters of other datacenters. A name is NAME or NAME@DATACENTER. Implemented
+// by datacenter/. No call blocks. Thread-safe.
+class OtherClusters {
+ public:
+  OtherClusters() = default;
+  OtherClusters(const OtherClusters&) = delete;
+  OtherClusters& operator=(const OtherClusters&) = delete;
+  virtual ~OtherClusters() = default;
+
+  // Returns the name without its datacenter, or nothing if it names another one than this.
+  virtual std::optional<std::string> local_name(const std::string& name) const = 0;
+  // Calls `done` once, on any thread, possibly before it returns. Error: actor_not_found. Only if
+  // the name has a datacenter, also the reasons why that one could not be searched.
+  virtual void find(const std::string& name, std::function<void(Result<Address>)> done) = 0;
+  // Returns what find() has found recently.
+  virtual std::optional<Address> cached(const std::string& name) = 0;
+};
+
+}  // namespace goakt::cluster

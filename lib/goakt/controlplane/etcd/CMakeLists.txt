@@ -1,0 +1,1 @@
+goakt_component(NAME controlplane/etcd DEPENDS controlplane backend/etcd)

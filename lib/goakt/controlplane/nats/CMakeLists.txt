@@ -1,0 +1,1 @@
+goakt_component(NAME controlplane/nats DEPENDS controlplane backend/nats)

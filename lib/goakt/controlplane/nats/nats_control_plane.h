@@ -1,0 +1,23 @@
+#pragma once
+
+#include "goakt/backend/nats/client.h"
+#include "goakt/backend/nats/key_value.h"
+#include "goakt/base/export.h"
+#include "goakt/controlplane/control_plane.h"
+
+#include <chrono>
+#include <memory>
+
+namespace goakt::controlplane {
+
+struct NatsOptions {
+  nats::Options client;
+  nats::BucketOptions bucket = {.name = "goakt_datacenters", .ttl = std::chrono::seconds(30)};
+};
+
+// Keeps each record in the key ID.datacenterrecord of a JetStream bucket, as GoAkt does. The bucket
+// is created whenever it is missing. NATS has no leases: it removes entries at the maximum age of
+// the bucket, and does not report that. Does not connect yet.
+GOAKT_API std::unique_ptr<ControlPlane> make_nats(NatsOptions options);
+
+}  // namespace goakt::controlplane

@@ -1,0 +1,74 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::controlplane {
+
+// The revision of the server at the last write of a record. 0: there is no record.
+using Version = std::uint64_t;
+
+// Labels with this prefix are written by goaktd itself. GoAkt (Go) ignores them.
+inline constexpr std::string_view kReservedLabelPrefix = "goaktd.";
+// Present if the leader of the datacenter is a goaktd.
+inline constexpr const char* kImplLabel = "goaktd.impl";
+// Present if an operator has drained the datacenter. The value is the reason.
+inline constexpr const char* kDrainLabel = "goaktd.drain";
+
+struct Datacenter {
+  std::string name;
+  std::string region = {};
+  std::string zone = {};
+  std::map<std::string, std::string> labels = {};
+
+  // As in GoAkt there are no separators, so different datacenters can have the same id.
+  std::string id() const { return zone + region + name; }
+
+  // Compares everything but the labels.
+  bool is_same(const Datacenter& other) const {
+    return name == other.name && region == other.region && zone == other.zone;
+  }
+
+  bool operator==(const Datacenter&) const = default;
+};
+
+// The values are those of GoAkt's records.
+enum class State : std::uint8_t { registered = 1, active = 2, draining = 3, inactive = 4 };
+
+GOAKT_API std::string_view to_string(State state);
+
+// What the control plane keeps about one datacenter. Plain value.
+struct GOAKT_API Record {
+  std::string id;
+  Datacenter datacenter = {};
+  // HOST:PORT of the remoting of all members. The first one is the leader, which writes the record.
+  std::vector<std::string> endpoints = {};
+  State state = State::registered;
+  // According to the clock of the writer.
+  WallTime lease_expiry = {};
+  Version version = 0;
+  // The fields of later versions, encoded. They are written back unchanged.
+  std::string unknown_fields = {};
+
+  // Returns the reason if an operator has drained the datacenter. The state alone does not show
+  // that, because it is also `draining` for a moment when the last member stops.
+  std::optional<std::string> drain_reason() const;
+
+  // Returns an encoded internalpb.DataCenterRecord.
+  std::string encode() const;
+  // `id` and `version` are those of the server's entry. Bytes that are not a valid record result in
+  // an inactive one, to which nothing is routed and which its datacenter overwrites. Invalid
+  // endpoints are omitted.
+  static Record decode(std::string id, Version version, std::string_view bytes);
+
+  bool operator==(const Record&) const = default;
+};
+
+}  // namespace goakt::controlplane

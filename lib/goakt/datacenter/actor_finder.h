@@ -1,0 +1,23 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/other_clusters.h"
+
+#include <memory>
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::datacenter {
+
+class Datacenters;
+
+// Returns what finds actors in the other datacenters, drained ones included. It asks all of them at
+// the same time, for at most `timeout`, and takes the first actor that is found.
+GOAKT_API std::shared_ptr<cluster::OtherClusters> make_actor_finder(
+    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remoting::Client> client,
+    Duration timeout);
+
+}  // namespace goakt::datacenter

@@ -1,0 +1,131 @@
+#include "goakt/node/internal/datacenter_setup.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/base/host_port.h"
+#include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/membership.h"
+#include "goakt/controlplane/etcd/etcd_control_plane.h"
+#include "goakt/controlplane/nats/nats_control_plane.h"
+#include "goakt/datacenter/actor_finder.h"
+#include "goakt/datacenter/datacenter_placer.h"
+#include "goakt/datacenter/datacenters.h"
+#include "goakt/node/internal/providers.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+controlplane::Datacenter own_datacenter(const config::Settings& settings) {
+  const auto labels = settings.map("datacenter.labels");
+  return {.name = settings.text("datacenter.name"),
+          .region = settings.text("datacenter.region"),
+          .zone = settings.text("datacenter.zone"),
+          .labels = {labels.begin(), labels.end()}};
+}
+
+controlplane::EtcdOptions etcd_plane_options(const config::Settings& settings) {
+  const etcd::Credentials user{.username = settings.text("datacenter.etcd.username"),
+                               .password = settings.text("datacenter.etcd.password")};
+  return {.client = {.endpoints = settings.list("datacenter.etcd.endpoints"),
+                     .credentials = [user] { return user; },
+                     .tls = client_tls(settings, "datacenter.tls.ca", "datacenter.tls.cert",
+                                       "datacenter.tls.key"),
+                     .timeout = settings.duration("datacenter.request-timeout")},
+          .name_space = settings.text("datacenter.etcd.namespace"),
+          .ttl = settings.duration("datacenter.etcd.ttl")};
+}
+
+controlplane::NatsOptions nats_plane_options(const config::Settings& settings) {
+  return {.client = {.servers = {settings.text("datacenter.nats.url")},
+                     .username = settings.text("datacenter.nats.username"),
+                     .password = settings.text("datacenter.nats.password"),
+                     .credentials_file = settings.text("datacenter.nats.credentials"),
+                     .tls = client_tls(settings, "datacenter.tls.ca", "datacenter.tls.cert",
+                                       "datacenter.tls.key")},
+          .bucket = {.name = settings.text("datacenter.nats.bucket"),
+                     .ttl = settings.duration("datacenter.nats.ttl"),
+                     .timeout = settings.duration("datacenter.request-timeout")}};
+}
+
+std::unique_ptr<controlplane::ControlPlane> make_control_plane(const config::Settings& settings) {
+  if (settings.text("datacenter.control-plane") == "etcd")
+    return controlplane::make_etcd(etcd_plane_options(settings));
+  return controlplane::make_nats(nats_plane_options(settings));
+}
+
+datacenter::DatacentersOptions datacenter_options(const config::Settings& settings, Logger log) {
+  return {.controller = {.self = own_datacenter(settings),
+                         .heartbeat = settings.duration("datacenter.heartbeat"),
+                         .refresh = settings.duration("datacenter.cache-refresh"),
+                         .max_staleness = settings.duration("datacenter.max-staleness"),
+                         .max_backoff = settings.duration("datacenter.max-backoff"),
+                         .jitter = settings.real("datacenter.jitter")},
+          .leader_check = settings.duration("datacenter.leader-check"),
+          .fail_on_stale = settings.flag("datacenter.fail-on-stale"),
+          .log = std::move(log)};
+}
+
+datacenter::Members datacenter_members(const Node& node) {
+  const cluster::Membership& membership = *node.cluster();
+  datacenter::Members members{{join_host_port(node.remoting()->host(), node.remoting()->port())}};
+  // The losing side of a split must leave the record to the other one.
+  const bool can_serve = membership.has_quorum() && !node.is_paused();
+  for (const cluster::MemberInfo& member : membership.members()) {
+    if (member.self)
+      members.is_leader = member.leader && can_serve;
+    else if (member.is_present() && member.node && member.node->remoting_port != 0)
+      members.endpoints.push_back(member.node->remoting_address());
+  }
+  return members;
+}
+
+}  // namespace
+
+std::string datacenter_id(const config::Settings& settings) {
+  return settings.flag("datacenter.enabled") ? own_datacenter(settings).id() : std::string();
+}
+
+std::shared_ptr<datacenter::Datacenters> set_up_datacenters(Node& node,
+                                                            std::shared_ptr<Placer> local,
+                                                            const Logger& log) {
+  const config::Settings settings = node.settings();
+  datacenter::DatacenterPlacer::Options placer{std::move(local)};
+  std::shared_ptr<datacenter::Datacenters> datacenters;
+  if (settings.flag("datacenter.enabled")) {
+    datacenters = std::make_shared<datacenter::Datacenters>(datacenter_options(settings, log),
+                                                            make_control_plane(settings));
+    placer.datacenters = datacenters;
+    placer.client = node.remoting()->shared_client();
+    placer.timeout = settings.duration("datacenter.request-timeout");
+    // ActorSystem::actor_of must report "not found" before its own timeout has elapsed.
+    const Duration lookup_timeout = std::min(placer.timeout, node.ask_timeout() * 3 / 4);
+    static_cast<cluster::ActorDirectory&>(*RemoteAccess(node.system()).options().directory)
+        .set_other_clusters(
+            datacenter::make_actor_finder(datacenters, placer.client, lookup_timeout));
+  }
+  node.system().set_placer(std::make_shared<datacenter::DatacenterPlacer>(std::move(placer)));
+  return datacenters;
+}
+
+void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters) {
+  SubscribeOptions changes;
+  changes.filter = only_events<NodeJoined, NodeLeft, NodeFailed, LeaderChanged>();
+  changes.callback = [datacenters](const Event&) { datacenters->members_changed(); };
+  static_cast<void>(node.system().subscribe(std::move(changes)));
+  const auto add_event = [&node](const std::string& id, std::string_view state) {
+    node.events().add({0, SystemClock::instance().wall(), "dc.changed", id, std::string(state)});
+  };
+  datacenters->start({[&node] { return datacenter_members(node); }, add_event});
+}
+
+Status check_control_plane(const config::Settings& settings) {
+  if (settings.flag("datacenter.enabled")) GOAKT_CHECK(make_control_plane(settings)->list_active());
+  return {};
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,34 @@
+# The test runs a short sweep. To run a longer one:
+#   build/release/tests/test_sim_datacenters --sweep 5000
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+goakt_simulation(datacenters LINK datacenter/core gossip cluster/core base ARGS --sweep 100)
+
+set(controller datacenter/core/controller.cc)
+set(view datacenter/core/view.cc)
+goakt_planted_fault(followers-write ${controller} 1
+  "!members_.is_leader || members_.endpoints.empty()" "members_.endpoints.empty()")
+goakt_planted_fault(every-leader-deregisters ${controller} 1
+  "members_.endpoints.size() > 1" "false")
+goakt_planted_fault(foreign-record-overwritten ${controller} 1
+  "own.record.endpoints.front() != trusted_writer_" "false")
+goakt_planted_fault(taken-over-too-early ${controller} 1
+  "options_.heartbeat * 5 / 2" "options_.heartbeat")
+goakt_planted_fault(drain-overwritten ${controller} 1
+  "is_drained() ? State::draining : State::active" "State::active")
+goakt_planted_fault(endpoints-not-updated ${controller} 1
+  "!describes_cluster(own->record)" "false")
+goakt_planted_fault(never-stale ${controller} 1
+  "clock_.now() - *refreshed > options_.max_staleness" "false")
+goakt_planted_fault(late-event-applied ${view} 1
+  "event.record.version <= known->second.record.version" "false")
+goakt_planted_fault(late-refresh-applied ${view} 1
+  "entry.record.version > record.version" "false")
+goakt_planted_fault(refresh-only-adds ${view} 1
+  "listed.contains(id)" "true")
+goakt_planted_fault(clocks-compared ${view} 1
+  "refresh_began_ - entry.changed_at >= ttl_" "true")
+goakt_planted_fault(lease-ignored ${view} 1
+  "entry.record.lease_expiry <= clock_.wall()" "false")
+
+goakt_fault_tests(datacenters FOLDERS datacenter/core
+                  LINK goakt_controlplane goakt_cluster_core goakt_gossip goakt_wire goakt_base)

@@ -1,0 +1,1 @@
+goakt_test(NAME unit.datacenter LINK datacenter)
