@@ -3,7 +3,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
-goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 12)
+goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 14)
 
 goakt_planted_fault(both-halves-win cluster/core/split_brain_strategy.cc 6
   "2 * side.members > side.total" "2 * side.members >= side.total")
@@ -13,7 +13,7 @@ goakt_planted_fault(loser-never-pauses cluster/core/split_brain_resolver.cc 2
   "state_ == ResolverState::active && !has_support()" "false")
 goakt_planted_fault(loser-never-stops cluster/core/split_brain_resolver.cc 2
   "now_ - state_since_ >= options_.stable_after" "false")
-goakt_planted_fault(fenced-too-early cluster/core/split_brain_resolver.cc 13
+goakt_planted_fault(fenced-too-early cluster/core/split_brain_resolver.cc 53
   "now_ - voter->answered >= options_.timeout + interval_" "true")
 goakt_planted_fault(fenced-without-votes cluster/core/split_brain_resolver.cc 2
   "voters_.wins(options_.strategy, has_lease_, confirms)" "true")
@@ -21,6 +21,8 @@ goakt_planted_fault(crash-taken-for-split cluster/core/split_brain_resolver.cc 1
   "on_refused(key)" "void()")
 goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 11
   "message.name_use == NameUse::none" "true")
+goakt_planted_fault(failed-relocation-removes-record cluster/core/registry.cc 14
+  "state.phase == Phase::claiming && state.is_relocated" "false")
 goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
   "actor.record.is_singleton" "(std::reverse(able.begin(), able.end()), true)")
 goakt_planted_fault(role-ignored cluster/core/relocation.cc 2

@@ -129,10 +129,12 @@ bool Cluster::should_win(const Ids& side, const Ids& other) {
 }
 
 void Cluster::split() {
+  const bool has_lease = options_.split_brain.strategy.kind == Strategy::lease;
+  // Until the lease of an earlier split has expired, all sides may lose.
+  if (has_lease) world.run_for(3 * options_.split_brain.timeout);
   auto [winners, losers] = choose_sides();
   separate(winners, losers);
   spawns_singletons_ = world.random().chance(0.5);
-  const bool has_lease = options_.split_brain.strategy.kind == Strategy::lease;
   if (has_lease && world.random().chance(0.5)) separate(losers, {kEtcd});
   run_for(2 * options_.split_brain.timeout);
   if (has_lease ? node(losers.front()).resolver().check().has_value() : should_win(losers, winners))
