@@ -30,6 +30,9 @@ struct Config {
   Duration call_timeout = std::chrono::seconds(1);
   // For requests that carry many entries.
   Duration move_timeout = std::chrono::seconds(10);
+  // Members whose clocks differ use the time of the one that has run longest. Otherwise, and
+  // beside members written in Go, each uses its own clock.
+  bool shares_time = false;
 };
 
 }  // namespace goakt::dmap

@@ -195,7 +195,7 @@ void Member::Impl::tick() {
   }
   // Visits each partition once per interval.
   const Duration step = kExpiryInterval / core_.partitions.size();
-  const WallTime wall = core_.clock.wall();
+  const WallTime wall = core_.map_clock.wall();
   if (now - last_expiry_ > kExpiryInterval) last_expiry_ = now - step;
   for (; last_expiry_ + step <= now; last_expiry_ += step) {
     Partition& partition = core_.partitions[next_expiry_];

@@ -68,7 +68,7 @@ struct MapStatus {
 //                                Unlike without the prefix, or without OWNER, a member that does
 //                                not own the partition replies with the error NOTOWNER. Otherwise,
 //                                members with different routing tables could wait for each other.
-//   goaktd.ping                  distinguishes them from members written in Go
+//   goaktd.ping                  distinguishes them from members written in Go; reply: see MapClock
 //   goaktd.epoch                 reply: the signature of the routing table, after the end of all
 //                                writes that have begun with an earlier one
 //   goaktd.maps PARTITION        reply: the names of maps with entries in this partition

@@ -20,10 +20,11 @@ class MapCluster {
  public:
   explicit MapCluster(Config config = {}) : config_(config) {}
 
-  // Starts a member and tells the others about it.
-  void add(const std::string& name) {
+  // Starts a member and tells the others about it. Its clock is ahead by `shift`.
+  void add(const std::string& name, Duration shift = {}) {
     clock_.advance(std::chrono::milliseconds(1));
-    add(MemberRecord::make(name, clock_.wall().time_since_epoch().count(), "{}"));
+    shift_clock(name, shift);
+    add(MemberRecord::make(name, (clock_.wall() + shift).time_since_epoch().count(), "{}"));
   }
 
   void add(const MemberRecord& record) {
@@ -70,6 +71,8 @@ class MapCluster {
 
   FakeClock& clock() { return clock_; }
 
+  void shift_clock(const std::string& name, Duration shift) { shifts_[name] = shift; }
+
   // Handles all requests and replies that are on their way.
   void run() {
     while (!messages_.empty()) {
@@ -80,11 +83,21 @@ class MapCluster {
   }
 
  private:
-  struct Node final : Peers {
+  struct Node final : Peers, Clock {
     Node(MapCluster& owner, MemberRecord self, const Config& config)
         : cluster(owner),
           record(self),
-          member(std::make_unique<Member>(config, std::move(self), *this, owner.clock_)) {}
+          member(std::make_unique<Member>(config, std::move(self), *this, *this)) {}
+
+    TimePoint now() const noexcept override { return cluster.clock_.now(); }
+
+    std::int64_t coarse_ms() const noexcept override { return cluster.clock_.coarse_ms(); }
+
+    WallTime wall() const noexcept override {
+      return cluster.clock_.wall() + cluster.shifts_[record.name];
+    }
+
+    void sleep_for(Duration duration) override { cluster.clock_.sleep_for(duration); }
 
     void call(const std::string& address, std::string request, Duration /*timeout*/,
               Done done) override {
@@ -127,6 +140,7 @@ class MapCluster {
 
   Config config_;
   FakeClock clock_;
+  std::map<std::string, Duration> shifts_;
   std::deque<std::function<void()>> messages_;
   std::map<std::string, std::unique_ptr<Node>> nodes_;
 };

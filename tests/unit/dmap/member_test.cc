@@ -37,6 +37,35 @@ int missing(MapCluster& cluster, const std::string& member, int count) {
   return result;
 }
 
+TEST_CASE("entries expire on time although the clocks of the members are hours apart") {
+  Config config;
+  config.partitions = 23;
+  config.shares_time = true;
+  MapCluster cluster(config);
+  const auto put_for_a_minute = [&](const std::string& member) {
+    for (int i = 0; i < 50; ++i)
+      cluster.request(member, {"dm.put", kMap, key(i), "value", "EX", "60"});
+  };
+  cluster.add(kFirst);
+  put_for_a_minute(kFirst);
+  cluster.add(kSecond, 1h);
+  cluster.add(kThird, -1h);
+  cluster.advance(30s);
+  CHECK(missing(cluster, kFirst, 50) == 0);
+  cluster.advance(31s);
+  CHECK(missing(cluster, kFirst, 50) == 50);
+
+  // An operator corrects a clock.
+  cluster.shift_clock(kThird, 0h);
+  cluster.advance(2 * config.balance_interval);
+  put_for_a_minute(kFirst);
+  cluster.remove(kFirst);
+  cluster.advance(30s);
+  CHECK(missing(cluster, kSecond, 50) == 0);
+  cluster.advance(31s);
+  CHECK(missing(cluster, kSecond, 50) == 50);
+}
+
 TEST_CASE("a single member stores entries") {
   MapCluster cluster;
   cluster.add(kFirst);

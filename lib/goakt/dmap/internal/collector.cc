@@ -21,15 +21,30 @@ constexpr std::string_view kGoAktMap = "goakt.dmap";
 
 Task<bool> Collector::is_native(MemberRecord member) {
   if (const auto known = native_.find(member.id); known != native_.end()) co_return known->second;
+  co_return co_await identify(std::move(member));
+}
+
+Task<> Collector::read_clock(MemberRecord member) {
+  co_await identify(std::move(member));
+}
+
+Task<bool> Collector::identify(MemberRecord member) {
+  const TimePoint asked = core_.clock.now();
   const auto reply = co_await core_.ask(member.name, "goaktd.ping");
   if (!reply) co_return true;
   const bool is_go = is_unknown_command(*reply);
   // Members of both kinds respond with other errors while they start.
   if (is_go || !reply->is_error()) native_[member.id] = !is_go;
+  if (has_go_members())
+    core_.map_clock.reset();
+  else
+    core_.map_clock.read(member.id, *reply, asked, core_.members);
   co_return !is_go;
 }
 
 Task<> Collector::identify_members() {
+  if (const MemberRecord* reference = core_.map_clock.reference(core_.members))
+    core_.executor->start(read_clock(*reference));
   std::vector<Pending<bool>> calls;
   for (const MemberRecord& member : core_.members)
     if (!core_.is_self(member) && !native_.contains(member.id))

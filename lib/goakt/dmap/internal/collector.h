@@ -32,12 +32,15 @@ class Collector {
 
   // Returns true if the member knows the private commands (Member), so it is written in C++.
   Task<bool> is_native(MemberRecord member);
-  // Finds it out for all members.
+  // Finds it out for all members, and keeps the clock of the map up to date.
   Task<> identify_members();
   // Returns true if a member is known to be written in Go.
   bool has_go_members() const;
 
  private:
+  // As is_native(), but always asks the member, which also reads its clock.
+  Task<bool> identify(MemberRecord member);
+  Task<> read_clock(MemberRecord member);
   // Waits until earlier owners have the current routing table and have finished their writes, so
   // that they do not accept others. Returns false if one does not respond.
   Task<bool> wait_for_owners(const Route& route);

@@ -6,6 +6,7 @@
 #include "goakt/dmap/fragment_pack.h"
 #include "goakt/dmap/internal/executor.h"
 #include "goakt/dmap/internal/locks.h"
+#include "goakt/dmap/internal/map_clock.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/dmap/peers.h"
 #include "goakt/dmap/routing_table.h"
@@ -94,7 +95,7 @@ class Core {
   bool has_earlier_operations() const;
 
   // Nanoseconds since 1970.
-  std::int64_t now() const { return clock.wall().time_since_epoch().count(); }
+  std::int64_t now() const { return map_clock.wall().time_since_epoch().count(); }
 
   // Sends a request to another member.
   Pending<Result<Reply>> call(const std::string& address, std::string request, Duration timeout);
@@ -113,6 +114,7 @@ class Core {
   const MemberRecord self;
   Peers& peers;
   Clock& clock;
+  MapClock map_clock{clock};
   const std::shared_ptr<Executor> executor;
   // Of the keys that are being changed, by hash.
   Locks key_locks{*executor};

@@ -44,7 +44,7 @@ const Entry* KeyService::find(const KeyCommand& command, std::uint64_t hash,
   const auto map = maps.find(command.map);
   if (map == maps.end()) return nullptr;
   entry = map->second.find(hash);
-  return entry && !entry->is_expired(core_.clock.wall()) ? &*entry : nullptr;
+  return entry && !entry->is_expired(core_.map_clock.wall()) ? &*entry : nullptr;
 }
 
 void KeyService::apply(const KeyCommand& command, std::uint64_t hash, const Change& change) {

@@ -59,7 +59,7 @@ const MemberCommands::Command MemberCommands::kCommands[] = {
     {"internal.node.rebalanceack", 3, kAny, &MemberCommands::acknowledge},
     {"publish.internal", 3, kAny, &MemberCommands::publish_here},
     {"ping", 1, kAny, &MemberCommands::ping},
-    {"goaktd.ping", 1, kAny, &MemberCommands::ping},
+    {"goaktd.ping", 1, kAny, &MemberCommands::identify},
     {"cluster.members", 1, 1, &MemberCommands::members},
     {"cluster.routingtable", 1, 1, &MemberCommands::routing_table},
     {"pubsub", 2, kAny, &MemberCommands::pubsub},
@@ -113,6 +113,12 @@ Result<std::size_t> MemberCommands::parse_partition(std::string_view text) const
   GOAKT_TRY(const auto partition, parse_number<std::uint64_t>(text, "ParseUint"));
   if (partition < core_.config.partitions) return static_cast<std::size_t>(partition);
   return reply_error("ERR invalid partition id: " + std::to_string(partition));
+}
+
+Status MemberCommands::identify(const Arguments& arguments, std::string& reply) {
+  if (!core_.config.shares_time) return ping(arguments, reply);
+  core_.map_clock.append_reading(reply);
+  return {};
 }
 
 Status MemberCommands::ping(const Arguments& arguments, std::string& reply) {
@@ -222,7 +228,7 @@ Status MemberCommands::get_entry(const Arguments& arguments, std::string& reply)
   const auto& maps = core_.partitions[hash % core_.config.partitions].copy(copy_kind(is_backup));
   const auto map = maps.find(arguments[1]);
   const auto entry = map == maps.end() ? std::nullopt : map->second.find(hash);
-  if (!entry || entry->is_expired(core_.clock.wall()))
+  if (!entry || entry->is_expired(core_.map_clock.wall()))
     return reply_error(std::string(kKeyNotFound));
   append_bulk(reply, entry->encode());
   return {};
@@ -462,7 +468,7 @@ Task<Result<std::string>> MemberCommands::list_as_owner(std::size_t partition,
   std::size_t count = 0;
   const auto& maps = core_.partitions[partition].primary;
   if (const auto map = maps.find(arguments[1]); map != maps.end()) {
-    const WallTime now = core_.clock.wall();
+    const WallTime now = core_.map_clock.wall();
     map->second.scan(0, map->second.size(), [&](std::uint64_t, const Entry& entry) {
       if (!entry.key.starts_with(arguments[3]) || entry.is_expired(now)) return;
       append_bulk(entries, entry.encode());

@@ -34,6 +34,7 @@ class MemberCommands {
 
  private:
   // Commands that are executed at once append their reply, or return an error with its text.
+  Status identify(const Arguments& arguments, std::string& reply);
   Status ping(const Arguments& arguments, std::string& reply);
   Status members(const Arguments& arguments, std::string& reply);
   Status routing_table(const Arguments& arguments, std::string& reply);

@@ -72,6 +72,7 @@ dmap::Config map_config(const config::Settings& settings) {
   };
   dmap::Config config;
   config.partitions = number("cluster.partition-count");
+  config.shares_time = true;
   config.replicas = number("cluster.replica-count");
   config.member_quorum = number("cluster.minimum-peers-quorum");
   config.write_quorum = number("cluster.write-quorum");

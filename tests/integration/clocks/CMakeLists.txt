@@ -1,0 +1,1 @@
+goakt_integration_test(clocks 600)
