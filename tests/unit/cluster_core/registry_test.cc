@@ -309,6 +309,27 @@ TEST_CASE("without a watch, a node notices that its records have been lost or re
   CHECK(second.events.empty());
 }
 
+TEST_CASE("a node does not lose a name to its own earlier claim") {
+  World world;
+  Node node(world, "10.0.0.1:1", false);
+  const auto entry = [&] {
+    return **store_contract::wait<std::optional<StoreEntry>>(
+        [&](auto done) { world.store.get("actors::a", done); });
+  };
+  REQUIRE(node.claim("a") == "ok");
+  const StoreEntry earlier = entry();
+  REQUIRE(node.release("a") == "ok");
+  REQUIRE(node.claim("a") == "ok");
+  const StoreEntry current = entry();
+  // As a member of the map does that has hung with the earlier request in its socket.
+  REQUIRE(store_contract::wait<StoreWrite>([&](auto done) {
+            world.store.replace("actors::a", earlier.value, current.version, done);
+          })->applied);
+  pass(world, 10s, {&node});
+  CHECK(node.events.empty());
+  CHECK(entry().value == current.value);
+}
+
 TEST_CASE("if the store has lost its data, no node can take the name of a running actor") {
   World world;
   Node a(world, "10.0.0.1:1");

@@ -625,7 +625,8 @@ void Registry::on_record_read(const std::string& name, Version version,
   state.phase = Phase::confirming;
   ++unconfirmed_;
   const auto other = *entry ? ActorRecord::decode((*entry)->value) : std::nullopt;
-  if (!*entry || is_same_actor(other, state.value)) {
+  // Another record of this session is an earlier claim that the store has applied late.
+  if (!*entry || is_same_actor(other, state.value) || (other && other->owner == session_)) {
     state.version = *entry ? (*entry)->version : 0;
     return confirm(name);
   }
