@@ -61,6 +61,8 @@ Command send_command() {
           if (!o->name.empty())
             return session.usage("NAME cannot be combined with -f; the file names the receivers");
           if (!o->key.empty()) return session.usage("--idempotency-key cannot be combined with -f");
+          if (o->rate != 0 || o->count != 1)
+            return session.usage("--rate and --count cannot be combined with -f");
           return send_file(session, o->file);
         }
         if (o->name.empty())

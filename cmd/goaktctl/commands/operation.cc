@@ -2,6 +2,7 @@
 
 #include "command.h"
 #include "exit_codes.h"
+#include "requests/nodes.h"
 #include "requests/object.h"
 #include "requests/paging.h"
 #include "requests/query.h"
@@ -30,10 +31,11 @@ Command operation_list_command() {
       .verb = "list",
       .summary = "List operations, most recent first",
       .http = "GET /v1/operations",
-      .examples = {"goaktctl op list --running"},
+      .examples = {"goaktctl op list --running --nodes all"},
       .flags = with_list_flags(
           {{"--running", &o->running, "only operations that have not finished"},
-           {"--type", &o->type, "only operations of this type (bench, deadletter.replay, ...)"}},
+           {"--type", &o->type, "only operations of this type (bench, deadletter.replay, ...)"},
+           nodes_flag(o->paging.nodes)},
           o->paging),
       .run = [o](Session& session) -> int {
         Query query("/v1/operations");

@@ -22,7 +22,9 @@ Error explain_store_error(Error error) {
   if (!error.is(ErrorCode::request_timeout) && !error.is(ErrorCode::unreachable)) return error;
   return Error(ErrorCode::cluster_quorum,
                "the store of the cluster's names does not respond: " + error.message())
-      .with_hint("check that etcd runs at the addresses in cluster.etcd.endpoints");
+      .with_hint(
+          "goaktctl cluster check shows members that do not respond; with etcd, check that it runs "
+          "at cluster.etcd.endpoints");
 }
 
 // -- NameResolver

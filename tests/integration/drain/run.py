@@ -190,6 +190,30 @@ def test_no_ask_fails_while_nodes_are_drained_with_etcd(folder):
         check_moves_under_load(*trio(folder, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
 
 
+def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        spawn(third, "n", 1)
+        first.ctl("schedule", "every", "n0", "--every", "50ms", "--int", "1")
+        drain = document(first, "drain", ids[2], "--to", ids[1])["id"]
+        equal("operations", [each["id"] for each in rows(first, "op", "list", "--nodes", "all")[0]], [drain])
+        third.process.kill()
+        third.process.wait()
+        eventually("the failure", lambda: state(first, ids[2]) == "dead", CRASH_DETECTION)
+
+        def ticks():
+            return int(document(second, "ask", "n0", "--int", "0")["message"])
+
+        before = ticks()
+        eventually("the schedule follows the actor", lambda: ticks() > before + 3)
+
+        for member in ids[:2]:
+            first.ctl("cordon", member)
+        eventually("the finding", lambda: "all members are cordoned" in first.ctl("cluster", "check", code=11))
+        contains("usage", first.ctl("send", "-f", "/dev/null", "--rate", "1", code=2), "cannot be combined")
+
+
 def test_a_drain_that_meets_obstacles_names_every_actor(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster, [f"--plugin={daemon.PLUGIN}"], [], []) as (first, second, third):

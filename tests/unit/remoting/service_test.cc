@@ -3,6 +3,7 @@
 #include "goakt/actor/directory.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/type_names.h"
+#include "goakt/remoting/placement_requests.h"
 #include "goakt/wire/batch.h"
 #include "goakt/wire/serializers.h"
 #include "tests/unit/remoting/support.h"
@@ -335,6 +336,32 @@ TEST_CASE("the records of a Go node are released before its actors are relocated
   CHECK(calls.read() == "10.0.0.9:1 1 kind/g spawn");
   REQUIRE(response.failures_size() == 1);
   CHECK(response.failures(0).id() == "a");
+}
+
+TEST_CASE("a cordoned node refuses a relocation as a whole") {
+  struct Cordoned final : PlacementHandler {
+    bool accepts_actors() const override { return false; }
+
+    std::optional<HostPort> find_substitute(const std::string&, const std::string&,
+                                            const std::string&) override {
+      return std::nullopt;
+    }
+
+    std::string exchange_status(const std::string&) override { return {}; }
+
+    std::vector<Status> move_away(const MoveRequest&) override { return {}; }
+  };
+
+  ServiceOptions options;
+  options.placement = std::make_shared<Cordoned>();
+  options.kinds = [] { return std::vector<std::string>(); };
+  options.make_actor = [](std::string_view, SpawnOptions&) -> Result<internal::ActorRecipe> {
+    return fail(ErrorCode::type_not_registered);
+  };
+  Fixture f(std::move(options));
+  internalpb::RelocateBatchRequest batch;
+  batch.add_actors()->set_address("goakt://sys@10.0.0.9:1/a");
+  CHECK(f.error_of(frame_of(batch)).ends_with("the node is cordoned"));
 }
 
 TEST_CASE("a member of a cluster tells others its load and its kinds") {

@@ -119,6 +119,12 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
     check.expect(
         false, "names",
         id + " cannot register names: it is starting, or the store does not respond to it");
+  const auto is_in_service = [&node](const cluster::MemberInfo& member) {
+    const std::string_view state = member_state(member, node);
+    return member.is_present() && state != "cordoned" && state != "draining" && state != "drained";
+  };
+  check.expect(std::ranges::any_of(members, is_in_service), "active",
+               "all members are cordoned, so actors can neither be placed nor relocated");
   const WallTime now = SystemClock::instance().wall();
   for (const auto& member : members) {
     check.expect(!query_flag(request, "noDrains") || member_state(member, node) != "draining",

@@ -78,10 +78,14 @@ HandlerResult forward_request(const Request& request, node::Node& node,
                               AdminMetrics& admin_metrics) {
   const auto member = find_goaktd(node, request.target_node);
   if (!member) {
+    const char* const hint = node.cluster() == nullptr
+                                 ? "use the admin API of that node: goaktctl --endpoint"
+                                 : "only a goaktd that is a member supports it; the node may have "
+                                   "left or failed: goaktctl members";
     return problem(ProblemDetails(Problem::peer_unsupported, "remoting, the only connection to " +
                                                                  request.target_node +
                                                                  ", does not support this request")
-                       .with_hint("use the admin API of that node: goaktctl --endpoint"));
+                       .with_hint(hint));
   }
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(too_many_waits());
