@@ -59,9 +59,10 @@ Pid RemoteAccess::find(std::string_view parent, std::string_view name) const {
   return found;
 }
 
-bool RemoteAccess::is_starting(std::string_view name) const {
+Pid RemoteAccess::find_starting(std::string_view name) const {
   const auto found = system_.names.find_child(*system_.user, name);
-  return found && found.cell->has(internal::kStarting);
+  const Pid actor = internal::PidAccess::make(found.cell, found.generation);
+  return internal::is_starting(actor) ? actor : Pid();
 }
 
 Pid RemoteAccess::find_moved(std::string_view name) const {
@@ -94,6 +95,8 @@ Error for_peer(Error error) {
 Result<bool> RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
+  if (GOAKT_UNLIKELY(internal::is_starting(to)))
+    return internal::deliver_early(to, message).map([] { return true; });
   auto delivered = internal::deliver_if_room(to, message);
   if (!delivered) return unexpected(for_peer(std::move(delivered).error()));
   return delivered;
@@ -137,8 +140,9 @@ void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoin
   } else if (message) {
     message.get()->origin = origin;
     const internal::NonBlockingScope non_blocking;
-    if (Status sent = internal::deliver(to, message.release()); !sent)
-      internal::complete_with_error(origin, for_peer(std::move(sent).error()));
+    Status sent = internal::is_starting(to) ? internal::deliver_early(to, message)
+                                            : internal::deliver(to, message.release());
+    if (!sent) internal::complete_with_error(origin, for_peer(std::move(sent).error()));
   }
   if (system.clock.now() >= limit)
     time_out();  // the timer may have fired while the slot was closed
@@ -148,6 +152,13 @@ void RemoteAccess::forward(const Pid& to, Message message) const {
   internal::deliver_or_dead_letter(system_, to, message.release());
   // The next message of the same sender may be delivered by another thread.
   if (to.is_local()) system_.dispatcher.normal().flush_lane();
+}
+
+void RemoteAccess::forward_held(const Pid& to, Message message) const {
+  const auto* remote = internal::remote_actor(to);
+  if (remote == nullptr) return forward(to, std::move(message));
+  static_cast<void>(internal::route_or_dead_letter(system_, remote->route(), remote->address(),
+                                                   message.release(), true));
 }
 
 void RemoteAccess::reject(const Pid& to, Message message, const Error& error) const {

@@ -48,6 +48,11 @@ class RemoteRoute {
   // Sends a message. Takes ownership. If the message is an ask (RemoteAccess::is_ask), the route
   // must complete it with RemoteAccess::answer, unless it returns an error.
   virtual Status deliver(const Address& to, Envelope* message) = 0;
+
+  // As deliver(), for a message that this node has accepted earlier and held back. Its sender
+  // cannot react to back-pressure any more, so limits of queues do not apply.
+  virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
+
   // Begin and end the death watch of a local actor for a remote one.
   virtual void watch(const Address& actor, const Pid& watcher) = 0;
   virtual void unwatch(const Address& actor, const Pid& watcher) = 0;
@@ -94,8 +99,9 @@ class GOAKT_API RemoteAccess {
   // finds system actors and actors that are suspended or stopping. Returns an empty handle if there
   // is none.
   Pid find(std::string_view parent, std::string_view name) const;
-  // Returns true if the top-level actor of that name is starting, so that find() will soon find it.
-  bool is_starting(std::string_view name) const;
+  // Returns the top-level actor of that name if it is starting, or an empty handle. Other nodes can
+  // find it as soon as it has claimed its name, so tell_if_room() and ask() accept messages for it.
+  Pid find_starting(std::string_view name) const;
   // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
   // empty one.
   Pid find_moved(std::string_view name) const;
@@ -118,6 +124,8 @@ class GOAKT_API RemoteAccess {
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails.
   void forward(const Pid& to, Message message) const;
+  // The same with RemoteRoute::deliver_held.
+  void forward_held(const Pid& to, Message message) const;
   // Makes a dead letter of a message that a RemoteRoute got for `to`, and lets its ask fail.
   void reject(const Pid& to, Message message, const Error& error) const;
   // Sends a command to an actor on any node. Calls `done` as RemoteRoute::command does.

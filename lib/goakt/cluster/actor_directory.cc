@@ -203,7 +203,7 @@ void ActorDirectory::release(std::string_view name) {
   const NameResolver& resolver = names->resolver();
   if (auto offered = names->take_offer(name))
     resolver.registry().offer(std::string(name), std::move(offered));
-  else if (resolver.runtime().is_starting(name))
+  else if (resolver.runtime().find_starting(name))
     resolver.registry().give_back(std::string(name));
   else if (resolver.runtime().system().is_running())
     resolver.registry().release(std::string(name));

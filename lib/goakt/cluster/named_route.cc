@@ -60,11 +60,11 @@ void NameResolver::resolve_until(TimePoint limit, const std::string& name,
 
 Result<Pid> NameResolver::actor_at(const Address& address) const {
   const std::string_view name = address.name();
-  const bool was_starting = runtime_.is_starting(name);
+  const Pid starting = runtime_.find_starting(name);
   auto pid = client_->pid_of(address);
   if (pid || !pid.error().is(ErrorCode::address_not_found)) return pid;
   registry_->forget(address);
-  if (was_starting || runtime_.find_moved(name)) return fail(ErrorCode::relocation_in_progress);
+  if (starting || runtime_.find_moved(name)) return fail(ErrorCode::relocation_in_progress);
   // It has stopped, but its name has not been released yet.
   return unexpected(errors::actor_not_found(name));
 }
@@ -150,17 +150,29 @@ void NamedRoute::note_receiver(const Pid& actor) {
 }
 
 Status NamedRoute::deliver(const Address&, Envelope* envelope) {
-  Message message(envelope);
+  return send(Message(envelope), false);
+}
+
+Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
+  return send(Message(envelope), true);
+}
+
+Status NamedRoute::send(Message message, bool was_held) {
   {
-    // Also while sending, so that no flush gets between the choice of the actor and the message.
     MutexLock lock(mutex_);
     const Pid actor = is_resolving_ ? Pid() : cached();
     if (actor && !could_overtake(actor)) {
       note_receiver(actor);
-      resolver_->runtime().forward(actor, std::move(message));
+      ++sending_;
+      lock.unlock();  // a full mailbox may block
+      if (was_held)
+        resolver_->runtime().forward_held(actor, std::move(message));
+      else
+        resolver_->runtime().forward(actor, std::move(message));
+      --sending_;
       return {};
     }
-    if (waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
+    if (!was_held && waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
     if (std::exchange(is_resolving_, true)) return {};
   }
@@ -185,6 +197,10 @@ void NamedRoute::resolve() {
 }
 
 void NamedRoute::on_resolved(const Result<Pid>& actor) {
+  // A flush must follow the messages that other threads are sending.
+  if (const RemoteAccess& runtime = resolver_->runtime(); sending_ != 0)
+    return runtime.at(runtime.clock().now() + kRetryInterval / 50,
+                      [self = shared_from_this()] { self->resolve(); });
   Pid former;
   if (actor) {
     MutexLock lock(mutex_);
@@ -214,7 +230,7 @@ void NamedRoute::send_waiting(const Result<Pid>& actor) {
     }
     for (Message& message : messages) {
       if (actor)
-        runtime.forward(*actor, std::move(message));
+        runtime.forward_held(*actor, std::move(message));
       else
         runtime.reject(handle_, std::move(message), actor.error());
     }

@@ -7,6 +7,7 @@
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/other_clusters.h"
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -97,6 +98,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   void follow(const Pid& actor);
 
   Status deliver(const Address& to, Envelope* message) override;
+  Status deliver_held(const Address& to, Envelope* message) override;
   void watch(const Address& actor, const Pid& watcher) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
@@ -109,6 +111,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   // Find the actor. One that has moved is in this cluster, so its route searches no others.
   void find(std::function<void(Result<Pid>)> done) const;
   Pid cached() const;
+  Status send(Message message, bool was_held);
   void resolve();
   void on_resolved(const Result<Pid>& actor);
   void flush(Duration timeout, std::function<void(Status)> done);
@@ -120,6 +123,8 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   // Constant after the creation.
   Pid handle_;
   Pid fallback_;
+  // The number of threads that have chosen a receiver and not sent their message yet.
+  std::atomic<int> sending_{0};
   Mutex mutex_;
   // Messages that wait until the name is resolved.
   std::vector<Message> waiting_ GOAKT_GUARDED_BY(mutex_);

@@ -61,10 +61,16 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   // stopped and started, which loses their waiting messages. Blocks.
   std::vector<Status> move(const MoveBatch& batch, Duration grace);
 
+  // Returns true while requests of other nodes start actors here.
+  bool is_starting_actors() const { return start_token_.use_count() > 1; }
+
   // Returns true if an actor has moved away from this node, which then forwards its messages.
   bool is_forwarding() const { return is_forwarding_; }
 
   bool accepts_actors() const override;
+
+  std::shared_ptr<void> track_start() override { return start_token_; }
+
   std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
                                           const std::string& role) override;
   std::string exchange_status(const std::string& status) override;
@@ -75,6 +81,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   Result<std::vector<Status>> try_move(const MoveBatch& batch, Duration grace);
 
   const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
+  const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};
 
   mutable Mutex mutex_;

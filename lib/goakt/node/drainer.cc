@@ -152,6 +152,12 @@ Result<OperationPtr> Drainer::start_locked(DrainRequest request) {
 }
 
 Status Drainer::drain(Operation& operation, const DrainRequest& request) {
+  // Actors that were accepted before the cordon belong to the plan.
+  auto& clock = SystemClock::instance();
+  const TimePoint began = clock.now();
+  while (placement_.is_starting_actors() && !operation.is_cancelled() &&
+         clock.now() - began < request.limits.grace)
+    clock.sleep_for(std::chrono::milliseconds(5));
   const auto make_plan = [&](const cluster::MoveProgress& progress) {
     return plan_for(progress.remaining(local_actors()), request);
   };

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <future>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -43,6 +44,10 @@ class PlacementHandler {
 
   // Returns false while other nodes must not start actors here. Does not block.
   virtual bool accepts_actors() const = 0;
+
+  // A request that starts actors holds the result from before accepts_actors() until its end.
+  virtual std::shared_ptr<void> track_start() { return nullptr; }
+
   // Returns the remoting address of a member that can run the actor instead of this one. Blocks.
   virtual std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
                                                   const std::string& role) = 0;

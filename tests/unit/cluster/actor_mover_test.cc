@@ -349,10 +349,14 @@ TEST_CASE_FIXTURE(Trio, "messages that reach the new node before the actor has s
   c.send(5);
   auto asked = AskFuture::ask(*c.system->actor_of("x"), Message::make<Empty>(), kLong);
   REQUIRE(c.client->lookup("127.0.0.1", 4102, "agent-4102"));  // follows them on the cable
+  // They do not hold up the messages for other actors.
+  b.spawn("other");
+  REQUIRE(c.system->actor_of("other")->tell(entry(0, 0)));
+  await_handled(1);
   b.script.before_start.open();
   REQUIRE(moved.get());
   CHECK(asked->get());
-  await_handled(5);
+  await_handled(6);
   CHECK(count() == 5);
 }
 
@@ -441,6 +445,15 @@ TEST_CASE_FIXTURE(Trio, "a request that arrives after the move has failed starts
   REQUIRE(eventually([&] { return b.script.requests != 0; }));
   CHECK_FALSE(b.runs("x"));
   CHECK(count() == 2);
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that cannot read its own snapshot restarts without it") {
+  send(2);
+  a.script.fails_to_restore = true;
+  b.script.fails_to_restore = true;
+  CHECK_FALSE(a.move(b));
+  CHECK(count() == 0);
+  CHECK(a.runs("x"));
 }
 
 TEST_CASE_FIXTURE(Trio, "a move whose response is lost succeeds") {

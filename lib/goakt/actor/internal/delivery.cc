@@ -33,7 +33,7 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
 Status deliver_remotely(const Cell& cell, Envelope* message, Refused then) {
   const auto& remote = *static_cast<const RemoteActor*>(cell.actor);
   if (then == Refused::destroyed) return remote.deliver(message);
-  return route_or_dead_letter(*cell.system, remote.route(), remote.address(), message);
+  return route_or_dead_letter(*cell.system, remote.route(), remote.address(), message, false);
 }
 
 // Delivers control messages, and messages for remote actors.
@@ -84,13 +84,24 @@ template <Refused kThen>
 
 }  // namespace
 
+Status deliver_early(const Pid& to, Message& message) {
+  Cell& cell = *PidAccess::cell(to);
+  const std::uint32_t generation = PidAccess::generation(to);
+  if (message.type().is_control)
+    return post_control(cell, generation, message.release(), nullptr) ? Status()
+                                                                      : fail(ErrorCode::dead);
+  GOAKT_CHECK(enqueue(cell, generation, message.get()));
+  static_cast<void>(message.release());
+  return {};
+}
+
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
-                            Envelope* message) {
+                            Envelope* message, bool was_held) {
   const Pid sender = sender_of(message->origin);
   const std::uint64_t origin = message->origin;
   const MessageType& type = *message->type;
   __builtin_prefetch(to.text().data());  // as RemoteActor::deliver does
-  Status sent = route.deliver(to, message);
+  Status sent = was_held ? route.deliver_held(to, message) : route.deliver(to, message);
   if (sent) return sent;
   if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
   dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/internal/cell.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
@@ -29,7 +30,17 @@ void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
 
 // As deliver_or_dead_letter(), for an actor on another node. Returns the error of the route.
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
-                            Envelope* message);
+                            Envelope* message, bool was_held);
+
+inline bool is_starting(const Pid& actor) {
+  const Cell* cell = PidAccess::cell(actor);
+  return cell != nullptr && (cell->flags.load(std::memory_order_acquire) & kStarting) != 0 &&
+         cell->is(PidAccess::generation(actor));
+}
+
+// Puts a message into the mailbox of an actor that is starting. If the start fails, it becomes a
+// dead letter. Errors: dead, mailbox_full.
+Status deliver_early(const Pid& to, Message& message);
 
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation);

@@ -59,7 +59,8 @@ class Forwarder final : public Actor {
   }
 
  private:
-  // The maximum number of tells in flight. A long mailbox would overflow the queues of remoting.
+  // The maximum number of tells in flight. A long mailbox would crowd other senders out of
+  // remoting.
   static constexpr std::size_t kWindow = 256;
 
   void on_flushed() {
@@ -72,7 +73,8 @@ class Forwarder final : public Actor {
   void send_next() {
     if (!RemoteAccess::is_ask(*next_.get())) ++tells_in_flight_;
     cell_.system->forwarders.note_message(next_.get()->origin);
-    static_cast<void>(route_or_dead_letter(*cell_.system, *route_, address_, next_.release()));
+    static_cast<void>(
+        route_or_dead_letter(*cell_.system, *route_, address_, next_.release(), true));
   }
 
   Cell& cell_;

@@ -46,7 +46,9 @@ bool stop_children(Cell& cell, std::uint32_t flags) {
     }
   }
   for (const Pid& child : children)
-    post(child, [](Cell& c) { begin_stop(c, StopMode::stop, nullptr); });
+    post(child, [](Cell& c) {
+      if (!c.has(kMoved)) begin_stop(c, StopMode::stop, nullptr);
+    });
   return !children.empty();
 }
 
@@ -338,13 +340,12 @@ Status call_post_stop(Cell& cell) {
 Status call_restore_snapshot(Cell& cell) {
   CellExtension* x = extension_or_null(cell);
   if (x == nullptr || !x->arrival) return {};
+  const auto arrival = std::exchange(x->arrival, nullptr);
   try {
-    if (x->arrival->snapshot) GOAKT_CHECK(cell.actor->restore_snapshot(*x->arrival->snapshot));
+    return arrival->snapshot ? cell.actor->restore_snapshot(*arrival->snapshot) : Status();
   } catch (...) {
     return unexpected(current_exception_error());
   }
-  x->arrival.reset();
-  return {};
 }
 
 void announce_start(Cell& cell) {

@@ -37,13 +37,22 @@ Status make_object(Cell& cell) {
   }
 }
 
+// After a move that has failed. An actor that cannot read its own snapshot restarts without it.
+Status restore_or_reset(Cell& cell) {
+  const Status restored = call_restore_snapshot(cell);
+  if (restored) return {};
+  cell.system->log_failure(cell, "restore_snapshot", restored.error());
+  if (cell.factory != nullptr) delete std::exchange(cell.actor, nullptr);
+  return make_object(cell);
+}
+
 // Calls pre_start once. If it fails, a timer starts the next try.
 void try_start(Cell& cell) {
   System& system = *cell.system;
   CellExtension& x = extension_of(cell);
   StartTries& tries = *x.start;
   Status status = make_object(cell);
-  if (status) status = call_restore_snapshot(cell);
+  if (status) status = restore_or_reset(cell);
   if (status) status = call_pre_start(cell);
   if (status) {
     announce_start(cell);

@@ -150,6 +150,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
 void discard_cell(Cell& cell) {
   cell.system->topics.forget(cell);
   std::int64_t count;
+  close_admission(cell);
   drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));
   close_control(cell);
   delete_object(cell);

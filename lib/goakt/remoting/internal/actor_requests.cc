@@ -32,8 +32,8 @@ RequestResult<Pid> find_named(const LocalNode& node, std::string_view name, unsi
     if (auto checked = check_user_name(name); !checked)
       return tl::unexpected<wire::RemoteError>(checked.error());
   const std::string address = node.address_of(name);
-  const Pid pid = node.find_receiver(address).pid;
-  if (!pid) return reject(RemoteCode::not_found, errors::address_not_found(address));
+  const auto [pid, is_starting] = node.find_receiver(address);
+  if (!pid || is_starting) return reject(RemoteCode::not_found, errors::address_not_found(address));
   if ((checks & kRunning) != 0 && !pid.is_running())
     return reject(RemoteCode::not_found, errors::actor_not_found(address));
   return pid;

@@ -34,13 +34,10 @@ class AskBatchRunner final : public RemoteAskHandler {
   // Starts the next ask or, after the last one, responds. May delete the object.
   void step() {
     if (next_ == batch_.batch.messages.size()) return succeed();
-    const wire::RemoteMessage& remote = batch_.batch.messages[next_];
-    const auto found = node_.find_receiver(remote.receiver);
-    if (found.is_starting && wait_for_start()) return;
-    ++next_;
-    auto receiver = found.pid ? found.pid : find(remote.receiver);
+    const wire::RemoteMessage& remote = batch_.batch.messages[next_++];
+    auto receiver = find(remote.receiver);
     if (!receiver) return end(receiver.error());
-    if (!receiver->is_running())
+    if (!receiver->accepts_messages())
       return end(remote_send_failure(RemoteCode::internal_error, error_text(ErrorCode::dead)));
     auto message = decode(node_, remote.payload);
     if (!message)
@@ -51,29 +48,20 @@ class AskBatchRunner final : public RemoteAskHandler {
           RemoteCode::internal_error,
           "invalid remote message\n" + Address::parse(remote.sender).error().message()));
     if (batch_.context) message = std::move(*message).with_context(batch_.context);
-    receiver_ = *receiver;
+    receiver_ = receiver->pid;
     limit_ = next_limit();
-    node_.runtime.ask(*receiver, *std::move(message), node_.sender(remote.sender), limit_, *this);
+    node_.runtime.ask(receiver->pid, *std::move(message), node_.sender(remote.sender), limit_,
+                      *this);
   }
 
  private:
-  // Repeats the step after a moment. Returns false if the batch has waited long enough.
-  bool wait_for_start() {
-    const TimePoint now = node_.runtime.clock().now();
-    if (!start_limit_) start_limit_ = now + LocalNode::kStartWait;
-    if (now >= *start_limit_ || !node_.check_enabled()) return false;
-    is_waiting_for_start_ = true;
-    node_.runtime.ask({}, Message(), {}, now + LocalNode::kRetryInterval, *this);
-    return true;
-  }
-
-  // For a receiver that is not written as this node writes addresses, or that does not exist.
-  RequestResult<Pid> find(std::string_view receiver) const {
+  RequestResult<LocalNode::Receiver> find(std::string_view receiver) const {
+    if (const auto found = node_.find_receiver(receiver); found.pid) return found;
     const auto address = Address::parse(receiver);
     if (!address) return reject(RemoteCode::invalid_argument, address.error());
     if (auto ours = node_.check_host(address->host(), address->port()); !ours)
       return tl::unexpected<wire::RemoteError>(ours.error());
-    if (const Pid pid = node_.find(address->text())) return pid;
+    if (const auto found = node_.find_receiver(address->text()); found.pid) return found;
     return reject(RemoteCode::not_found, errors::address_not_found(receiver));
   }
 
@@ -89,7 +77,6 @@ class AskBatchRunner final : public RemoteAskHandler {
 
   void on_reply(Result<Message> reply) override {
     node_.ask_closed(*this);
-    if (std::exchange(is_waiting_for_start_, false)) return step();
     if (reply) {
       replies_.push_back(*std::move(reply));
       return step();
@@ -139,8 +126,6 @@ class AskBatchRunner final : public RemoteAskHandler {
   std::vector<Message> replies_;
   Pid receiver_;  // of the current ask
   TimePoint limit_{};
-  std::optional<TimePoint> start_limit_;
-  bool is_waiting_for_start_ = false;
   bool is_deadline_ = false;  // limit_ is the deadline of the request, not the timeout of one ask
 };
 

@@ -67,10 +67,9 @@ LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
   if (!runtime.options().directory || !address.starts_with(prefix_)) return {};
   // In the order in which an actor that arrives passes these states.
   const std::string_view name = address.substr(prefix_.size());
-  const Pid moved = runtime.find_moved(name);
-  if (runtime.is_starting(name)) return {.is_starting = true};
-  const Pid started = find(address);
-  return {started ? started : moved};
+  if (const Pid moved = runtime.find_moved(name)) return {moved};
+  if (const Pid starting = runtime.find_starting(name)) return {starting, true};
+  return {find(address)};
 }
 
 Pid LocalNode::sender(std::string_view address) {

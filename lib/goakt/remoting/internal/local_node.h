@@ -51,13 +51,11 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   struct Receiver {
     // The actor, or its former handle if it has moved to another node. May be empty.
     Pid pid = {};
-    // Other members can find an actor as soon as it has claimed its name. Their messages wait for
-    // its start, at most for kStartWait.
+    // Its messages wait in its mailbox (RemoteAccess::find_starting).
     bool is_starting = false;
-  };
 
-  static constexpr Duration kStartWait = std::chrono::seconds(2);
-  static constexpr Duration kRetryInterval = std::chrono::milliseconds(1);
+    bool accepts_messages() const { return is_starting || pid.is_running(); }
+  };
 
   Receiver find_receiver(std::string_view address) const;
   // Returns a handle to a sender, local or remote, or an empty Pid if the address is invalid.

@@ -28,11 +28,10 @@ constexpr std::string_view kTellResponse("\0\0\0\x25\0\0\0\x1dinternalpb.RemoteT
 // dead letters.
 class TellBatchDelivery {
  public:
-  TellBatchDelivery(LocalNode& node, const ContextRef& context, bool waits_for_start = true)
-      : node_(node), context_(context), waits_for_start_(waits_for_start) {}
+  TellBatchDelivery(LocalNode& node, const ContextRef& context) : node_(node), context_(context) {}
 
   // Delivers the messages from index `next` on. Returns the index of the first message that must
-  // wait for space in a blocking mailbox or for the start of its actor, or the number of messages.
+  // wait for space in a blocking mailbox, or the number of messages.
   std::size_t deliver(const wire::Batch& batch, std::size_t next) {
     const auto& messages = batch.messages;
     while (next < messages.size() && deliver(messages[next], batch.headers_of(messages[next])))
@@ -59,13 +58,11 @@ class TellBatchDelivery {
     }
     // Consecutive messages often have the same receiver and sender.
     if (remote.receiver != receiver_name_) {
-      const auto found = node_.find_receiver(remote.receiver);
-      if (found.is_starting && waits_for_start_) return false;
-      receiver_ = found.pid;
+      receiver_ = node_.find_receiver(remote.receiver);
       receiver_name_ = remote.receiver;
     }
     if (auto* request = message->as<wire::AsyncRequest>())
-      return answer_async_request(node_, receiver_, std::move(*request), std::move(context)) ||
+      return answer_async_request(node_, receiver_.pid, std::move(*request), std::move(context)) ||
              dead_letter(remote, *message, "asynchronous requests must come from remote actors");
     if (context) message = std::move(*message).with_context(std::move(context));
     if (auto* ended = message->as<Terminated>()) {
@@ -78,11 +75,12 @@ class TellBatchDelivery {
       sender_ = node_.sender(remote.sender);
       sender_name_ = remote.sender;
     }
-    if (!receiver_ || !receiver_.is_running())
-      return dead_letter(remote, *message,
-                         error_text(receiver_ ? ErrorCode::dead : ErrorCode::address_not_found));
+    if (!receiver_.accepts_messages())
+      return dead_letter(
+          remote, *message,
+          error_text(receiver_.pid ? ErrorCode::dead : ErrorCode::address_not_found));
     const MessageType& type = message->type();
-    const auto sent = node_.runtime.tell_if_room(receiver_, *message, sender_);
+    const auto sent = node_.runtime.tell_if_room(receiver_.pid, *message, sender_);
     if (sent) return *sent;
     node_.runtime.record_dead_letter(remote.sender, remote.receiver, type.name,
                                      sent.error().message());
@@ -103,40 +101,32 @@ class TellBatchDelivery {
 
   LocalNode& node_;
   const ContextRef& context_;
-  const bool waits_for_start_;
   std::string_view receiver_name_;
   std::string_view sender_name_;
-  Pid receiver_;
+  LocalNode::Receiver receiver_;
   Pid sender_;
 };
 
-// A request that waits for space in a mailbox with the overflow policy `block`, or for the start of
-// an actor. It is acknowledged when all its messages have been delivered; until then, its
-// connection handles no other request.
+// A request that waits for space in a mailbox with the overflow policy `block`. It is acknowledged
+// when all its messages have been delivered; until then, its connection handles no other request.
 struct PendingTells {
   std::string body;  // `batch` has views into it
   wire::Batch batch;
   ContextRef context;
   std::size_t next = 0;
-  TimePoint since;
   Responder responder;
 };
 
 void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
-  const TimePoint then = node.runtime.clock().now() + LocalNode::kRetryInterval;
+  constexpr auto kRetryInterval = std::chrono::milliseconds(1);
+  const TimePoint then = node.runtime.clock().now() + kRetryInterval;
   node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
     if (auto enabled = node.check_enabled(); !enabled)
       return pending->responder.fail(enabled.error());
-    const bool waits_for_start =
-        node.runtime.clock().now() - pending->since < LocalNode::kStartWait;
-    pending->next = TellBatchDelivery(node, pending->context, waits_for_start)
-                        .deliver(pending->batch, pending->next);
+    pending->next =
+        TellBatchDelivery(node, pending->context).deliver(pending->batch, pending->next);
     if (pending->next == pending->batch.messages.size())
-      // The next request is delivered by another thread and must not overtake this one.
-      return node.runtime.command(node.system.user_guardian(), RemoteCommand::flush, {},
-                                  [pending](const Status&) {
-                                    pending->responder.send(net::Bytes::constant(kTellResponse));
-                                  });
+      return pending->responder.send(net::Bytes::constant(kTellResponse));
     deliver_later(node, pending);
   });
 }
@@ -154,7 +144,6 @@ void tell(LocalNode& node, const Request& request, Responder responder) {
                                                              .batch = {},
                                                              .context = *std::move(context),
                                                              .next = next,
-                                                             .since = node.runtime.clock().now(),
                                                              .responder = std::move(responder)});
   // Cannot fail, because the same bytes have been parsed above.
   static_cast<void>(wire::parse_tell(pending->body, pending->batch));

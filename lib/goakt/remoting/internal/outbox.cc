@@ -7,8 +7,9 @@
 namespace goakt::remoting {
 
 Status Outbox::add(std::string_view sender, std::string_view receiver,
-                   const wire::OutgoingPayload& payload, std::span<const wire::Header> headers) {
-  if (messages_ >= limits_.messages || full_bytes_ + payload.size() > limits_.bytes)
+                   const wire::OutgoingPayload& payload, std::span<const wire::Header> headers,
+                   bool is_limited) {
+  if (is_limited && (messages_ >= limits_.messages || full_bytes_ + payload.size() > limits_.bytes))
     return fail(ErrorCode::remote_send_backpressure);
   for (;;) {
     const bool is_new = !partial_;

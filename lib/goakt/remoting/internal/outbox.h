@@ -36,10 +36,11 @@ class Outbox {
 
   explicit Outbox(const Limits& limits) : limits_(limits) {}
 
-  // Errors: remote_send_backpressure if the outbox is full, and those of wire::BatchWriter::add.
+  // Errors: remote_send_backpressure if the outbox is full and `is_limited`, and those of
+  // wire::BatchWriter::add.
   [[nodiscard]] Status add(std::string_view sender, std::string_view receiver,
                            const wire::OutgoingPayload& payload,
-                           std::span<const wire::Header> headers);
+                           std::span<const wire::Header> headers, bool is_limited = true);
 
   // Removes and returns the oldest frame, which may be one that is not full. Returns null if the
   // outbox is empty.

@@ -100,12 +100,17 @@ RemoteEndpoint::RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dial
 
 Status RemoteEndpoint::deliver(const Address& to, Envelope* envelope) {
   Message message(envelope);
-  return RemoteAccess::is_ask(*envelope) ? ask(to, std::move(message)) : tell(to, message);
+  return RemoteAccess::is_ask(*envelope) ? ask(to, std::move(message)) : tell(to, message, true);
+}
+
+Status RemoteEndpoint::deliver_held(const Address& to, Envelope* envelope) {
+  return RemoteAccess::is_ask(*envelope) ? deliver(to, envelope)
+                                         : tell(to, Message(envelope), false);
 }
 
 // -- tells
 
-Status RemoteEndpoint::tell(const Address& to, const Message& message) {
+Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_limited) {
   GOAKT_TRY(const wire::OutgoingPayload payload, encode(*options_.serializers, message));
   const Envelope& envelope = *message.get();
   const Pid sender = runtime_.sender_of(envelope);
@@ -122,7 +127,7 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message) {
       last_sender_ = sender;
       last_sender_path_ = sender.path();
     }
-    GOAKT_CHECK(outbox_.add(last_sender_path_, to.text(), payload, headers));
+    GOAKT_CHECK(outbox_.add(last_sender_path_, to.text(), payload, headers, is_limited));
     ++queued_tells_;
     if (link_ == LinkState::down) {
       link_ = LinkState::dialing;

@@ -42,6 +42,7 @@ class RemoteEndpoint final : public RemoteRoute,
                  std::string host, std::uint16_t port);
 
   Status deliver(const Address& to, Envelope* message) override;
+  Status deliver_held(const Address& to, Envelope* message) override;
   void watch(const Address& actor, const Pid& watcher) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
@@ -57,7 +58,7 @@ class RemoteEndpoint final : public RemoteRoute,
  private:
   enum class LinkState : std::uint8_t { down, dialing, up };
 
-  Status tell(const Address& to, const Message& message);
+  Status tell(const Address& to, const Message& message, bool is_limited);
   Status ask(const Address& to, Message message);
   // Sends a request whose response has no content. `metadata` may be null.
   void request(const google::protobuf::MessageLite& request, const wire::Metadata* metadata,

@@ -214,6 +214,10 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
   return response;
 }
 
+std::shared_ptr<void> track_start(const LocalNode& node) {
+  return node.options.placement ? node.options.placement->track_start() : nullptr;
+}
+
 }  // namespace
 
 void add_spawn_requests(Handlers& handlers, LocalNode& node) {
@@ -224,9 +228,11 @@ void add_spawn_requests(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(enabled.error());
         if (!node.options.kinds || !node.options.make_actor)
           return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
+        const auto tracked = track_start(node);
         // A GoAkt leader tries other members after an error, but not for failed items.
         if (is_cordoned(node)) return cordoned();
-        return BlockingWork<RelocateBatchResponse>([&node, q] { return relocate(node, q); });
+        return BlockingWork<RelocateBatchResponse>(
+            [&node, q, tracked] { return relocate(node, q); });
       });
   handle_change<RemoteSpawnRequest, RemoteSpawnResponse>(
       handlers, node, "spawn",
@@ -235,7 +241,10 @@ void add_spawn_requests(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(ok.error());
         if (auto ok = check_user_name(q.actor_name()); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
-        return BlockingWork<RemoteSpawnResponse>([&node, q] { return spawn(node, q); });
+        return BlockingWork<RemoteSpawnResponse>(
+            [&node, q, tracked = is_cordoned(node) ? nullptr : track_start(node)] {
+              return spawn(node, q);
+            });
       });
   handle_change<RemoteSpawnChildRequest, RemoteSpawnChildResponse>(
       handlers, node, "spawn",
