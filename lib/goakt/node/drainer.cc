@@ -209,9 +209,14 @@ bool Drainer::has_decided_to_leave() const {
 
 void Drainer::drain_for_shutdown(const Cause& cause) {
   const config::Settings settings = node_.settings();
-  if (!settings.flag("shutdown.drain") || !node_.system().is_running() || node_.is_paused() ||
-      !node_.cluster()->has_quorum() || count_active_others() == 0)
+  if (!settings.flag("shutdown.drain") || !node_.system().is_running() ||
+      node_.cluster()->size() == 1)
     return;
+  if (node_.is_paused() || !node_.cluster()->has_quorum() || count_active_others() == 0) {
+    if (node_.system().num_actors() != 0)
+      log_.warn("the node stops without a drain, because no member can take its actors now");
+    return;
+  }
   const MoveLimits limits{.grace = settings.duration("shutdown.actor-grace"),
                           .deadline = settings.duration("shutdown.drain-timeout")};
   MutexLock lock(mutex_);
