@@ -103,6 +103,10 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
     }
     arm(job);
   }
+  if (directory_ != nullptr && target->has(kRemote))
+    directory_->resolve(job->target.name(), [job](const Result<Pid>& named) {
+      job->is_by_name = named && *named == job->target;
+    });
   return job->reference;
 }
 
@@ -170,7 +174,10 @@ void Scheduler::fire(const JobPtr& job, std::uint64_t epoch) {
 void Scheduler::send(const Job& job, Message message) {
   Envelope* const envelope = message.release();
   envelope->origin = origin_of_actor(job.sender);
-  deliver_or_dead_letter(*PidAccess::cell(job.target)->system, job.target, envelope);
+  System& system = *PidAccess::cell(job.target)->system;
+  Pid to = job.target;
+  if (job.is_by_name) to = system.options.directory->handle_of(to.name()).value_or(to);
+  deliver_or_dead_letter(system, to, envelope);
 }
 
 Result<Scheduler::JobPtr> Scheduler::find(std::string_view reference) const {

@@ -72,8 +72,10 @@ class Scheduler {
     Duration interval{};
     std::optional<CronSchedule> times;  // cron
     bool is_shared = false;             // one node of the cluster sends the message
-    TimePoint due{};                    // once, interval
-    Duration left{};                    // remaining delay of a paused one-time schedule
+    // The target runs on another member and may outlive it, so the messages go to its name.
+    std::atomic<bool> is_by_name{false};
+    TimePoint due{};  // once, interval
+    Duration left{};  // remaining delay of a paused one-time schedule
     bool paused = false;
     bool ended = false;
     Timers::Id timer = 0;

@@ -1,5 +1,3 @@
-#include "goakt/actor/directory.h"
-#include "goakt/actor/remote.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/actor_selector.h"
 #include "goakt/admin/api/message_body.h"
@@ -61,14 +59,6 @@ HandlerResult list_schedules(const Request& request, node::Node& node) {
   return json_response(list_json(std::move(items)));
 }
 
-// The handle of a top-level actor on another node is valid only while that node runs, so a schedule
-// sends to the name instead.
-Pid lasting_handle(const Pid& actor, std::string_view target, node::Node& node) {
-  const auto directory = RemoteAccess(node.system()).options().directory;
-  if (!directory || actor.is_local() || actor.name() != target) return actor;
-  return directory->handle_of(target).value_or(actor);
-}
-
 // {"target", "ref", "inMs" | "everyMs" | "cron", "type", "message", "raw"}
 Prepared add(const Request& request, node::Node& node) {
   const auto body = Json::parse(request.body);
@@ -107,8 +97,7 @@ Prepared add(const Request& request, node::Node& node) {
   return PlannedChange{
       "schedule.add", options.reference.value_or(""),
       "would send a " + std::string(sent->type_name()) + " to " + target + " " + when,
-      [=, pid = lasting_handle(*pid, target, node), options = std::move(options),
-       &node]() -> HandlerResult {
+      [=, pid = *pid, options = std::move(options), &node]() -> HandlerResult {
         ActorSystem& system = node.system();
         auto reference = in      ? system.schedule_once(pid, std::move(*sent),
                                                         std::chrono::milliseconds(*in), options)
