@@ -258,6 +258,10 @@ void check_datacenter(const Settings& settings, Checks& checks) {
     if (settings.duration(key).count() <= 0) checks.report(key, "must be greater than 0");
   if (settings.real("datacenter.jitter") > 0.5)
     checks.report("datacenter.jitter", settings.text("datacenter.jitter") + " exceeds 0.5");
+  // Unlike the password, the URL is shown to everybody who may read the settings.
+  if (settings.text("datacenter.nats.url").find('@') != std::string::npos)
+    checks.report("datacenter.nats.url",
+                  "must not contain credentials; use datacenter.nats.username and .password");
   checks.spans("datacenter.max-staleness", 2, "datacenter.cache-refresh");
   const std::string& plane = settings.text("datacenter.control-plane");
   if (plane.empty()) return;

@@ -15,6 +15,9 @@ namespace {
 std::optional<std::string> connection_problem(const Error& error) {
   if (error.is(ErrorCode::datacenter_record_not_found)) return "it belongs to another cluster";
   if (error.is(ErrorCode::remoting_disabled)) return "it is starting or stopping";
+  // It cannot read the names of its cluster, for example on the losing side of a split.
+  if (error.is(ErrorCode::remote_send_failure))
+    return error.hint().empty() ? error.message() : std::string(error.hint());
   if (error.is(ErrorCode::unreachable) || error.is(ErrorCode::connection_lost) ||
       error.is(ErrorCode::request_timeout) || error.is(ErrorCode::invalid_response))
     return error.message();

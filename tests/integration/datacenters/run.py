@@ -280,6 +280,27 @@ def test_endpoints_that_are_down_or_of_another_cluster_are_skipped(folder):
         ask(node, "private", code=3)
 
 
+def test_a_member_on_the_losing_side_of_a_split_is_skipped(folder):
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(NatsPlane(folder)).started()
+        [node] = Site(folder, stack, plane, "fra", 1, *LONG_LEASES, "--datacenter.fail-on-stale=false").start_all()
+        nyc = Site(folder, stack, plane, "nyc", 2, *LONG_LEASES)
+        nyc.start(0)
+        other = nyc.start(1, "--datacenter.request-timeout=1s")  # its stop may wait that long for NATS
+        wait_for(node, fra=1, nyc=2)
+        plane.stop()  # so that the record keeps both endpoints
+        stop(other)
+        # A second cluster stands in for the other side, so that no firewall is needed.
+        side = Site(folder, stack, plane, "side", 2, "--datacenter.name=nyc")
+        side.remoting[1] = nyc.remoting[1]
+        oldest, loser = side.start_all()
+        oldest.send(signal.SIGSTOP)
+        loser.said("the cluster is split; actors are paused")
+        for number in range(8):
+            contains("on the winning side", spawn(node, f"split-{number}@nyc"), f":{nyc.remoting[0]}/")
+        crash(oldest)
+
+
 def test_a_second_cluster_with_the_same_id_reports_it_and_yields(folder):
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(NatsPlane(folder)).started()
@@ -302,6 +323,14 @@ def test_invalid_settings_are_reported(_):
     for text in ("requires common names", "only letters", "requires datacenter.nats.url", "reserved prefix",
                  "at least 3 times datacenter.heartbeat"):
         contains("errors", result.stdout + result.stderr, text)
+
+
+def test_a_password_in_the_url_of_nats_is_rejected_and_not_printed(_):
+    result = subprocess.run(
+        [daemon.GOAKTD, "config", "check", "--cluster.enabled=true", "--datacenter.enabled=true",
+         "--datacenter.nats.url=nats://user:hunter2@127.0.0.1"], capture_output=True, text=True, timeout=daemon.DEADLINE, check=False)
+    contains("error", result.stdout + result.stderr, "use datacenter.nats.username")
+    equal("printed", "hunter2" in result.stdout + result.stderr, False)
 
 
 if __name__ == "__main__":
