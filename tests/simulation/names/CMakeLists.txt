@@ -17,23 +17,23 @@ goakt_planted_fault(session-comes-back cluster/core/node_lease.cc 1
   "++session_.number" "session_.number += 0")
 goakt_planted_fault(live-owner-replaced cluster/core/registry.cc 1
   "*owner" "std::optional<StoreEntry>()")
-goakt_planted_fault(names-not-transferred cluster/core/registry.cc 1
+goakt_planted_fault(names-not-transferred cluster/core/registry_recovery.cc 1
   "state.phase != Phase::held" "true")
-goakt_planted_fault(resumed-too-early cluster/core/registry.cc 1
+goakt_planted_fault(resumed-too-early cluster/core/registry_recovery.cc 1
   "unconfirmed_ != 0" "false")
 goakt_planted_fault(late-claims-kept cluster/core/registry.cc 1
   "++search->second.reads == kSearches" "true")
-goakt_planted_fault(removal-ignored cluster/core/registry.cc 1
+goakt_planted_fault(removal-ignored cluster/core/registry_lookups.cc 1
   "found->version < change.entry.version" "false")
-goakt_planted_fault(removal-during-lookup-ignored cluster/core/registry.cc 1111
+goakt_planted_fault(removal-during-lookup-ignored cluster/core/registry_lookups.cc 1111
   "lookup.mapped().changed > found->version" "false")
-goakt_planted_fault(cached-for-ever cluster/core/registry.cc 1
+goakt_planted_fault(cached-for-ever cluster/core/registry_lookups.cc 1
   "clock_.now() - read_at < kMaxCacheAge" "true")
-goakt_planted_fault(new-store-opened-too-early cluster/core/registry.cc 1
+goakt_planted_fault(new-store-opened-too-early cluster/core/registry_recovery.cc 1
   "clock_.now() - *new_since_ >= options_.ttl" "true")
-goakt_planted_fault(resumed-in-new-store cluster/core/registry.cc 1679
+goakt_planted_fault(resumed-in-new-store cluster/core/registry_recovery.cc 1679
   "new_since_ && clock_.now() < safe_until_" "new_since_.has_value()")
-goakt_planted_fault(missing-in-new-store cluster/core/registry.cc 1
+goakt_planted_fault(missing-in-new-store cluster/core/registry_lookups.cc 1
   "lookup.session != *session" "false")
 goakt_planted_fault(actors-not-relocated cluster/core/relocation.cc 1
   "sessions.contains(owner)" "true" --relocation)
