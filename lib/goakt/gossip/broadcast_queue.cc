@@ -7,20 +7,23 @@ namespace goakt::gossip {
 
 bool BroadcastQueue::TransmitOrder::operator()(const Item& a, const Item& b) const noexcept {
   const auto key = [](const Item& item) {
-    return std::tuple(item.sent, ~item.message.size(), ~item.id, ~item.order);
+    return std::tuple(item.priority, item.sent, ~item.message.size(), ~item.id, ~item.order);
   };
   return key(a) < key(b);
 }
 
 bool BroadcastQueue::TransmitOrder::operator()(const Item& a, const Budget& b) const noexcept {
-  return std::tuple(a.sent, ~a.message.size()) < std::tuple(b.sent, ~b.size);
+  return std::tuple(a.priority, a.sent, ~a.message.size()) <
+         std::tuple(b.priority, b.sent, ~b.size);
 }
 
 bool BroadcastQueue::TransmitOrder::operator()(const Budget& a, const Item& b) const noexcept {
-  return std::tuple(a.sent, ~a.size) < std::tuple(b.sent, ~b.message.size());
+  return std::tuple(a.priority, a.sent, ~a.size) <
+         std::tuple(b.priority, b.sent, ~b.message.size());
 }
 
-void BroadcastQueue::add(std::string name, std::string message, Finished finished) {
+void BroadcastQueue::add(std::string name, std::string message, Finished finished,
+                         Priority priority) {
   // Taken first: removing the last message resets last_id_, and like in memberlist this must not
   // affect the id of the new message.
   const auto id = ++last_id_;
@@ -30,8 +33,8 @@ void BroadcastQueue::add(std::string name, std::string message, Finished finishe
     const auto replaced = extract(items_.find(*known));
     if (replaced.value().finished) replaced.value().finished();
   }
-  const auto [added, _] =
-      items_.insert({0, id, ++inserted_, std::move(name), std::move(message), std::move(finished)});
+  const auto [added, _] = items_.insert(
+      {priority, 0, id, ++inserted_, std::move(name), std::move(message), std::move(finished)});
   by_name_.emplace(added->name, &*added);
 }
 
@@ -45,7 +48,7 @@ std::vector<std::string> BroadcastQueue::take(std::size_t overhead, std::size_t 
     const auto free = budget - used - overhead;
     if (at->message.size() > free) {
       // Skips all messages that are too long. When many members join, there are thousands.
-      at = items_.lower_bound(Budget{at->sent, free});
+      at = items_.lower_bound(Budget{at->priority, at->sent, free});
       continue;
     }
     auto node = extract(at++);

@@ -20,7 +20,11 @@ class GOAKT_API BroadcastQueue {
  public:
   using Finished = std::function<void()>;
 
+  // Urgent messages precede all others, so they are in every packet. memberlist has no priorities.
+  enum class Priority : std::uint8_t { urgent, normal };
+
   struct Item {
+    Priority priority = Priority::normal;
     // Number of transmissions.
     unsigned sent = 0;
     std::uint64_t id = 0;
@@ -32,7 +36,8 @@ class GOAKT_API BroadcastQueue {
 
   // Queues a message about the member `name`. `finished` is called once, when the message was
   // transmitted often enough or was replaced.
-  void add(std::string name, std::string message, Finished finished = {});
+  void add(std::string name, std::string message, Finished finished = {},
+           Priority priority = Priority::normal);
 
   // Returns messages for one packet of `budget` bytes, of which each message uses its length and
   // `overhead`. Removes messages that were transmitted `limit` times.
@@ -52,8 +57,10 @@ class GOAKT_API BroadcastQueue {
   void clear();
 
  private:
-  // Search key: the first message with `sent` transmissions that has at most `size` bytes.
+  // Search key: the first message of a priority with `sent` transmissions that has at most `size`
+  // bytes.
   struct Budget {
+    Priority priority;
     unsigned sent;
     std::size_t size;
   };

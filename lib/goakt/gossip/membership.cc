@@ -161,7 +161,14 @@ void Membership::dead(const Dead& message) {
   const bool own = is_self(message.node);
   if (own && !leaving_) return refute(*member, message.incarnation);
 
-  queue_.add(message.node, encode(message), own ? std::exchange(on_left_, {}) : nullptr);
+  if (own) {
+    // The shutdown waits for this message. When many members leave at once, theirs fill the
+    // packets.
+    queue_.add(message.node, encode(message), std::exchange(on_left_, {}),
+               BroadcastQueue::Priority::urgent);
+  } else {
+    queue_.add(message.node, encode(message));
+  }
   member->incarnation = message.incarnation;
   member->state = message.node == message.from ? State::left : State::dead;
   member->changed = context_.now;

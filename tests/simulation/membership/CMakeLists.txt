@@ -12,6 +12,10 @@ endfunction()
 goakt_rotating_sweep(sim.membership.today --sweep 180)
 goakt_rotating_sweep(sim.membership.large --sweep 18 --large)
 
+# So many members leave at once that their messages do not fit into one packet.
+add_test(NAME sim.membership.mass-leave COMMAND test_sim_membership --seed 5288 --large)
+goakt_test_properties(sim.membership.mass-leave "" FALSE 300)
+
 goakt_planted_fault(confirmations-ignored gossip/membership.cc 24
   "!member->suspicion->confirm(message.from)" "true")
 goakt_planted_fault(refuted-with-same-incarnation gossip/membership.cc 1
