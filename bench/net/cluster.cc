@@ -3,6 +3,7 @@
 // confirmed.
 
 #include "bench/local/support.h"
+#include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/node/node.h"
@@ -77,20 +78,13 @@ class Cluster {
   // `store`: the value of cluster.store.
   explicit Cluster(const std::string& store) {
     if (store == "etcd") etcd_.emplace();
-    const std::string seed = std::to_string(free_port());
-    for (int i = 0; i < 3; ++i) {
-      const config::Settings::KeyValues flags = {
-          {"cluster.enabled", "true"},
-          {"cluster.store", store},
-          {"cluster.etcd.endpoints", etcd_ ? etcd_->endpoint() : ""},
-          {"cluster.discovery-port", i == 0 ? seed : std::to_string(free_port())},
-          {"cluster.peers-port", std::to_string(free_port())},
-          {"remoting.port", std::to_string(free_port())},
-          {"discovery.static.hosts", "127.0.0.1:" + seed},
-      };
-      nodes_.push_back(must(node::Node::create(must(config::Settings::load(flags, {})), {})));
-      must(nodes_.back()->start());
-    }
+    const config::Settings::KeyValues flags = {
+        {"cluster.store", store},
+        {"cluster.etcd.endpoints", etcd_ ? etcd_->endpoint() : ""},
+    };
+    const std::uint16_t seed = free_port();
+    for (int i = 0; i < 3; ++i)
+      nodes_.push_back(start_member(i == 0 ? seed : free_port(), seed, {}, flags));
   }
 
   ~Cluster() {

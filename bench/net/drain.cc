@@ -2,6 +2,7 @@
 // sender is an actor of the second one and uses names; every actor checks its sequence.
 
 #include "bench/local/support.h"
+#include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/node/node.h"
@@ -76,18 +77,9 @@ class Sender final : public Actor {
 };
 
 std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed) {
-  const config::Settings::KeyValues flags = {
-      {"cluster.enabled", "true"},
-      {"cluster.discovery-port", std::to_string(gossip_port)},
-      {"cluster.peers-port", std::to_string(free_port())},
-      {"remoting.port", std::to_string(free_port())},
-      {"discovery.static.hosts", "127.0.0.1:" + std::to_string(seed)},
-  };
   Kinds kinds;
   Plugin(kinds, "bench").actor<Receiver>("bench.receiver");
-  auto node = must(node::Node::create(must(config::Settings::load(flags, {})), std::move(kinds)));
-  must(node->start());
-  return node;
+  return start_member(gossip_port, seed, std::move(kinds));
 }
 
 double p99(std::vector<double> values) {

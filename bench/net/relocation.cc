@@ -2,6 +2,7 @@
 // That node is a process of its own; the two nodes on which the actors start again share this one.
 
 #include "bench/local/support.h"
+#include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
 #include "bench/net/second_process.h"
 #include "goakt/actor/spawn_all.h"
@@ -32,20 +33,9 @@ class Idle final : public Actor {
 };
 
 std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed) {
-  const config::Settings::KeyValues flags = {
-      {"cluster.enabled", "true"},
-      {"shutdown.drain", "false"},
-      {"cluster.discovery-port", std::to_string(gossip_port)},
-      {"cluster.peers-port", std::to_string(free_port())},
-      {"remoting.port", std::to_string(free_port())},
-      {"discovery.static.hosts", "127.0.0.1:" + std::to_string(seed)},
-  };
   Kinds kinds;
-  Plugin plugin(kinds, "bench");
-  plugin.actor<Idle>("bench.idle");
-  auto node = must(node::Node::create(must(config::Settings::load(flags, {})), std::move(kinds)));
-  must(node->start());
-  return node;
+  Plugin(kinds, "bench").actor<Idle>("bench.idle");
+  return start_member(gossip_port, seed, std::move(kinds), {{"shutdown.drain", "false"}});
 }
 
 char receive(int pipe) {
