@@ -157,9 +157,15 @@ function(goakt_build_id output)
   list(JOIN ARGN "\n" lines)
   file(CONFIGURE OUTPUT ${list} CONTENT "${lines}\n")
   string(REGEX REPLACE "[.].*" "" compiler ${CMAKE_CXX_COMPILER_VERSION})
+  # Only g++ can remove comments without expanding macros.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(GOAKT_GXX ${CMAKE_CXX_COMPILER})
+  else()
+    find_program(GOAKT_GXX g++ REQUIRED)
+  endif()
   add_custom_command(
     OUTPUT ${output}
-    COMMAND ${CMAKE_COMMAND} -DHEADERS=${list} -DOUTPUT=${output} -DCOMPILER=${CMAKE_CXX_COMPILER}
+    COMMAND ${CMAKE_COMMAND} -DHEADERS=${list} -DOUTPUT=${output} -DCOMPILER=${GOAKT_GXX}
             -DSALT=${PROJECT_VERSION_MAJOR}/${CMAKE_CXX_COMPILER_ID}-${compiler}/${GOAKT_SANITIZE}
             -P ${PROJECT_SOURCE_DIR}/cmake/build-id.cmake
     DEPENDS ${list} ${ARGN} ${PROJECT_SOURCE_DIR}/cmake/build-id.cmake
