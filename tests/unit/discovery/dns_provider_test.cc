@@ -44,9 +44,10 @@ class NameServer {
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     auto* const raw = reinterpret_cast<sockaddr*>(&address);
     socklen_t size = sizeof address;
-    REQUIRE(::bind(udp_, raw, size) == 0);
-    REQUIRE(::getsockname(udp_, raw, &size) == 0);
+    // TCP chooses the port, because closed connections of other tests still occupy many of them.
     REQUIRE(::bind(tcp_, raw, size) == 0);
+    REQUIRE(::getsockname(tcp_, raw, &size) == 0);
+    REQUIRE(::bind(udp_, raw, size) == 0);
     REQUIRE(::listen(tcp_, 8) == 0);
     REQUIRE(::pipe(end_.data()) == 0);
     thread_ = std::thread([this] { run(); });
