@@ -3,6 +3,7 @@
 
 A column whose path the node does not send shows "-" for ever, which no test with invented documents notices.
 """
+import contextlib
 import importlib.util
 import json
 import pathlib
@@ -10,10 +11,10 @@ import subprocess
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
-spec = importlib.util.spec_from_file_location("cluster", TESTS / "cluster" / "run.py")
-cluster = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(cluster)
-daemon = cluster.daemon
+spec = importlib.util.spec_from_file_location("datacenters", TESTS / "datacenters" / "run.py")
+datacenters = importlib.util.module_from_spec(spec)
+spec.loader.exec_module(datacenters)
+cluster, daemon = datacenters.clusters, datacenters.daemon
 
 # The commands whose output has the objects of each schema.
 SHOWN_BY = {
@@ -23,6 +24,7 @@ SHOWN_BY = {
     "Partition": [["cluster", "partitions"]],
     "DiscoveryProvider": [["discovery", "status"]],
     "Placement": [["placement", "get"]],
+    "Datacenter": [["dc", "list"]],
     "Kind": [["kind", "list"]],
     "Type": [["type", "list"], ["type", "show", "shop.Order"]],
     "Schedule": [["schedule", "list"]],
@@ -96,10 +98,15 @@ def topic(node):
         return {"Topic": found, "Publication": published}
 
 
+@contextlib.contextmanager
 def busy_node(folder):
     daemon.compile_proto(folder)
-    return cluster.Cluster(folder, 1, "--demo.kinds=true", "--cluster.roles=web", f"--plugins.proto-dir={folder}/proto",
-                           f"--admin.audit-file={folder}/audit.log").start(0)
+    with datacenters.NatsPlane(folder) as plane:
+        flags = ("--demo.kinds=true", "--cluster.roles=web", "--cluster.app-version=1.0",
+                 f"--plugins.proto-dir={folder}/proto", f"--admin.audit-file={folder}/audit.log",
+                 "--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.region=eu", "--datacenter.zone=a")
+        with cluster.Cluster(folder, 1, *flags, *plane.started().flags).start(0) as node:
+            yield node
 
 
 def make_objects(node):
@@ -113,6 +120,10 @@ def make_objects(node):
     node.ctl("bench", "tell", "--messages", "10", "-y")
     node.ctl("placement", "set", "--kind", "order", "--role", "web")
     node.ctl("placement", "pin", "a", "self")
+    datacenters.wait_for_state(node, "fra", "active")
+    node.ctl("dc", "drain", "fra", "-y", "--reason", "repairs")
+    datacenters.wait_for_state(node, "fra", "draining")
+    node.ctl("cordon", "self", "--reason", "new disk")
 
 
 def test_every_column_of_every_table_is_filled(folder):
