@@ -8,7 +8,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
-#include "goakt/cluster/core/relocation.h"
+#include "goakt/cluster/core/host.h"
 #include "goakt/cluster/core/uncertain_move.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
@@ -79,7 +79,7 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
       return unexpected(std::move(movable).error());
     }
     if (!kinds) return unexpected(kinds.error().clone());
-    if (!Relocation::Target{.node = {}, .kinds = *kinds}.can_run(actor.kind(), {}))
+    if (!Host{.status = {}, .kinds = *kinds}.can_run(actor.kind(), {}))
       return fail(ErrorCode::type_not_registered,
                   target_.peers_address() + " does not have the kind " + actor.kind());
     return actor;

@@ -8,6 +8,7 @@
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/cluster/shared_rules.h"
+#include "goakt/cluster/survey.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
@@ -112,36 +113,9 @@ std::vector<MemberStatus> PlacementService::others() const {
 }
 
 std::vector<Host> PlacementService::survey() const {
-  struct Question {
-    Host host;
-    std::future<Result<std::uint64_t>> load;
-    std::future<Result<std::vector<std::string>>> kinds;
-  };
-
   const auto cluster = this->cluster();
   if (!cluster) return {};
-  const std::vector<MemberInfo> members = described_members(cluster->membership);
-  const StoreUsers users = find_store_users(members);
-  std::vector<Question> questions;
-  for (const MemberInfo& member : members) {
-    const NodeMeta& node = *member.node;
-    Host host{
-        .status = states_->of(member), .roles = node.roles, .is_goaktd = node.goaktd.has_value()};
-    if (!host.is_active() || std::ranges::count(users.another, member.id) != 0 ||
-        std::ranges::count(users.none, member.id) != 0)
-      continue;
-    const remoting::Peer peer(cluster->client, node.host, node.remoting_port, kSurveyTimeout);
-    questions.push_back({std::move(host), peer.load(), peer.kinds()});
-  }
-  std::vector<Host> hosts;
-  for (auto& [host, load, kinds] : questions) {
-    host.actors = load.get().value_or(remoting::kCordonedLoad);
-    auto known = kinds.get();
-    if (!known || host.actors >= remoting::kCordonedLoad) continue;
-    host.kinds = *std::move(known);
-    hosts.push_back(std::move(host));
-  }
-  return hosts;
+  return survey_hosts(cluster->membership.members(), *states_, cluster->client, kSurveyTimeout);
 }
 
 Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {

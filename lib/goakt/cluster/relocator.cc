@@ -13,10 +13,11 @@
 #include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/cluster/go_records.h"
 #include "goakt/cluster/membership.h"
+#include "goakt/cluster/shared_rules.h"
+#include "goakt/cluster/survey.h"
 #include "goakt/net/connect.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
-#include "goakt/remoting/placement_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -242,34 +243,8 @@ Duration Relocator::look(const std::vector<MemberInfo>& members) {
   return std::min(kIdleInterval, next_full_look_ - now);
 }
 
-std::vector<Relocation::Target> Relocator::find_targets(
-    const std::vector<MemberInfo>& members) const {
-  const StoreUsers users = find_store_users(members);
-  const auto contains = [](const std::vector<std::string>& ids, const std::string& id) {
-    return std::find(ids.begin(), ids.end(), id) != ids.end();
-  };
-  std::vector<Relocation::Target> targets;
-  std::vector<std::future<Result<std::uint64_t>>> loads;
-  std::vector<std::future<Result<std::vector<std::string>>>> kinds;
-  for (const MemberInfo& member : members) {
-    if (!member.is_present() || !member.node || contains(users.another, member.id) ||
-        contains(users.none, member.id))
-      continue;
-    targets.push_back({member.node->remoting_address(), member.node->roles});
-    const auto peer = peer_of(*options_.client, targets.back().node, kQuestionTimeout);
-    loads.push_back(peer.load());
-    kinds.push_back(peer.kinds());
-  }
-  std::vector<Relocation::Target> responding;
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const auto load = loads[i].get();
-    auto known = kinds[i].get();
-    if (!load || !known || *load >= remoting::kCordonedLoad) continue;
-    targets[i].actors = *load;
-    targets[i].kinds = *std::move(known);
-    responding.push_back(std::move(targets[i]));
-  }
-  return responding;
+std::vector<Host> Relocator::find_targets(const std::vector<MemberInfo>& members) const {
+  return survey_hosts(members, *options_.states, *options_.client, kQuestionTimeout);
 }
 
 std::vector<Relocation::Failure> Relocator::start_on_go_node(const Relocation::Batch& batch) const {
@@ -302,7 +277,8 @@ bool Relocator::start_missing(const std::vector<MemberInfo>& members) {
   using Failures = std::vector<remoting::Peer::NotRelocated>;
   auto targets = find_targets(members);
   if (targets.empty()) return false;
-  const auto batches = relocation_.next(std::move(targets), SystemClock::instance().now());
+  const auto batches = relocation_.next(std::move(targets), *options_.rules->cached(),
+                                        SystemClock::instance().now());
   // Empty for the nodes of GoAkt.
   std::vector<std::future<Result<Failures>>> answers(batches.size());
   for (std::size_t i = 0; i < batches.size(); ++i)
@@ -360,15 +336,14 @@ void Relocator::hand_over_singletons() {
   if (singletons.empty()) return;
   const std::vector<MemberInfo> members = options_.membership->members();
   const std::string self = options_.membership->id();
-  std::vector<Relocation::Target> targets = find_targets(members);
-  std::erase_if(targets, [&](const auto& target) {
-    return member_id(members, target.node) == self || !is_goaktd(members, target.node);
-  });
+  std::vector<Host> targets = find_targets(members);
+  std::erase_if(targets,
+                [&](const auto& target) { return target.id() == self || !target.is_goaktd; });
   for (const Pid& actor : singletons) {
     const auto host = std::find_if(targets.begin(), targets.end(), [&](const auto& target) {
       return target.can_run(actor.kind(), RemoteAccess::role_of(actor));
     });
-    if (host != targets.end()) hand_over(actor, host->node, member_id(members, host->node));
+    if (host != targets.end()) hand_over(actor, host->status.remoting, host->id());
   }
 }
 

@@ -31,6 +31,8 @@ namespace goakt::cluster {
 
 class ActorDirectory;
 class Membership;
+class MemberStates;
+class SharedRules;
 struct MemberInfo;
 
 struct RelocatorOptions {
@@ -42,6 +44,8 @@ struct RelocatorOptions {
   // certainly ended, or its session has expired.
   bool trusts_gossip = false;
   std::shared_ptr<ActorDirectory> directory;
+  std::shared_ptr<const MemberStates> states;
+  std::shared_ptr<const SharedRules> rules;
   // Has what GoAkt nodes have sent before they left.
   std::shared_ptr<DepartedGoNodes> departed_go_nodes;
   Logger log = {};
@@ -101,7 +105,7 @@ class GOAKT_API Relocator {
   bool refuses_connections(const std::string& node) const;
   // Returns false if no member can start actors now.
   bool start_missing(const std::vector<MemberInfo>& members);
-  std::vector<Relocation::Target> find_targets(const std::vector<MemberInfo>& members) const;
+  std::vector<Host> find_targets(const std::vector<MemberInfo>& members) const;
   void hand_over(const Pid& actor, const std::string& target, const std::string& id);
   // Lets a GoAkt node start the actors. Returns those that it could not start.
   std::vector<Relocation::Failure> start_on_go_node(const Relocation::Batch& batch) const;

@@ -307,12 +307,12 @@ Status Node::join() {
                     return is_on && kinds_.find(kind) != nullptr;
                   }));
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
-    start_relocator();
   }
   cluster::ActorPlacer::Cluster places{cluster_, remoting_->shared_client(), nullptr};
   if (names_) {
     maintenance_ = std::make_unique<Maintenance>(*this, *placement_, names_->store(),
                                                  options_.log.named("cluster"), options_.on_leave);
+    start_relocator();
     places.store = names_->store();
     places.states = placement_->states();
     places.rules = maintenance_->rules();
@@ -345,6 +345,8 @@ void Node::start_relocator() {
   options.store = names_->store();
   options.trusts_gossip = store_->map != nullptr;
   options.directory = names_->directory();
+  options.states = placement_->states();
+  options.rules = maintenance_->rules();
   options.departed_go_nodes = departed_go_nodes_;
   options.log = options_.log.named("cluster");
   options.on_event = [this](std::string_view type, std::string subject, std::string text) {

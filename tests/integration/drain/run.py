@@ -155,6 +155,18 @@ def test_cordons_and_rules_decide_where_actors_start(folder):
         first.ctl("drain", "self", "--to", "nowhere", "-y", code=3)
 
 
+def test_rules_decide_where_actors_continue_after_a_crash(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        names = set(spawn(third, "n", 6))
+        first.ctl("placement", "set", "--kind", "demo.counter", "--exclude", ids[0])
+        first.ctl("placement", "pin", "n3", ids[0])
+        third.process.kill()
+        eventually("the relocation", lambda: actors(first) | actors(second) == names, CRASH_DETECTION)
+        equal("on the excluded node", actors(first), {"n3"})
+
+
 def check_moves_under_load(cluster, ids):
     with three_nodes(cluster) as (first, second, third):
         settle(first, second, third)

@@ -227,11 +227,12 @@ void Node::end_sessions(const Entries& sessions) {
 
 void Node::relocate(const Entries& records, const Entries& sessions) {
   const TimePoint now = clock_.now();
-  std::vector<cluster::Relocation::Target> targets;
+  std::vector<cluster::Host> targets;
   for (const MachineId id : members())
-    targets.push_back({map::address_of(id), {has_role(id) ? "role" : "other"}, {"kind"}});
+    targets.push_back(
+        {{.remoting = map::address_of(id)}, {has_role(id) ? "role" : "other"}, {"kind"}});
   relocation_.update(records, sessions, present_nodes(), now);
-  for (const auto& batch : relocation_.next(std::move(targets), now)) {
+  for (const auto& batch : relocation_.next(std::move(targets), {}, now)) {
     for (const std::string& name : batch.names)
       member_.gossip().send_reliably(now, map::machine_at(batch.target),
                                      std::string(kStartRequest) + name, [] {});

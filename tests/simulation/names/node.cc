@@ -83,13 +83,13 @@ void Node::resolve(const std::string& name, std::function<void(Result<Address>)>
 void Node::relocate(std::function<void(MachineId target, const std::string& name)> start) {
   std::map<std::string, MachineId> members;
   std::vector<std::string> present;
-  std::vector<goakt::cluster::Relocation::Target> targets;
+  std::vector<goakt::cluster::Host> targets;
   auto ids = options_.members();
   ids.push_back(id_);
   for (const MachineId id : ids) {
     present.push_back(host_port_of(membership::name_of(id)));
     members[present.back()] = id;
-    targets.push_back({.node = present.back(), .kinds = {"kind"}});
+    targets.push_back({.status = {.remoting = present.back()}, .kinds = {"kind"}});
   }
   store_.list(std::string(goakt::cluster::kActorPrefix), [=, this](auto listed) {
     if (!listed) return;
@@ -98,7 +98,7 @@ void Node::relocate(std::function<void(MachineId target, const std::string& name
                   if (!sessions) return;
                   const TimePoint now = clock_.now();
                   relocation_.update(records, *sessions, present, now);
-                  for (const auto& batch : relocation_.next(targets, now)) {
+                  for (const auto& batch : relocation_.next(targets, {}, now)) {
                     for (const auto& name : batch.names) start(members.at(batch.target), name);
                     relocation_.finish(batch, {}, now);
                   }

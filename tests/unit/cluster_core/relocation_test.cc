@@ -45,7 +45,7 @@ struct Cluster {
 
   // Returns the actors by the member that should start them.
   std::map<std::string, std::vector<std::string>> next() {
-    batches = relocation.next(targets, now);
+    batches = relocation.next(targets, rules, now);
     std::map<std::string, std::vector<std::string>> chosen;
     for (const auto& batch : batches)
       chosen[batch.target].insert(chosen[batch.target].end(), batch.names.begin(),
@@ -59,7 +59,8 @@ struct Cluster {
   std::vector<StoreEntry> records;
   std::vector<NodeSession> sessions = {kHere};
   std::vector<std::string> present = {kHere.node};
-  std::vector<Relocation::Target> targets = {{"a", {}, {"order"}, 0}, {"b", {"gpu"}, {"order"}, 0}};
+  PlacementRules rules;
+  std::vector<Host> targets = {{{"A", "a"}, {}, {"order"}, 0}, {{"B", "b"}, {"gpu"}, {"order"}, 0}};
   std::vector<Relocation::Batch> batches;
 };
 
@@ -176,7 +177,7 @@ TEST_CASE("a failure is reported by name, and tried again later") {
   CHECK_FALSE(cluster.relocation.is_busy());
 
   // A node with the kind joins.
-  cluster.targets.push_back({"c", {}, {"unknown"}});
+  cluster.targets.push_back({{"C", "c"}, {}, {"unknown"}});
   CHECK(cluster.next().empty());
   cluster.now += 1min;
   CHECK(cluster.relocation.is_due(cluster.now));
@@ -209,6 +210,43 @@ TEST_CASE("what another leader has started is done") {
   CHECK(cluster.update().empty());
   CHECK_FALSE(cluster.relocation.is_busy());
   CHECK(cluster.next().empty());
+}
+
+TEST_CASE("relocation follows pins, policies, weights and versions") {
+  Cluster cluster;
+  cluster.targets[1].actors = 5;
+  SUBCASE("a pin, which overrides the policy") {
+    cluster.rules.pins["x"] = "B";
+    cluster.rules.policies["order"].exclude = {"B"};
+  }
+  SUBCASE("an exclusion") {
+    cluster.rules.policies["order"].exclude = {"A"};
+  }
+  SUBCASE("the role of a policy") {
+    cluster.rules.policies["default"].role = "gpu";
+  }
+  SUBCASE("a weight") {
+    cluster.targets[1].status.weight = 1'000;
+  }
+  SUBCASE("a version") {
+    cluster.targets[0].status.app_version = "1.9";
+    cluster.targets[1].status.app_version = "1.10";
+  }
+  cluster.add("x");
+  cluster.update();
+  CHECK(cluster.next() == Chosen{{"b", {"x"}}});
+}
+
+TEST_CASE("an actor is relocated against the rules if no other member starts it") {
+  Cluster cluster;
+  cluster.rules.pins["x"] = "gone";
+  cluster.rules.policies["order"].exclude = {"A"};
+  cluster.add("x");
+  cluster.update();
+  REQUIRE(cluster.next() == Chosen{{"b", {"x"}}});
+  cluster.relocation.finish(cluster.batches[0], {{"x", "no room"}}, cluster.now);
+  cluster.now += 1s;
+  CHECK(cluster.next() == Chosen{{"a", {"x"}}});
 }
 
 TEST_CASE("a singleton goes to the oldest member that can run it") {

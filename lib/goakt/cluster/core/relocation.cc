@@ -1,8 +1,6 @@
 #include "goakt/cluster/core/relocation.h"
 
-#include "goakt/base/type_names.h"
 #include "goakt/cluster/core/node_lease.h"
-#include "goakt/cluster/core/node_meta.h"
 
 #include <algorithm>
 #include <chrono>
@@ -49,6 +47,14 @@ class Sessions {
   std::unordered_set<std::string> processes_;
   std::unordered_set<std::string> nodes_;
 };
+
+// Keeps the hosts that the rules prefer, and at least one.
+void keep_preferred(std::vector<Host*>& hosts, std::string_view pin,
+                    const PlacementPolicy* policy) {
+  if (!pin.empty()) prefer(hosts, [&](const Host* host) { return host->id() == pin; });
+  prefer(hosts, [&](const Host* host) { return host->is_allowed_by(policy); });
+  remove_outdated(hosts, [](const Host* host) { return host->status.app_version; });
+}
 
 }  // namespace
 
@@ -107,20 +113,15 @@ bool Relocation::is_due(TimePoint now) const {
                      [&](const auto& item) { return item.second.next <= now; });
 }
 
-bool Relocation::Target::can_run(const std::string& kind, const std::string& role) const {
-  return has_role(roles, role) &&
-         std::any_of(kinds.begin(), kinds.end(),
-                     [&](const std::string& known) { return names::is_same_type(known, kind); });
-}
-
-std::vector<Relocation::Batch> Relocation::next(std::vector<Target> targets, TimePoint now) {
+std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
+                                                const PlacementRules& rules, TimePoint now) {
   std::map<std::tuple<std::string, std::string, std::size_t>, Batch> batches;
   std::map<std::string, std::size_t> sizes;
   std::vector<Failure> impossible;
   for (auto& [name, actor] : missing_) {
     if (actor.next > now) continue;
-    std::vector<Target*> able;
-    for (Target& target : targets)
+    std::vector<Host*> able;
+    for (Host& target : targets)
       if (target.can_run(actor.record.kind, actor.record.role.value_or("")))
         able.push_back(&target);
     if (able.empty()) {
@@ -129,23 +130,23 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Target> targets, Tim
                                       (role.empty() ? "" : " and the role " + role)});
       continue;
     }
-    const auto has_refused = [&](const Target* t) { return actor.refused_by.contains(t->node); };
+    const auto has_refused = [&](const Host* t) {
+      return actor.refused_by.contains(t->status.remoting);
+    };
     if (std::all_of(able.begin(), able.end(), has_refused)) actor.refused_by.clear();
     std::erase_if(able, has_refused);
-    std::erase_if(able,
-                  [&](const Target* t) { return sizes[t->node] == kParallelBatches * kMaxBatch; });
+    if (!actor.record.is_singleton)
+      keep_preferred(able, rules.pin_of(name), rules.policy_of(actor.record.kind));
+    std::erase_if(able, [&](const Host* t) {
+      return sizes[t->status.remoting] == kParallelBatches * kMaxBatch;
+    });
     if (able.empty()) continue;  // in the next round
-    const auto best =
-        actor.record.is_singleton
-            ? able.begin()
-            : std::min_element(able.begin(), able.end(), [](const Target* a, const Target* b) {
-                return a->actors < b->actors;
-              });
-    Target& target = **best;
+    const auto load = [](const Host* host) { return host->load_with(host->actors + 1); };
+    Host& target = *(actor.record.is_singleton ? able.front() : std::ranges::min(able, {}, load));
     ++target.actors;
-    const std::size_t number = sizes[target.node]++ / kMaxBatch;
-    Batch& batch = batches[{target.node, actor.record.owner.node, number}];
-    batch.target = target.node;
+    const std::size_t number = sizes[target.status.remoting]++ / kMaxBatch;
+    Batch& batch = batches[{target.status.remoting, actor.record.owner.node, number}];
+    batch.target = target.status.remoting;
     batch.departed = actor.record.owner.node;
     batch.names.push_back(name);
     batch.records.push_back(actor.value);

@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/core/actor_record.h"
+#include "goakt/cluster/core/host.h"
 #include "goakt/cluster/core/store.h"
 
 #include <cstddef>
@@ -39,19 +40,9 @@ class GOAKT_API Relocation {
   // moment.
   static constexpr Duration kPatience = std::chrono::seconds(5);
 
-  // A member that can run actors.
-  struct Target {
-    std::string node;  // HOST:PORT of remoting
-    std::vector<std::string> roles = {};
-    std::vector<std::string> kinds = {};  // in lower case
-    std::uint64_t actors = 0;             // that it runs
-
-    GOAKT_API bool can_run(const std::string& kind, const std::string& role) const;
-  };
-
   // A request to a member: start these actors.
   struct Batch {
-    std::string target;
+    std::string target;    // HOST:PORT of remoting
     std::string departed;  // the node that ran them
     std::vector<std::string> names;
     std::vector<std::string> records;  // encoded
@@ -82,9 +73,10 @@ class GOAKT_API Relocation {
   // Returns true if actors can be started now, or an attempt is due.
   bool is_due(TimePoint now) const;
   // Chooses the members that start actors now: of those that have the role and the kind, the one
-  // with the fewest actors or, for a singleton, the first one. `targets` begin with the oldest
-  // member.
-  std::vector<Batch> next(std::vector<Target> targets, TimePoint now);
+  // with the lowest load or, for a singleton, the first one. `targets` begin with the oldest
+  // member. The rules are preferences here: an actor runs on an excluded member if no other one
+  // starts it.
+  std::vector<Batch> next(std::vector<Host> targets, const PlacementRules& rules, TimePoint now);
   // The request has been answered. `failures` are the actors that were not started.
   void finish(const Batch& batch, const std::vector<Failure>& failures, TimePoint now);
   // Returns the nodes whose actors have been dealt with since the last call.
