@@ -33,18 +33,20 @@ def cluster(folder, leader, *flags):
     """A cluster of a goaktd and a Go node. The older one is the leader."""
     ours, peers, remoting, theirs = free_ports(4)
     seed = f"127.0.0.1:{theirs if leader == 'go' else ours}"
-    node = Node(folder, "--system.name=mixed", f"--plugins.load={daemon.PLUGIN}", "--cluster.enabled=true",
-                f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}",
-                f"--remoting.port={remoting}", *flags)
+    flags = ("--system.name=mixed", f"--plugins.load={daemon.PLUGIN}", "--cluster.enabled=true",
+             f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}",
+             f"--remoting.port={remoting}", *flags)
     with contextlib.ExitStack() as stack:
         if leader == "go":
             go = stack.enter_context(GoMember(seed, theirs))
-            stack.enter_context(node).ready()
+            node = stack.enter_context(Node(folder, *flags)).ready()
         else:
-            stack.enter_context(node).ready()
+            node = stack.enter_context(Node(folder, *flags)).ready()
             go = stack.enter_context(GoMember(seed, theirs))
         node.said("member joined")
         eventually("both are healthy", lambda: len(json.loads(node.ctl("members", "-o", "json"))["items"]) == 2)
+        [oldest] = [one for one in json.loads(node.ctl("members", "-o", "json"))["items"] if one.get("leader")]
+        equal("goaktd leads", oldest["id"] == f"127.0.0.1:{peers}", leader != "go")
         yield node, go
 
 
