@@ -9,7 +9,7 @@ goakt_test_properties(sim.names.relocation "" FALSE 600)
 
 goakt_planted_fault(never-suspended cluster/core/node_lease.cc 1
   "now >= held_until_" "false")
-goakt_planted_fault(lease-begins-with-response cluster/core/node_lease.cc 2485
+goakt_planted_fault(lease-begins-with-response cluster/core/node_lease.cc 231
   "since + options_.ttl * 4 / 5" "clock_.now() + options_.ttl * 4 / 5")
 goakt_planted_fault(suspended-too-late cluster/core/node_lease.cc 1
   "options_.ttl * 4 / 5" "options_.ttl * 2")
@@ -25,13 +25,13 @@ goakt_planted_fault(late-claims-kept cluster/core/registry.cc 1
   "++search->second.reads == kSearches" "true")
 goakt_planted_fault(removal-ignored cluster/core/registry_lookups.cc 1
   "found->version < change.entry.version" "false")
-goakt_planted_fault(removal-during-lookup-ignored cluster/core/registry_lookups.cc 1111
+goakt_planted_fault(removal-during-lookup-ignored cluster/core/registry_lookups.cc 1335
   "lookup.mapped().changed > found->version" "false")
 goakt_planted_fault(cached-for-ever cluster/core/registry_lookups.cc 1
   "clock_.now() - read_at < kMaxCacheAge" "true")
 goakt_planted_fault(new-store-opened-too-early cluster/core/registry_recovery.cc 1
   "clock_.now() - *new_since_ >= options_.ttl" "true")
-goakt_planted_fault(resumed-in-new-store cluster/core/registry_recovery.cc 1679
+goakt_planted_fault(resumed-in-new-store cluster/core/registry_recovery.cc 642
   "new_since_ && clock_.now() < safe_until_" "new_since_.has_value()")
 goakt_planted_fault(missing-in-new-store cluster/core/registry_lookups.cc 1
   "lookup.session != *session" "false")
