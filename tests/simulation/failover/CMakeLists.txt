@@ -24,7 +24,7 @@ goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 11
 goakt_planted_fault(failed-relocation-removes-record cluster/core/registry.cc 14
   "state.phase == Phase::claiming && state.is_relocated" "false")
 goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
-  "actor.record.is_singleton" "(std::reverse(able.begin(), able.end()), true)")
+  "able.front()" "able.back()")
 goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
 
