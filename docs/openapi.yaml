@@ -248,7 +248,7 @@ paths:
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/watch"}
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/OperationList"}}}}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/operations/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: getOperation, x-role: viewer, summary: One operation, responses: {"200": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/operations/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: getOperation, x-role: viewer, summary: One operation, description: "If the node of a running drain, move or rebalance has failed, this node takes the operation over and reports its result.", responses: {"200": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/operations/{id}/cancel: {parameters: [{$ref: "#/components/parameters/id"}], post: {tags: [operation], operationId: cancelOperation, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Cancels an operation; 409 if it has finished, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/operations/{id}/stream: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: streamOperation, x-role: viewer, summary: "The operation after each change, at most five times a second; ends with the operation", parameters: [{$ref: "#/components/parameters/maxAge"}], responses: {"200": {description: documents, content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/Operation"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/operations/{id}/failures: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: listFailures, x-role: viewer, summary: All failed items of an operation, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/page"}], responses: {"200": {description: page, content: {application/json: {schema: {$ref: "#/components/schemas/FailureList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -966,5 +966,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object}
+        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

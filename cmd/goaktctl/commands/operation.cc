@@ -68,7 +68,8 @@ int show_operation(Session& session, const std::string& id) {
 
 int watch_operation(Session& session, const std::string& id) {
   int exit = Exit::ok;
-  auto operation = session.get(operation_target(id), exit);
+  auto operation =
+      poll_operation(session, plain_id("op", id), std::chrono::steady_clock::now(), exit);
   if (!operation) return exit;
   exit = await_operation(session, *operation);
   session.out().object(schema_of("op"), *operation);

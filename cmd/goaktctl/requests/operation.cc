@@ -17,6 +17,14 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t kFailuresShown = 10;
+constexpr std::chrono::seconds kTakeoverTimeout{60};
+constexpr std::chrono::milliseconds kTakeoverPollInterval{500};
+
+bool is_owner_unreachable(const goakt::admin::CallFailure& failure) {
+  return failure.status != 0 &&
+         (failure.code == "node-unreachable" || failure.code == "node-timeout" ||
+          failure.code == "cluster-unavailable");
+}
 
 // "node.drain running  moving-actors  ██████░░░░  2 710/4 402  61%  1 220/s  eta 2s  failed 3"
 std::string progress_line(const Document& operation) {
@@ -66,6 +74,19 @@ int exit_of_operation(const Document& operation) {
   return state == "partial" ? Exit::partial : Exit::impossible;
 }
 
+std::optional<Document> poll_operation(Session& session, std::string_view id,
+                                       Clock::time_point begin, int& exit) {
+  Clock::time_point deadline = Clock::now() + kTakeoverTimeout;
+  if (const auto limit = session.settings().duration("wait-timeout"); limit.count() > 0)
+    deadline = std::min<Clock::time_point>(deadline, begin + limit);
+  for (;;) {
+    auto response = session.client().get(session.with_node(item_target("/v1/operations", id)));
+    if (response || !is_owner_unreachable(response.error()) || Clock::now() >= deadline)
+      return session.document(std::move(response), exit);
+    std::this_thread::sleep_for(kTakeoverPollInterval);
+  }
+}
+
 int await_operation(Session& session, Document& operation) {
   const std::string id = operation.text("id");
   const std::string watch_command = "goaktctl op watch " + id;
@@ -89,7 +110,7 @@ int await_operation(Session& session, Document& operation) {
     std::this_thread::sleep_for(pause);
     pause = std::min(pause * 2, std::chrono::milliseconds(500));
     int exit = Exit::ok;
-    auto next = session.get(item_target("/v1/operations", id), exit);
+    auto next = poll_operation(session, id, begin, exit);
     if (!next) return exit;
     operation = std::move(*next);
   }

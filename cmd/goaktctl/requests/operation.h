@@ -2,6 +2,8 @@
 
 #include "session.h"
 
+#include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,6 +21,12 @@ int exit_of_operation(const Document& operation);
 int start_operation(Session& session, std::string_view target, const Document& body);
 // The same for an operation that has just been started.
 int follow_operation(Session& session, Document operation);
+
+// Requests an operation in order to wait for it. While the endpoint responds but cannot reach the
+// node of the operation, repeats the request for up to a minute and not beyond --wait-timeout after
+// `begin`: the endpoint takes the operation over when it has detected a failure. See Session::get.
+std::optional<Document> poll_operation(Session& session, std::string_view id,
+                                       std::chrono::steady_clock::time_point begin, int& exit);
 
 // Shows the progress of an operation and waits until it has finished, at most --wait-timeout.
 // Updates `operation` and returns the exit code.

@@ -49,6 +49,13 @@ Result<std::vector<StoreEntry>> read_actor_entries(Store& store, const std::stri
   return entry ? std::vector{*entry} : std::vector<StoreEntry>();
 }
 
+// Returns true if the current process of the member is the owner. GoAkt (Go) writes no birthdate.
+bool is_record_owner(const MemberInfo& member, const NodeSession& owner) {
+  if (member.node->remoting_address() != owner.node) return false;
+  return owner.birthdate == 0 || (owner.number != NodeSession::kNone &&
+                                  WallTime(Duration(owner.birthdate)) == member.birthdate);
+}
+
 // Moves an actor of a GoAkt (Go) node, which has no request for that.
 Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
                       const PlacementService::Cluster& cluster) {
@@ -99,6 +106,11 @@ std::shared_ptr<const PlacementService::Cluster> PlacementService::cluster() con
   return cluster_;
 }
 
+std::shared_ptr<Store> PlacementService::store() const {
+  const auto cluster = this->cluster();
+  return cluster ? std::shared_ptr<Store>(cluster, &cluster->store) : nullptr;
+}
+
 void PlacementService::announce() {
   if (const auto cluster = this->cluster())
     states_->announce(cluster->membership.members(), cluster->client);
@@ -138,6 +150,25 @@ Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string
                       .is_singleton = record->is_singleton});
   }
   return actors;
+}
+
+Result<std::map<std::string, std::string>> PlacementService::locate_actors() const {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, {}));
+  const std::vector<MemberInfo> members = described_members(cluster->membership);
+  std::map<std::string, std::string> places;
+  for (const StoreEntry& entry : entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (!record) continue;
+    const auto host = std::ranges::find_if(
+        members, [&](const MemberInfo& member) { return is_record_owner(member, record->owner); });
+    if (host != members.end())
+      places.emplace(record->address.name(), host->id);
+    else if (record->relocatable)
+      places.emplace(record->address.name(), "");
+  }
+  return places;
 }
 
 Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace) {

@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <future>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -46,6 +47,9 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
 
   const std::shared_ptr<MemberStates>& states() const { return states_; }
 
+  // Returns null unless the service is open. close() waits until the result has been released.
+  std::shared_ptr<Store> store() const;
+
   // See MemberStates::announce.
   void announce();
   // Returns the statuses of the other members that are present.
@@ -57,6 +61,9 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   // Returns the actors of all present members according to the store; with a name, only that one.
   // Blocks. Errors: those of the store.
   [[nodiscard]] Result<std::vector<PlacedActor>> find_actors(const std::string& name = {}) const;
+  // Returns the id of the member that runs each actor, by name. The id is empty if the actor waits
+  // for its relocation. Blocks. Errors: those of the store.
+  [[nodiscard]] Result<std::map<std::string, std::string>> locate_actors() const;
   // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
   // stopped and started, which loses their waiting messages. Blocks.
   std::vector<Status> move(const MoveBatch& batch, Duration grace);

@@ -4,17 +4,17 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/core/move_progress.h"
+#include "goakt/node/operations.h"
 
 #include <cstddef>
 #include <functional>
+#include <string>
 
 namespace goakt::cluster {
 class PlacementService;
 }
 
 namespace goakt::node {
-
-class Operation;
 
 struct MoveLimits {
   // The number of actors that move, and therefore pause, at the same time.
@@ -40,5 +40,13 @@ struct MoveWork {
 // request_timeout at the deadline, and those of the functions of `work`.
 [[nodiscard]] GOAKT_API Status run_moves(Operation& operation, cluster::PlacementService& placement,
                                          const MoveWork& work);
+
+// Takes over a drain, a rebalance or a move whose process has failed. The new operation has the
+// same id and moves nothing: it waits for the relocation, reports what has become of each actor,
+// and fails. Returns null if there is no such operation. Blocks. Errors: those of the store and of
+// Operations::start.
+[[nodiscard]] GOAKT_API Result<OperationPtr> recover_moves(const std::string& id,
+                                                           Operations& operations,
+                                                           cluster::PlacementService& placement);
 
 }  // namespace goakt::node

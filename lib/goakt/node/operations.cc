@@ -162,7 +162,7 @@ void Operations::drain() {
 
 Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
   auto operation = std::make_shared<Operation>();
-  operation->id_ = "op-" + owner_tag_ + "-" + make_ulid();
+  operation->id_ = request.id.empty() ? "op-" + owner_tag_ + "-" + make_ulid() : request.id;
   operation->update([&](Operation::State& state) {
     OperationStatus& status = state.status;
     status.id = operation->id_;
@@ -176,6 +176,8 @@ Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
   {
     MutexLock lock(mutex_);
     if (stopping_) return fail(ErrorCode::system_shutting_down);
+    if (const auto same = std::ranges::find(kept_, request.id, &Operation::id); same != kept_.end())
+      return *same;
     if (queue_.size() >= kMaxQueued)
       return fail(ErrorCode::mailbox_full, "too many operations are queued");
     forget_old();

@@ -144,6 +144,8 @@ struct OperationRequest {
   std::string by;
   std::string request_id;
   std::optional<std::chrono::milliseconds> deadline = {};
+  // Set only to take over the operation of a process that has failed.
+  std::string id = {};
 };
 
 // The long-running work of a node, for example benchmarks: see Operation. Each operation runs on a
@@ -176,7 +178,7 @@ class GOAKT_API Operations {
   using Work = std::function<Status(Operation&)>;
 
   // Queues the operation and returns at once. Errors: mailbox_full if too many are queued,
-  // system_shutting_down.
+  // system_shutting_down. If an operation with `request.id` exists, returns that one instead.
   [[nodiscard]] Result<OperationPtr> start(OperationRequest request, Work work);
   // Null if there is no such operation, or no longer.
   OperationPtr find(std::string_view id) const;

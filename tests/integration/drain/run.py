@@ -282,12 +282,41 @@ def test_drains_at_once_leave_a_member_and_a_failed_source_loses_no_actor(folder
 
         names = {*spawn(third, "a", 2), "busy", *spawn(third, "n", 4)}
         spawn_busy(third, "busy")
+        spawn(third, "bound", 1, relocatable=False)
         first.ctl("cordon", "self")
         drain = first.ctl("drain", ids[2], "--concurrency", "1", "--actor-grace", "5m", "--detach", "-y").strip()
         first.ctl("wait", f"op/{drain}", "--for", "progress.done=2")
         third.process.kill()
-        eventually("relocation to the active node", lambda: actors(second) == names, CRASH_DETECTION)
-        contains("operation", first.ctl("op", "get", drain, code=6), f"has ended with its node {ids[2]}")
+        result = document(first, "op", "wait", drain, code=9)
+        contains("problem", result["problem"]["detail"], f"{ids[2]} has failed during the operation")
+        equal("outcomes", outcomes(result), {**dict.fromkeys(names, "restarted"), "a0": "moved", "a1": "moved", "bound0": "lost"})
+        equal("places", {each["name"] for each in result["result"]["actors"] if each.get("to") == ids[1]}, names)
+        eventually("relocation to the active node", lambda: actors(second) == names)
+
+
+def test_a_move_and_a_restarted_node_report_the_actors_of_a_failed_source(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        spawn(first, "early", 1)
+        finished = document(third, "actor", "move", "early0", "--to", ids[1])["id"]
+        names = {"busy", *spawn(third, "n", 260)}  # more than one entry of the journal holds
+        spawn_busy(third, "busy")
+        drain = first.ctl("drain", ids[2], "--concurrency", "1", "--actor-grace", "5m", "--detach", "-y").strip()
+        first.ctl("wait", f"op/{drain}", "--for", "progress.total>0")
+        third.process.kill()
+        third.process.wait()
+        with cluster.start(2) as again:
+            again.said("goaktd ready", times=2)
+            equal("drain", outcomes(document(again, "op", "wait", drain, code=9)), dict.fromkeys(names, "restarted"))
+            again.ctl("op", "wait", finished, code=3)
+
+            settle(first, second, again)
+            spawn_busy(again, "slow")
+            move = post(first, "/v1/actors/slow/move", {"graceMs": 300_000})[1]["id"]
+            first.ctl("wait", f"op/{move}", "--for", "progress.total>0")
+            again.process.kill()
+            equal("move", outcomes(document(first, "op", "wait", move, code=9)), {"slow": "restarted"})
 
 
 def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folder):

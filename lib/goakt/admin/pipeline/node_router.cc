@@ -60,13 +60,13 @@ std::string named_actor(const Request& request) {
   return name.substr(0, name.find('/'));
 }
 
-// Returns the other member that has the operation of the request, as its id says.
+// Returns the other member that has the operation of the request, as its id says, if it is present.
 std::optional<cluster::MemberInfo> find_operation_owner(const Request& request, node::Node& node) {
   constexpr std::string_view kOperations = "/v1/operations/op-";
   if (!request.path.starts_with(kOperations) || request.role == Role::none) return std::nullopt;
   const std::string_view id = std::string_view(request.path).substr(kOperations.size());
   for (cluster::MemberInfo& member : known_members(node))
-    if (!member.self && member.node &&
+    if (!member.self && member.is_present() && member.node &&
         id.starts_with(node::Operations::member_tag(member.node->remoting_address())))
       return std::move(member);
   return std::nullopt;
@@ -123,14 +123,8 @@ tl::expected<const Router*, ProblemDetails> NodeRouter::route(Request& request) 
   }
   const std::string name = named_node(request);
   auto address = find_peer(name, node_);
-  if (const auto owner = find_operation_owner(request, node_)) {
-    if (!owner->is_present())
-      return problem(ProblemDetails(Problem::node_unreachable,
-                                    "the operation has ended with its node " + owner->id)
-                         .with_hint("the actors that remained there are relocated: goaktctl events "
-                                    "--nodes all --type actor.relocated"));
+  if (const auto owner = find_operation_owner(request, node_))
     address = owner->node->remoting_address();
-  }
   if (name.empty() && !address && !is_leaving(node_)) {
     auto elsewhere = route_to_datacenter(request, node_);
     if (!elsewhere) return problem(std::move(elsewhere).error());

@@ -4,6 +4,8 @@
 #include "goakt/admin/api/operation_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/node/maintenance.h"
+#include "goakt/node/move_operation.h"
 #include "goakt/node/node.h"
 
 #include <thread>
@@ -152,18 +154,29 @@ HandlerResult result(const OperationPtr& operation) {
   return response;
 }
 
+// Returns an operation of this node, or takes over that of a process that has failed.
+tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request,
+                                                          node::Node& node) {
+  const std::string id(request.param("id"));
+  if (OperationPtr own = node.operations().find(id)) return own;
+  ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
+  if (node.maintenance() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
+  const auto recovered =
+      node::recover_moves(id, node.operations(), node.maintenance()->placement());
+  if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().message());
+  if (*recovered) return *recovered;
+  return problem(
+      std::move(unknown).with_hint("finished operations are kept only while their node runs"));
+}
+
 }  // namespace
 
 void add_operation_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto not_found = [](const Request& request) {
-    return problem(Problem::operation_not_found,
-                   "no operation \"" + std::string(request.param("id")) + "\" is known");
-  };
-  const auto on = [&node, not_found](auto act) -> Handler {
-    return [&node, not_found, act](const Request& request) -> HandlerResult {
-      const OperationPtr operation = node.operations().find(request.param("id"));
-      if (!operation) return not_found(request);
-      return act(request, operation);
+  const auto on = [&node](auto act) -> Handler {
+    return [&node, act](const Request& request) -> HandlerResult {
+      const auto operation = find_operation(request, node);
+      if (!operation) return problem(operation.error());
+      return act(request, *operation);
     };
   };
   router.add("GET", "/v1/operations", Role::viewer,
@@ -173,10 +186,10 @@ void add_operation_routes(Router& router, node::Node& node, AdminMetrics& admin_
                return json_response(operation_json(operation->status()));
              }));
   router.change("POST", "/v1/operations/{id}/cancel", Role::operate,
-                [&node, not_found](const Request& request) -> Prepared {
-                  const OperationPtr operation = node.operations().find(request.param("id"));
-                  if (!operation) return not_found(request);
-                  return cancel(node, operation);
+                [&node](const Request& request) -> Prepared {
+                  const auto operation = find_operation(request, node);
+                  if (!operation) return problem(operation.error());
+                  return cancel(node, *operation);
                 });
   router.add("GET", "/v1/operations/{id}/stream", Role::viewer,
              on([&admin_metrics](const Request& request, const OperationPtr& operation) {

@@ -7,7 +7,8 @@
 namespace goakt::cluster {
 
 std::string_view to_string(MoveOutcome::Kind kind) {
-  constexpr std::array kWords = {"failed", "unattempted", "stayed", "gone", "moved"};
+  constexpr std::array kWords = {"lost",   "restarted", "failed", "unattempted",
+                                 "stayed", "gone",      "moved"};
   return kWords[static_cast<std::size_t>(kind)];
 }
 

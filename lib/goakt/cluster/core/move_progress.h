@@ -27,6 +27,10 @@ struct MoveBatch {
 // What has become of an actor.
 struct MoveOutcome {
   enum class Kind : std::uint8_t {
+    // Its node has failed, and no member runs it.
+    lost,
+    // Its node has failed before a move was confirmed, and it runs on `move.to`.
+    restarted,
     failed,
     // The work ended before it was the actor's turn.
     unattempted,

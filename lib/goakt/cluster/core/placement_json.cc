@@ -1,3 +1,4 @@
+#include "goakt/cluster/core/journal_entry.h"
 #include "goakt/cluster/core/member_status.h"
 #include "goakt/cluster/core/move_progress.h"
 #include "goakt/cluster/core/placement_rules.h"
@@ -32,6 +33,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RebalanceOptions, kind, max_move
                                                 concurrency)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RebalanceClaim, owner, birthdate, by, options)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacementRules, policies, pins, rebalance, revision)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlannedMove, name, from, to)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(JournalHeader, owner, type, target, by, request_id)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(JournalEntry, header, actors)
 
 namespace {
 
@@ -74,6 +78,14 @@ std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
   return read_json<PlacementRules>(text);
 }
 
+std::string JournalEntry::encode() const {
+  return write_json(*this);
+}
+
+std::optional<JournalEntry> JournalEntry::decode(std::string_view text) {
+  return read_json<JournalEntry>(text);
+}
+
 std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) {
   auto actors = nlohmann::json::array();
   for (const MoveOutcome& outcome : outcomes) {
@@ -82,7 +94,8 @@ std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t 
     actor["name"] = outcome.move.name;
     actor["outcome"] = to_string(outcome.kind);
     actor["from"] = outcome.move.from;
-    if (outcome.kind == MoveOutcome::Kind::moved) actor["to"] = outcome.move.to;
+    if (outcome.kind == MoveOutcome::Kind::moved || outcome.kind == MoveOutcome::Kind::restarted)
+      actor["to"] = outcome.move.to;
     actor["reason"] = outcome.move.reason;
   }
   nlohmann::json json;
