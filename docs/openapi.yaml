@@ -479,6 +479,7 @@ components:
         kind: {type: string}
         maxMoves: {type: integer, minimum: 1}
         tolerance: {type: string, default: "10%"}
+        minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are spared}
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
     PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}
     PinRequest: {type: object, required: [node], properties: {node: {type: string}}}

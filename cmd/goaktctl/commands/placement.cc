@@ -13,6 +13,9 @@ const RequestPart kMaxMoves{"--max-moves", "maxMoves", As::number,
                             "maximum number of actors to move"};
 const RequestPart kTolerance{"--tolerance", "tolerance", As::text,
                              "difference in load that is tolerated (default: 10%)"};
+const RequestPart kMinAge{
+    "--min-age", "minAgeMs", As::time,
+    "spare actors that have started or moved within this time (default: 60s)"};
 const RequestPart kPlacementKind{
     "--kind", "kind", As::path,
     "kind to which the rule applies (default: all kinds without a rule)", "@kind"};
@@ -77,7 +80,7 @@ std::vector<Command> placement_commands() {
           .method = "POST",
           .path = "/v1/placement/rebalance?dryRun=true",
           .example = "goaktctl placement plan",
-          .parts = {kOfKind, kMaxMoves, kTolerance},
+          .parts = {kOfKind, kMaxMoves, kTolerance, kMinAge},
       },
       {
           .noun = "placement",
@@ -89,6 +92,7 @@ std::vector<Command> placement_commands() {
           .parts = {kOfKind,
                     kMaxMoves,
                     kTolerance,
+                    kMinAge,
                     {"--concurrency", "concurrency", As::number,
                      "maximum number of actors that move at the same time"}},
           .confirms = true,

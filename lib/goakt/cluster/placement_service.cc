@@ -171,6 +171,24 @@ Result<std::map<std::string, std::string>> PlacementService::locate_actors() con
   return places;
 }
 
+Result<std::set<std::string>> PlacementService::find_spared(const std::vector<PlacedActor>& actors,
+                                                            const std::vector<Host>& hosts,
+                                                            remoting::SpareLimits limits) const {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  std::map<std::string, std::vector<std::string>> names;
+  for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
+  std::set<std::string> spared;
+  for (const Host& host : hosts) {
+    const auto address = parse_host_port(host.status.remoting);
+    if (!host.is_goaktd || !address) continue;
+    GOAKT_TRY(const auto found, remoting::request_spared(cluster->client, *address,
+                                                         names[host.id()], limits, kSurveyTimeout));
+    spared.insert(found.begin(), found.end());
+  }
+  return spared;
+}
+
 Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace) {
   const auto cluster = this->cluster();
   if (!cluster) return fail(ErrorCode::system_shutting_down);

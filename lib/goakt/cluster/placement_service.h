@@ -10,6 +10,7 @@
 #include <future>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -64,6 +65,11 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   // Returns the id of the member that runs each actor, by name. The id is empty if the actor waits
   // for its relocation. Blocks. Errors: those of the store.
   [[nodiscard]] Result<std::map<std::string, std::string>> locate_actors() const;
+  // Asks the goaktd among `hosts` which of their `actors` are outside the limits, and returns the
+  // names. Blocks. Errors: those of remoting.
+  [[nodiscard]] Result<std::set<std::string>> find_spared(const std::vector<PlacedActor>& actors,
+                                                          const std::vector<Host>& hosts,
+                                                          remoting::SpareLimits limits) const;
   // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
   // stopped and started, which loses their waiting messages. Blocks.
   std::vector<Status> move(const MoveBatch& batch, Duration grace);

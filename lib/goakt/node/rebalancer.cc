@@ -20,6 +20,8 @@ namespace {
 constexpr std::chrono::minutes kJoinRebalanceTimeout{2};
 // A GoAkt (Go) leader reports partitions as moving for up to a minute after they have moved.
 constexpr std::chrono::seconds kMapSettleTimeout{10};
+// An actor with more waiting messages is too busy to be paused for a move.
+constexpr std::uint64_t kBusyMailboxDepth = 1'000;
 
 // While partitions move, a list of the actors may be incomplete.
 Status check_map_settled(const Node& node) {
@@ -41,8 +43,20 @@ Rebalancer::Rebalancer(Node& node, cluster::PlacementService& placement,
 
 Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) const {
   GOAKT_TRY(const PlacementRules rules, rules_.read());
-  GOAKT_TRY(const auto actors, placement_.find_actors());
-  return cluster::plan_rebalance(actors, placement_.survey(), rules, options);
+  GOAKT_TRY(auto actors, placement_.find_actors());
+  const std::vector<cluster::Host> hosts = placement_.survey();
+  cluster::MovePlan ideal = cluster::plan_rebalance(actors, hosts, rules, options);
+  if (ideal.moves.empty()) return ideal;
+
+  GOAKT_TRY(const auto spared,
+            placement_.find_spared(actors, hosts, {options.min_age_ms, kBusyMailboxDepth}));
+  for (cluster::PlacedActor& actor : actors)
+    if (spared.contains(actor.name)) actor.is_relocatable = false;
+  cluster::MovePlan plan = cluster::plan_rebalance(actors, hosts, rules, options);
+  for (const cluster::PlannedMove& move : ideal.moves)
+    if (spared.contains(move.name) && plan.moves.size() + plan.staying.size() < ideal.moves.size())
+      plan.staying.push_back({move.name, move.from, {}, "it is younger than --min-age, or busy"});
+  return plan;
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
@@ -146,9 +160,11 @@ void Rebalancer::tick() {
   if (is_stopped_ || (operation_ && !operation_->has_finished())) return;
   if (SystemClock::instance().now() >= join_deadline_) is_joining_ = false;
   const RebalanceClaim claim = rules_.cached()->rebalance;
+  // In a rolling update, all actors may have just moved.
+  const RebalanceClaim on_join{.by = "cluster.rebalance-on-join", .options = {.min_age_ms = 0}};
   // After a refusal, the next call tries again.
   if (is_joining_)
-    static_cast<void>(claim_and_start({.by = "cluster.rebalance-on-join"}, false, {}));
+    static_cast<void>(claim_and_start(on_join, false, {}));
   else if (is_own(claim))
     release_claim();
   else if (!claim.owner.empty() && is_abandoned(claim) && is_oldest_goaktd())

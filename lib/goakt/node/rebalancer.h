@@ -28,7 +28,8 @@ class GOAKT_API Rebalancer {
   // The references must outlive this object and its operations.
   Rebalancer(Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules);
 
-  // Returns what a rebalance would move now. Errors: those of the store.
+  // Returns what a rebalance would move now. Young and busy actors are spared, and are listed as
+  // staying if no others move in their place. Errors: those of the store and of remoting.
   [[nodiscard]] Result<cluster::MovePlan> plan(const cluster::RebalanceOptions& options) const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,
   // drain_in_progress, errors of the store.

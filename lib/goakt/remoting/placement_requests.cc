@@ -12,9 +12,29 @@ namespace goakt::remoting {
 
 using goaktd::v1::MoveActorsRequest;
 using goaktd::v1::MoveActorsResponse;
+using goaktd::v1::SparedActorsRequest;
+using goaktd::v1::SparedActorsResponse;
 using goaktd::v1::StatusExchange;
 
 namespace {
+
+// Limits the time for which a request occupies the event loop of the receiver.
+constexpr int kMaxSparedNames = 2'000;
+
+RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
+                                                  const SparedActorsRequest& query) {
+  if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+  if (query.names_size() > kMaxSparedNames)
+    return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
+  const std::chrono::milliseconds min_age(query.min_age_ms());
+  SparedActorsResponse response;
+  for (const std::string& name : query.names()) {
+    const Pid actor = node.runtime.find({}, name);
+    if (actor && (actor.uptime() < min_age || actor.mailbox_depth() > query.max_mailbox_depth()))
+      response.add_names(name);
+  }
+  return response;
+}
 
 MoveActorsResponse write_outcomes(const std::vector<Status>& results) {
   MoveActorsResponse response;
@@ -62,6 +82,22 @@ Result<std::vector<Status>> request_move(Client& client, const HostPort& node,
   return results;
 }
 
+Result<std::vector<std::string>> request_spared(Client& client, const HostPort& node,
+                                                const std::vector<std::string>& names,
+                                                SpareLimits limits, Duration timeout) {
+  std::vector<std::string> spared;
+  for (auto name = names.begin(); name != names.end();) {
+    SparedActorsRequest query;
+    query.set_min_age_ms(limits.min_age_ms);
+    query.set_max_mailbox_depth(limits.max_mailbox_depth);
+    while (name != names.end() && query.names_size() < kMaxSparedNames) query.add_names(*name++);
+    SparedActorsResponse response;
+    GOAKT_CHECK(client.call(node.host, node.port, query, response, timeout));
+    spared.insert(spared.end(), response.names().begin(), response.names().end());
+  }
+  return spared;
+}
+
 bool is_cordoned(const LocalNode& node) {
   return node.options.placement && !node.options.placement->accepts_actors();
 }
@@ -72,6 +108,9 @@ void add_placement_requests(Handlers& handlers, LocalNode& node) {
     StatusExchange ours;
     ours.set_status(node.options.placement->exchange_status(theirs.status()));
     return RequestResult<StatusExchange>(std::move(ours));
+  });
+  handle<SparedActorsRequest>(handlers, [&node](const SparedActorsRequest& query, const Request&) {
+    return select_spared(node, query);
   });
 
   using Work = BlockingWork<MoveActorsResponse>;

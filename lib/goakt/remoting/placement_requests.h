@@ -33,6 +33,12 @@ struct MoveRequest {
   Duration grace{};
 };
 
+// A rebalance spares actors that are younger, or have more waiting messages.
+struct SpareLimits {
+  std::uint32_t min_age_ms = 0;
+  std::uint64_t max_mailbox_depth = 0;
+};
+
 // The decisions that Service needs from a member of a cluster. Implemented by cluster/.
 // Thread-safe.
 class PlacementHandler {
@@ -69,5 +75,10 @@ class PlacementHandler {
                                                                  const HostPort& node,
                                                                  const MoveRequest& request,
                                                                  Duration timeout);
+// Returns those of the top-level actors of a goaktd that are outside the limits. Blocks; `timeout`
+// applies to each of several requests. Errors: those of Client::call.
+[[nodiscard]] GOAKT_API Result<std::vector<std::string>> request_spared(
+    Client& client, const HostPort& node, const std::vector<std::string>& names, SpareLimits limits,
+    Duration timeout);
 
 }  // namespace goakt::remoting

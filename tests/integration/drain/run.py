@@ -13,6 +13,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 from cluster.run import CRASH_DETECTION, Cluster, daemon, etcd, members, rows, three_nodes  # noqa: E402
 from run import contains, equal, eventually  # noqa: E402
 
+ANY_AGE = ("--min-age", "0s")
+
 
 def trio(folder, *flags):
     """Returns a cluster whose members may change each other, and their ids."""
@@ -141,7 +143,7 @@ def test_cordons_and_rules_decide_where_actors_start(folder):
         equal("places", spawn(first, "ruled", 3), {"ruled0": ids[2], "ruled1": ids[1], "ruled2": ids[1]})
         eventually("the rules spread", lambda: "rules" in second.ctl("spawn", "x", "--kind", "demo.counter", "--dry-run"))
         equal("rules", [rule["scope"] for rule in rows(second, "placement", "get")[0]], ["demo.counter", "actor/ruled0"])
-        contains("plan", second.ctl("placement", "plan"), "the policy excludes its node")
+        contains("plan", second.ctl("placement", "plan", *ANY_AGE), "the policy excludes its node")
         contains("pinned", first.ctl("actor", "move", "ruled0", code=4), "it is pinned")
         first.ctl("placement", "unpin", "ruled0")
         first.ctl("placement", "unset", "--kind", "demo.counter")
@@ -338,6 +340,19 @@ def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folde
         eventually("the rest is relocated", lambda: actors(first) == {"n0", "busy"})
 
 
+def test_a_rebalance_spares_young_and_busy_actors(folder):
+    cluster, _ = trio(folder)
+    with cluster.start(0) as first:
+        first.ready().ctl("spawn", "idle", "--kind", "demo.sleeper")
+        spawn_busy(first, "swamped")
+        with cluster.start(1) as second:
+            settle(second.ready(), first)
+            equal("young", outcomes(document(second, "placement", "rebalance")), {"swamped": "stayed"})
+            contains("with few messages", second.ctl("placement", "plan", "--min-age", "1ms"), "swamped")
+            first.ctl("send", "swamped", "--json", '"3600s"', "--count", "1001")
+            equal("busy", outcomes(document(second, "placement", "rebalance", "--min-age", "1ms")), {"idle": "moved"})
+
+
 def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
     cluster, ids = trio(folder)
     with cluster.start(0) as first:
@@ -347,10 +362,10 @@ def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
             equal("when the node is ready", [len(actors(node)) for node in (first, second)], [63, 57])
             with cluster.start(2) as third:
                 settle(third.ready(), second, first)
-                planned = document(third, "placement", "plan")["detail"]["moves"]
+                planned = document(third, "placement", "plan", *ANY_AGE)["detail"]["moves"]
                 equal("plan", collections.Counter(move["to"] for move in planned), {ids[2]: 38})
-                equal("limit", document(third, "placement", "rebalance", "--max-moves", "5")["progress"]["done"], 5)
-                third.ctl("placement", "rebalance", "-y")
+                equal("limit", document(third, "placement", "rebalance", "--max-moves", "5", *ANY_AGE)["progress"]["done"], 5)
+                third.ctl("placement", "rebalance", "-y", *ANY_AGE)
                 equal("spread", [len(actors(node)) for node in (first, second, third)], [41, 41, 38])
 
                 first.ctl("drain", "self", "--to", ids[1], "-y")
@@ -358,7 +373,7 @@ def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
                 # Its pin keeps the rebalance busy until the leader is killed.
                 spawn_busy(second, "busy")
                 first.ctl("placement", "pin", "busy", ids[2])
-                equal("start", post(first, "/v1/placement/rebalance", {"concurrency": 1})[0], 202)
+                equal("start", post(first, "/v1/placement/rebalance", {"concurrency": 1, "minAgeMs": 0})[0], 202)
                 contains("a second one", post(third, "/v1/placement/rebalance", {})[1]["detail"], f"is running on {ids[0]}")
                 first.send(signal.SIGKILL)
                 resumed = eventually("the next leader continues", lambda: [

@@ -131,6 +131,8 @@ Prepared rebalance(const Request& request, Fields& fields, node::Node& node) {
     options.max_moves = static_cast<std::uint64_t>(*count);
   if (const auto count = fields.integer("concurrency", 1, remoting::MoveRequest::kMaxNames))
     options.concurrency = static_cast<std::uint32_t>(*count);
+  if (const auto time = fields.integer("minAgeMs", 0, UINT32_MAX))
+    options.min_age_ms = static_cast<std::uint32_t>(*time);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   node::Rebalancer& rebalancer = node.maintenance()->rebalancer();

@@ -40,6 +40,8 @@ struct RebalanceOptions {
   std::uint32_t tolerance = 10;
   // The number of actors that move at the same time.
   std::uint32_t concurrency = 32;
+  // Actors that have run on their node for a shorter time do not move.
+  std::uint32_t min_age_ms = 60'000;
 
   bool operator==(const RebalanceOptions&) const = default;
 };
