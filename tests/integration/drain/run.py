@@ -180,6 +180,7 @@ def check_moves_under_load(cluster, ids):
             equal("place", actors(third), {"n0"})
             second.ctl("placement", "move", "--from", ids[2], "--to", ids[0], "-y")
             contains("singleton", second.ctl("actor", "move", "single0", code=4), "singleton-not-movable")
+            contains("pin", second.ctl("placement", "pin", "single0", ids[2], code=4), "cannot be pinned")
             contains("plan", second.ctl("drain", ids[0], "--dry-run"), "would move 20 actors; 2 would stay")
 
             equal("drain", outcomes(document(second, "drain", ids[0], "--concurrency", "4")),

@@ -134,6 +134,12 @@ Prepared pin_actor(const Request& request, Fields& fields, node::Node& node) {
   if (text.empty()) return problem(ProblemDetails::invalid(fields.finish()));
   const auto id = present_member_id(text, node);
   if (!id) return problem(id.error());
+  const auto running = node.maintenance()->placement().find_actors(actor);
+  if (!running) return problem(running.error());
+  if (!running->empty() && running->front().is_singleton)
+    return problem(ProblemDetails(Problem::singleton_not_movable,
+                                  actor + " is a singleton, which cannot be pinned")
+                       .with_hint("spawn it with a role to limit the members that run it"));
   const auto apply = [actor, id = *id](PlacementRules& rules) {
     rules.pins[actor] = id;
     return json_response(pin_json(actor, id));
