@@ -55,6 +55,10 @@ class Host:
         """Packets from and to this host disappear silently."""
         ip("link", "set", self.port, "nomaster")
 
+    def set_isolated(self, is_isolated):
+        """Packets between isolated hosts disappear silently. They still reach all other hosts."""
+        ip("link", "set", self.port, "type", "bridge_slave", "isolated", "on" if is_isolated else "off")
+
     def plug_in(self):
         ip("link", "set", self.port, "master", "switch")
 

@@ -328,6 +328,32 @@ def test_the_side_of_a_split_that_gets_the_lease_continues(folder, network):
         etcd.wait()
 
 
+def test_sides_that_both_reach_etcd_keep_their_actors_and_share_no_name(folder, network):
+    hosts, store = network.hosts[:2], network.hosts[-1]
+    etcd = start_etcd(folder, store)
+    try:
+        with start_node(folder, hosts[:1], 0, store, flags=()) as first:
+            first.ready().ctl("spawn", "one", "--kind", "ping.reader", "--singleton", "--dependency",
+                              json.dumps({"type": "ping.Note", "text": "one"}))
+            with start_node(folder, hosts, 1, store, flags=()) as second:
+                equal("spawn", spawn(second.ready(), "own", "own"), 201)
+                for host in hosts:
+                    host.set_isolated(True)
+                for node in (first, second):
+                    eventually("gossip reports a failure", lambda node=node: "dead" in node.ctl("members"))
+                # The status is 502 instead of 409, because the owner of the name does not respond.
+                equal("names of the other side", [spawn(first, "own", "twice"), spawn(second, "one", "twice")], [502, 502])
+                equal("a new name", [spawn(node, "new", "new") for node in (second, first)], [201, 502])
+                equal("on the same side", [owner(first, "one"), owner(second, "own")], ["one", "own"])
+                equal("across the split", owner(second, "one"), None)
+                equal("actors", [set(actors_of(node)) for node in (first, second)], [{"one"}, {"own", "new"}])
+    finally:
+        for host in hosts:
+            host.set_isolated(False)
+        etcd.kill()
+        etcd.wait()
+
+
 def test_a_second_node_with_the_same_address_does_not_start(folder, network):
     *hosts, store = network.hosts
     etcd = start_etcd(folder, store)
