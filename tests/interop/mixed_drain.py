@@ -99,6 +99,8 @@ def test_three_goaktd_are_replaced_among_two_go_nodes(folder):
         errors, longest = ask_during(update, go, names)
         print(f"     {len(errors)} asks of the Go node failed; no actor was unavailable for more than {longest:.2f} s", *errors[:5],
               sep="\n     ")
+        # GoAkt reuses a pooled connection without checking it, so its first request to a restarted node can fail.
+        equal("EOF more than once for each restart", [error for error in errors if "EOF" in error][len(nodes):], [])
         equal("actors", sorted(name for node in nodes for name in actors_here(node)), names)
         for name in names:
             eventually(f"the Go node finds {name}", lambda name=name: go.finds(name))
