@@ -7,12 +7,17 @@ build (compile_commands.json) and runs the compiler on single files, without gen
 
     scripts/checks/compile_alone.py build/dev [PATTERN] [--locks]
 
+Files with similar includes share a precompiled header. It contains only headers that each of them
+includes anyway, so it cannot hide a missing #include.
+
 With --locks it runs clang's thread-safety analysis instead (base/thread_annotations.h), with the
 newest clang that is installed.
 """
 
 import argparse
+import collections
 import concurrent.futures
+import functools
 import json
 import os
 import re
@@ -20,12 +25,15 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 
 from files import ROOT, finish, project_files, read
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 # Flags that only slow this check down, or that are about a unity build.
 DROPPED = re.compile(r"-fsanitize=\S+|-O\S|-g\d?|-fno-omit-frame-pointer|-Wno-subobject-linkage|.*/ccache")
+# How many files share a precompiled header. Precompiling costs as much as compiling two files.
+MIN_BATCH, MAX_BATCH = 4, 20
 
 
 def flags(entry):
@@ -38,7 +46,7 @@ def flags(entry):
             continue
         if word != entry["file"] and not DROPPED.fullmatch(word):
             kept.append(word)
-    return [*kept, "-Wshadow", "-fsyntax-only"]
+    return [*kept, "-Wshadow"]
 
 
 def with_clang(words):
@@ -99,13 +107,69 @@ def commands(build, pattern):
     return {name: command for name, command in found.items() if re.search(pattern, name)}
 
 
-def compile_alone(name, command):
+@functools.cache
+def includes(name):
+    """What a file includes, directly or not, as operands of #include.
+
+    Ends at the first macro or condition, because the includes after it may depend on it."""
+    text = re.split(r"^#(?:define|if)", read(name), maxsplit=1, flags=re.M)[0]
+    found = set(re.findall(r"^#include (<.+?>)", text, re.M))
+    for header in INCLUDE.findall(text):
+        folder = os.path.dirname(name)
+        for base in (folder, os.path.dirname(folder), "lib", ""):
+            path = os.path.normpath(os.path.join(ROOT, base, header))
+            if os.path.isfile(path):
+                found |= {f'"{path}"'} | includes(path)
+                break
+    return found
+
+
+def may_precede(name):
+    """The headers that may be compiled ahead of a file. A source may stand in for its header."""
+    header = os.path.splitext(name)[0] + ".h"
+    stands_in = os.path.exists(os.path.join(ROOT, header)) and is_included_first(header)
+    return includes(header if stands_in else name)
+
+
+def batches(files):
+    """Yields lists of files with the same macros and options, and similar includes."""
+    headers = {name: may_precede(name) for name in files}
+    uses = collections.Counter(header for name in files for header in headers[name])
+    most_used = sorted(uses, key=lambda header: (-uses[header], header))
+    groups = collections.defaultdict(list)
+    for name in sorted(files, key=lambda name: [header not in headers[name] for header in most_used]):
+        groups[tuple(word for word in files[name][0] if word.startswith(("-D", "-f", "-p")))].append(name)
+    for names in groups.values():
+        for start in range(0, len(names), MAX_BATCH):
+            yield names[start : start + MAX_BATCH]
+
+
+def compile_alone(name, command, options):
     words, folder = command
     # Compiled as a main file, a header would be warned about its #pragma once.
     text = f'#include "{os.path.join(ROOT, name)}"\n' if name.endswith(".h") else None
     source = ["-x", "c++", "-"] if text else [os.path.join(ROOT, name)]
-    done = subprocess.run([*words, *source], cwd=folder, input=text, capture_output=True, text=True)
+    done = subprocess.run([*words, *options, "-fsyntax-only", *source], cwd=folder, input=text,
+                          capture_output=True, text=True)
     return f"{name}:\n{done.stderr}" if done.returncode else None
+
+
+def precompile(headers, command, path):
+    """Returns the options that use the result, or none if it failed: the files then show the error."""
+    words, folder = command
+    with open(path, "w", encoding="utf-8") as file:
+        file.writelines(f"#include {header}\n" for header in sorted(headers))
+    done = subprocess.run([*words, "-x", "c++-header", path], cwd=folder, capture_output=True)
+    return [] if done.returncode else ["-include", path]
+
+
+def compile_batch(files, names):
+    with tempfile.TemporaryDirectory() as folder:
+        options = []
+        if len(names) >= MIN_BATCH:
+            common = set.intersection(*map(may_precede, names))
+            options = precompile(common, files[names[0]], os.path.join(folder, "common.h"))
+        return [compile_alone(name, files[name], options) for name in names]
 
 
 def main():
@@ -117,8 +181,10 @@ def main():
     files = (lock_commands if options.locks else commands)(os.path.abspath(options.build), options.pattern)
     if not files:
         sys.exit("no file of the project is compiled in that build")
+    work = [[name] for name in files] if options.locks else batches(files)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        problems = [p for p in pool.map(compile_alone, files, files.values()) if p]
+        results = pool.map(functools.partial(compile_batch, files), work)
+        problems = [problem for batch in results for problem in batch if problem]
     print(f"    {len(files)} files, {len(problems)} of them with errors")
     finish(problems)
 
