@@ -16,8 +16,9 @@ find_package(zstd CONFIG REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS harness/*.cc anchors/*.cc local/*.cc net/*.cc gossip/*.cc)
 add_executable(goakt_bench ${sources})
 add_dependencies(goakt_bench goakt_bench_revision)
-# Each file is a set of workloads with constants of its own.
-set_target_properties(goakt_bench PROPERTIES UNITY_BUILD OFF)
+# Each file outside the harness is a set of workloads with constants of its own.
+list(FILTER sources EXCLUDE REGEX "/harness/[^/]+$")
+set_source_files_properties(${sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 goakt_warnings(goakt_bench)
 # The peers are measured at -O3 too. It brings false alarms about std::string.
 target_compile_options(goakt_bench PRIVATE $<$<CONFIG:Release>:-O3 -Wno-restrict>)

@@ -80,6 +80,7 @@ function(goakt_component)
   add_dependencies(${target} goakt_build_id)
   if(arg_PROTOS)
     goakt_protobuf(${target} ${arg_PROTOS})
+    goakt_protobuf_unity(${target})
   endif()
 
   if(place STREQUAL "IN_LIBRARY")
@@ -87,6 +88,26 @@ function(goakt_component)
     set_property(GLOBAL APPEND PROPERTY GOAKT_LIBRARY_EXTERNAL ${arg_EXTERNAL})
     set_property(GLOBAL APPEND PROPERTY GOAKT_LIBRARY_PUBLIC_EXTERNAL ${arg_PUBLIC_EXTERNAL})
   endif()
+endfunction()
+
+# Compiles the code that protoc generates for the target as one file. CMake's unity build cannot do
+# that, because each of these sources defines two static variables with the same names.
+function(goakt_protobuf_unity target)
+  get_target_property(sources ${target} SOURCES)
+  list(FILTER sources INCLUDE REGEX "[.]pb[.]cc$")
+  set(text "#include <google/protobuf/generated_message_reflection.h>\n")  # uses these names too
+  foreach(source IN LISTS sources)
+    cmake_path(GET source STEM name)
+    string(APPEND text "#define schemas ${name}_schemas\n"
+                       "#define file_default_instances ${name}_default_instances\n"
+                       "#include \"${source}\"\n"
+                       "#undef schemas\n#undef file_default_instances\n")
+  endforeach()
+  set(unity ${CMAKE_CURRENT_BINARY_DIR}/protobuf/unity.pb.cc)
+  file(CONFIGURE OUTPUT ${unity} CONTENT "${text}")
+  target_sources(${target} PRIVATE ${unity})
+  set_source_files_properties(${sources} PROPERTIES HEADER_FILE_ONLY ON)
+  set_source_files_properties(${unity} PROPERTIES COMPILE_OPTIONS -w OBJECT_DEPENDS "${sources}")
 endfunction()
 
 # The headers of the library that these include, directly or not, with themselves, below

@@ -25,45 +25,48 @@ endmacro()
 # time. Both must be expressions of the same type. `source` is relative to lib/goakt; `seed` is a
 # seed that reveals the fault soon. Further arguments are options of the simulation.
 macro(goakt_planted_fault name source seed from to)
-  if(NOT DEFINED text_of_${source})
-    file(READ ${PROJECT_SOURCE_DIR}/lib/goakt/${source} text_of_${source})
+  get_property(text GLOBAL PROPERTY GOAKT_FAULTY_${source})
+  if(NOT text)
+    file(READ ${PROJECT_SOURCE_DIR}/lib/goakt/${source} text)
   endif()
-  string(FIND "${text_of_${source}}" "${from}" place)
+  string(FIND "${text}" "${from}" place)
   if(place EQUAL -1)
     message(FATAL_ERROR "planted fault ${name}: ${source} does not contain: ${from}")
   endif()
-  string(REPLACE "${from}" "(sim::has_fault(\"${name}\") ? (${to}) : (${from}))"
-                 text_of_${source} "${text_of_${source}}")
-  list(APPEND faulty_sources ${source})
+  string(REPLACE "${from}" "(sim::has_fault(\"${name}\") ? (${to}) : (${from}))" text "${text}")
+  set_property(GLOBAL PROPERTY GOAKT_FAULTY_${source} "${text}")
   list(APPEND faults ${name}=${seed})
   set(options_of_${name} ${ARGN})
 endmacro()
 
-# The program test_sim_NAME_faults, and a test for each fault so far. The program is built from
-# `objects`, all sources of FOLDERS and SOURCES, with the faults, and LINK.
-macro(goakt_fault_tests name)
-  cmake_parse_arguments(arg "" "" "FOLDERS;SOURCES;LINK" ${ARGN})
+# The library faulty_NAME: the sources of FOLDERS, with the faults of all simulations, and LINK.
+function(goakt_faulty_core name)
+  cmake_parse_arguments(arg "" "" "FOLDERS;LINK" ${ARGN})
   set(lib ${PROJECT_SOURCE_DIR}/lib/goakt)
-  set(core_sources ${arg_SOURCES})
-  foreach(folder IN LISTS arg_FOLDERS)
-    file(GLOB found CONFIGURE_DEPENDS RELATIVE ${lib} ${lib}/${folder}/*.cc)
-    list(APPEND core_sources ${found})
+  list(TRANSFORM arg_FOLDERS REPLACE ".+" "${lib}/\\0/*.cc")
+  file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${lib} ${arg_FOLDERS})
+  add_library(faulty_${name} OBJECT)
+  foreach(source IN LISTS sources)
+    set(file ${lib}/${source})
+    get_property(text GLOBAL PROPERTY GOAKT_FAULTY_${source})
+    if(text)
+      set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+      set(file ${CMAKE_CURRENT_BINARY_DIR}/faulty/${source})
+      file(CONFIGURE OUTPUT ${file} @ONLY
+           CONTENT "#include \"tests/simulation/planted_fault.h\"\n${text}")
+    endif()
+    target_sources(faulty_${name} PRIVATE ${file})
   endforeach()
-  list(REMOVE_DUPLICATES faulty_sources)
-  list(REMOVE_ITEM core_sources ${faulty_sources})
-  list(TRANSFORM core_sources PREPEND ${lib}/)
-  foreach(source IN LISTS faulty_sources)
-    set(copy ${CMAKE_CURRENT_BINARY_DIR}/faulty/${source})
-    file(CONFIGURE OUTPUT ${copy} @ONLY
-         CONTENT "#include \"tests/simulation/planted_fault.h\"\n${text_of_${source}}")
-    list(APPEND core_sources ${copy})
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${lib}/${source})
-  endforeach()
+  goakt_warnings(faulty_${name})
+  target_include_directories(faulty_${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(faulty_${name} PUBLIC goakt_base ${arg_LINK})
+endfunction()
 
-  add_executable(test_sim_${name}_faults ${objects} ${core_sources})
-  goakt_warnings(test_sim_${name}_faults)
-  target_include_directories(test_sim_${name}_faults PRIVATE ${PROJECT_SOURCE_DIR}
-                                                             ${PROJECT_SOURCE_DIR}/lib)
+# The program test_sim_NAME_faults, and a test for each fault so far. The program is built from
+# `objects` and LINK, which names the faulty cores.
+macro(goakt_fault_tests name)
+  cmake_parse_arguments(arg "" "" "LINK" ${ARGN})
+  add_executable(test_sim_${name}_faults ${objects})
   target_link_libraries(test_sim_${name}_faults PRIVATE ${arg_LINK})
   set_target_properties(test_sim_${name}_faults PROPERTIES
                         RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
@@ -82,3 +85,10 @@ add_subdirectory(map)
 add_subdirectory(membership)
 add_subdirectory(moves)
 add_subdirectory(names)
+
+goakt_faulty_core(cluster FOLDERS cluster/core
+                  LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
+goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goakt_wire)
+goakt_faulty_core(dmap FOLDERS dmap dmap/internal
+                  LINK goakt_gossip nlohmann_json::nlohmann_json ${GOAKT_RE2})
+goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)

@@ -19,7 +19,7 @@ namespace goakt::node {
 
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using SteadyClock = std::chrono::steady_clock;
 using google::protobuf::BytesValue;
 using google::protobuf::StringValue;
 
@@ -42,14 +42,14 @@ class MessageQuota {
  public:
   MessageQuota(const BenchRequest& request, Operation& operation)
       : operation_(operation), timed_(request.time.has_value()), left_(request.messages) {
-    if (timed_) end_ = Clock::now() + *request.time;
+    if (timed_) end_ = SteadyClock::now() + *request.time;
     if (!timed_) operation.set_total(request.messages);
   }
 
   // Returns how many of the `wanted` messages may be sent; 0 ends the benchmark.
   std::uint64_t take(std::uint64_t wanted) {
     if (operation_.is_cancelled()) return 0;
-    if (timed_) return Clock::now() < end_ ? wanted : 0;
+    if (timed_) return SteadyClock::now() < end_ ? wanted : 0;
     std::uint64_t left = left_.load(std::memory_order_relaxed);
     std::uint64_t taken;
     do {
@@ -62,7 +62,7 @@ class MessageQuota {
   Operation& operation_;
   const bool timed_;
   std::atomic<std::uint64_t> left_;
-  Clock::time_point end_;
+  SteadyClock::time_point end_;
 };
 
 struct BenchResult {
@@ -106,14 +106,14 @@ BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& 
       result.status = unexpected(std::move(message).error());
       break;
     }
-    const auto begin = Clock::now();
+    const auto begin = SteadyClock::now();
     const auto reply = to.ask(*std::move(message), std::chrono::seconds(5));
     if (!reply) {
       result.status = unexpected(reply.error().clone());
       break;
     }
     result.latency.record(static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - begin).count()));
+        std::chrono::duration_cast<std::chrono::nanoseconds>(SteadyClock::now() - begin).count()));
     ++result.count;
     if (++unreported == 256) operation.item_done(std::exchange(unreported, 0));
   }
@@ -127,7 +127,7 @@ BenchResult spawn_many(Node& node, const std::string& prefix, const BenchRequest
   std::vector<Pid> spawned;
   while (quota.take(1) != 0) {
     const std::string name = prefix + std::to_string(spawned.size());
-    const auto begin = Clock::now();
+    const auto begin = SteadyClock::now();
     SpawnRequest spawn;
     spawn.name = name;
     spawn.kind = request.kind;
@@ -138,7 +138,7 @@ BenchResult spawn_many(Node& node, const std::string& prefix, const BenchRequest
       break;
     }
     result.latency.record(static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - begin).count()));
+        std::chrono::duration_cast<std::chrono::nanoseconds>(SteadyClock::now() - begin).count()));
     spawned.push_back(*pid);
     ++result.count;
     operation.item_done();
@@ -250,7 +250,7 @@ Status run_bench(Node& node, const BenchRequest& options, Operation& operation) 
   const std::uint64_t lost_before = node.system().dead_letters_count(path);
   MessageQuota quota(request, operation);
   const double cpu_before = cpu_seconds();
-  const auto begin = Clock::now();
+  const auto begin = SteadyClock::now();
   BenchResult result = run_senders(request.senders, [&](std::size_t i) {
     switch (request.type) {
       case Type::tell:
@@ -265,7 +265,7 @@ Status run_bench(Node& node, const BenchRequest& options, Operation& operation) 
   while (request.type == Type::tell && target.is_running() && !operation.is_cancelled() &&
          target.processed_count() < handled_before + result.count)
     std::this_thread::sleep_for(std::chrono::microseconds(50));
-  const double seconds = std::chrono::duration<double>(Clock::now() - begin).count();
+  const double seconds = std::chrono::duration<double>(SteadyClock::now() - begin).count();
   const double cpu = cpu_seconds() - cpu_before;
   // The count includes a message that is still being handled. Stopping the actor waits for it, so
   // that its dead letter, if any, is counted below.

@@ -30,5 +30,4 @@ goakt_planted_fault(clocks-compared ${view} 1
 goakt_planted_fault(lease-ignored ${view} 1
   "entry.record.lease_expiry <= clock_.wall()" "false")
 
-goakt_fault_tests(datacenters FOLDERS datacenter/core
-                  LINK goakt_controlplane goakt_cluster_core goakt_gossip goakt_wire goakt_base)
+goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_core)

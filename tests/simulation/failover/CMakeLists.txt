@@ -28,5 +28,4 @@ goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
 goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
 
-goakt_fault_tests(failover FOLDERS cluster/core
-                  LINK goakt_gossip goakt_dmap_io goakt_wire goakt_base nlohmann_json::nlohmann_json)
+goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

@@ -31,5 +31,4 @@ goakt_planted_fault(earlier-table-accepted dmap/member.cc 1
 goakt_planted_fault(backup-not-promoted dmap/internal/core.cc 6
   "primary.merge(hash, entry)" "false")
 
-goakt_fault_tests(map FOLDERS dmap dmap/internal
-                  LINK goakt_gossip goakt_cluster_core goakt_base nlohmann_json::nlohmann_json ${GOAKT_RE2})
+goakt_fault_tests(map LINK faulty_dmap goakt_cluster_core)

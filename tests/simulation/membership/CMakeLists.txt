@@ -10,7 +10,8 @@ function(goakt_rotating_sweep name)
   goakt_test_properties(${name} "" FALSE 900)
 endfunction()
 goakt_rotating_sweep(sim.membership.today --sweep 180)
-goakt_rotating_sweep(sim.membership.large --sweep 18 --large)
+# A large cluster takes 20 seconds under sanitizers. CI runs this test in the release build too.
+goakt_rotating_sweep(sim.membership.large --sweep $<IF:$<CONFIG:Release>,18,2> --large)
 
 # So many members leave at once that their messages do not fit into one packet.
 add_test(NAME sim.membership.mass-leave COMMAND test_sim_membership --seed 5288 --large)
@@ -56,5 +57,4 @@ goakt_planted_fault(lost-connection-taken-for-crash gossip/crash_detector.cc 13
   "on_refused(std::string(member), membership_.table().find(member)->incarnation, true)")
 
 find_package(OpenSSL REQUIRED)
-goakt_fault_tests(membership FOLDERS gossip SOURCES cluster/core/join_policy.cc
-                  LINK goakt_base OpenSSL::Crypto)
+goakt_fault_tests(membership LINK faulty_gossip faulty_cluster)

@@ -15,5 +15,4 @@ goakt_planted_fault(failed-start-ignored cluster/core/uncertain_move.cc 1
 goakt_planted_fault(settling-given-up cluster/core/uncertain_move.cc 1
   "!taken.error().is(ErrorCode::system_shutting_down)" "false")
 
-goakt_fault_tests(moves FOLDERS cluster/core
-                  LINK goakt_gossip goakt_wire goakt_base nlohmann_json::nlohmann_json)
+goakt_fault_tests(moves LINK faulty_cluster)

@@ -38,5 +38,4 @@ goakt_planted_fault(missing-in-new-store cluster/core/registry_lookups.cc 1
 goakt_planted_fault(actors-not-relocated cluster/core/relocation.cc 1
   "sessions.contains(owner)" "true" --relocation)
 
-goakt_fault_tests(names FOLDERS cluster/core
-                  LINK goakt_gossip goakt_wire goakt_base nlohmann_json::nlohmann_json)
+goakt_fault_tests(names LINK faulty_cluster)
