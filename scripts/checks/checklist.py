@@ -8,6 +8,7 @@ neither a test nor a reason, a test of an unknown row, an outdated page.
 
 The tables of PAGES name the tests themselves: number, text, and one or more
 columns "FILE: TEXT", where the file contains the text, or "open: REASON", or "none: REASON" if the row does not apply.
+A further column "fake: REASON" says why a case is not tested with a real server.
 """
 import os
 import re
@@ -23,7 +24,8 @@ PAGES = [
     ("datacenter-checklist", "Guarantees of datacenters and their tests",
      "Tests of integration and interop use a real etcd and a real NATS server."),
     ("discovery-checklist", "Guarantees of discovery and their tests",
-     "Tests of integration and interop use the real servers, and say so if one is not installed."),
+     "Tests of integration and interop use the real servers, and say so if one is not in `PATH`. Only integration/discovery "
+     "imitates Consul and Kubernetes, so that it runs without them. Golden tests use recordings."),
 ]
 
 
@@ -66,6 +68,9 @@ def page_of(table, title, remark, problems):
                 continue
             if file == "none":
                 cells.append(f"*does not apply: {text}*")
+                continue
+            if file == "fake" and cells:
+                cells.append(f"*without a real server: {text}*")
                 continue
             path = os.path.join(ROOT, file)
             if not os.path.exists(path) or text not in open(path, encoding="utf-8").read():

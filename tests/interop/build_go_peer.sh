@@ -8,6 +8,9 @@ skip() {
 }
 cd "$1" || exit 1
 command -v go > /dev/null || skip "no Go on this machine (go.dev/dl, 1.25 or newer)"
-go list -mod=readonly -deps . > /dev/null 2> "$2.modules" ||
+# The client of Kubernetes takes minutes to compile, and is of no use without the server.
+tags=
+if command -v kube-apiserver > /dev/null; then tags=kubernetes; fi
+go list -mod=readonly -tags="$tags" -deps . > /dev/null 2> "$2.modules" ||
   skip "$(go version): no modules: $(tail -n 1 "$2.modules")"
-go build -mod=readonly -buildvcs=false -o "$2" .
+go build -mod=readonly -tags="$tags" -buildvcs=false -o "$2" .

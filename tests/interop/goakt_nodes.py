@@ -15,7 +15,6 @@ import subprocess
 import sys
 import threading
 import time
-import urllib.request
 
 INTEGRATION = pathlib.Path(__file__).resolve().parent.parent / "integration"
 sys.path.insert(0, str(INTEGRATION / "daemon"))
@@ -25,6 +24,8 @@ from run import Failed, Node, contains, equal, eventually, free_ports  # noqa: E
 spec = importlib.util.spec_from_file_location("servers", INTEGRATION / "discovery" / "run.py")
 servers = importlib.util.module_from_spec(spec)
 spec.loader.exec_module(servers)
+from consul_server import Consul  # noqa: E402
+from kube_server import KubeServer  # noqa: E402
 
 PEER = os.environ.get("GOAKT_PEER") or os.environ.get("GOAKT_BUILT_PEER", "")
 
@@ -32,14 +33,16 @@ PEER = os.environ.get("GOAKT_PEER") or os.environ.get("GOAKT_BUILT_PEER", "")
 class Peer:
     """The Go node. A thread reads its events."""
 
-    def __init__(self, *flags):
-        self.process = subprocess.Popen([PEER, *flags], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    def __init__(self, *flags, environment=None, **process):
+        self.process = subprocess.Popen([PEER, *flags], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                        env={**os.environ, **(environment or {})}, **process)
         self.events = queue.Queue()
         self.thread = threading.Thread(target=self.read)
         self.thread.start()
         started = self.wait("started")
         self.place = f"{started['host']}:{started['port']}"
         self.kind = started["kind"]
+        self.discovered = started.get("discovered", "").split()
 
     def read(self):
         for line in self.process.stdout:
@@ -240,12 +243,22 @@ def test_singletons_of_go_nodes_run_on_our_leader(folder):
             node.ctl("spawn", "theirs", "--kind", "main.echo", "--singleton")
 
 
-def find_each_other(folder, url, *flags):
-    gossip, peers, remoting, our_gossip, our_peers, our_remoting = free_ports(6)
-    with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{url}"), \
-            Node(folder, "--system.name=mixed", "--cluster.enabled=true", f"--cluster.discovery-port={our_gossip}",
-                 f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}", *flags) as node:
+def find_each_other(folder, url, *flags, add=lambda port: None, **process):
+    """goaktd finds a Go node, and a second Go node finds goaktd. `add` lists a node that does not publish itself."""
+    cluster = servers.Cluster(folder, 3, "--system.name=mixed", *flags)
+
+    def start_go_node(number):
+        add(cluster.gossip[number])
+        return Peer("-name", "mixed", "-port", str(cluster.remoting[number]),
+                    "-cluster", f"{cluster.gossip[number]},{cluster.peers[number]},{url}", **process)
+
+    with start_go_node(0), cluster.start(1, **process) as node:
+        add(cluster.gossip[1])
         node.ready().said("member joined")
+        contains("found by goaktd", servers.providers(node)[0]["addresses"], f"127.0.0.1:{cluster.gossip[0]}")
+        with start_go_node(2) as last:
+            contains("found by GoAkt", last.discovered, f"127.0.0.1:{cluster.gossip[1]}")
+            servers.wait_for_members(node, [cluster.id(number) for number in range(3)])
 
 
 def test_nodes_find_each_other_through_etcd(folder):
@@ -254,20 +267,16 @@ def test_nodes_find_each_other_through_etcd(folder):
         find_each_other(folder, etcd.endpoint, "--discovery.providers=etcd", f"--discovery.etcd.endpoints={etcd.endpoint}")
 
 
-def has_leader(consul):
-    try:
-        with urllib.request.urlopen(f"http://{consul.address}/v1/status/leader", timeout=1) as answer:
-            return json.load(answer)
-    except OSError:
-        return None
-
-
 def test_nodes_find_each_other_through_consul(folder):
-    daemon.requires("consul", "developer.hashicorp.com/consul/install")
-    with servers.Consul(folder) as consul:
-        eventually("Consul has a leader", lambda: has_leader(consul))
-        find_each_other(folder, f"consul://{consul.address}", "--discovery.providers=consul",
-                        f"--discovery.consul.address={consul.address}")
+    with Consul(folder) as consul:
+        find_each_other(folder, f"consul://{consul.address}", *consul.flags)
+
+
+def test_nodes_find_each_other_through_kubernetes(folder):
+    with KubeServer(folder, servers.Etcd(folder)) as server:
+        server.allow_discovery()
+        find_each_other(folder, "kubernetes://shop", "--discovery.providers=kubernetes",
+                        "--discovery.kubernetes.pod-labels=app=orders", add=server.add, **server.pod_options())
 
 
 def test_nodes_find_each_other_through_nats(folder):

@@ -1,57 +1,80 @@
 """A real API server of Kubernetes. There is no kubelet, so tests set the status of pods themselves."""
 import json
 import pathlib
+import re
 import shutil
 import ssl
 import subprocess
 import urllib.request
 
-from run import DEADLINE, eventually, free_ports
+import certificates
+import mounts
+from run import DEADLINE, eventually, free_ports, requires
 
 PODS = "/api/v1/namespaces/shop/pods"
+ACCOUNTS = "/api/v1/namespaces/shop/serviceaccounts"
 
 
 class KubeServer:
     """Has the namespace `shop` with a service account without rights, whose files are in the folder `account`."""
 
     def __init__(self, folder, etcd):
+        requires("kube-apiserver", "kubernetes.io/releases/download")
+        requires("etcd", "apt-get install etcd-server")
+        self.etcd = etcd
         self.folder = pathlib.Path(folder) / "kubernetes"
-        self.account = self.folder / "account"
+        self.account = self.folder / "run/secrets/kubernetes.io/serviceaccount"
         self.account.mkdir(parents=True)
         self.port = free_ports(1)[0]
         self.url = f"https://127.0.0.1:{self.port}"
         (self.folder / "users").write_text("admin,admin,admin,system:masters\n", encoding="ascii")
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "key", "-out", "cert",
-                        "-subj", "/CN=kubernetes", "-addext", "subjectAltName=IP:127.0.0.1"],
-                       cwd=self.folder, check=True, capture_output=True)
+        self.flags = ("--discovery.providers=kubernetes", f"--discovery.kubernetes.api-server={self.url}",
+                      f"--discovery.kubernetes.account-folder={self.account}", "--discovery.kubernetes.pod-labels=app=orders")
+        self.certificate, _ = certificates.make(self.folder, "server")
+        certificates.make(self.folder, "tokens")
         self.command = ["kube-apiserver", f"--etcd-servers={etcd.endpoint}", f"--secure-port={self.port}",
                         "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
-                        "--tls-cert-file=cert", "--tls-private-key-file=key", "--token-auth-file=users",
-                        "--authorization-mode=RBAC", "--service-account-issuer=tests", "--service-account-key-file=key",
-                        "--service-account-signing-key-file=key", "--disable-admission-plugins=ServiceAccount"]
+                        "--tls-cert-file=server.pem", "--tls-private-key-file=server.key", "--token-auth-file=users",
+                        "--authorization-mode=RBAC", "--service-account-issuer=tests", "--service-account-key-file=tokens.key",
+                        "--service-account-signing-key-file=tokens.key", "--disable-admission-plugins=ServiceAccount"]
         self.process = None
 
     def __enter__(self):
+        self.etcd.start()
+        try:
+            self.start()
+            self.create_account()
+        except BaseException:
+            self.__exit__()
+            raise
         return self
 
     def __exit__(self, *_):
-        if self.process:
-            self.stop()
+        self.etcd.stop()
+        self.stop()
 
     def start(self):
         self.process = subprocess.Popen(self.command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         eventually("the API server is ready", self.is_ready, 3 * DEADLINE)
-        if not (self.account / "token").exists():
-            self.create_account()
 
     def stop(self):
         self.process.kill()
         self.process.wait()
 
     def call(self, method, path, body=None):
-        request = urllib.request.Request(self.url + path, body and json.dumps(body).encode(), method=method, headers={
-            "Authorization": "Bearer admin", "Content-Type": "application/" + ("merge-patch+json" if method == "PATCH" else "json")})
-        with urllib.request.urlopen(request, timeout=DEADLINE, context=ssl.create_default_context(cafile=self.folder / "cert")) as answer:
+        return self.send(method, path, body and json.dumps(body).encode(), "merge-patch+json" if method == "PATCH" else "json")
+
+    def create(self, manifest):
+        """Creates the object of a YAML document. Unknown fields are errors."""
+        version, kind = (re.search(f"^{key}: (.*)", manifest, re.MULTILINE)[1] for key in ("apiVersion", "kind"))
+        api = "/api/v1" if version == "v1" else f"/apis/{version}"
+        plural = re.sub("y$", "ie", kind.lower()) + "s"
+        self.send("POST", f"{api}/namespaces/shop/{plural}?fieldValidation=Strict", manifest.encode(), "yaml")
+
+    def send(self, method, path, body, form):
+        request = urllib.request.Request(self.url + path, body, method=method, headers={
+            "Authorization": "Bearer admin", "Content-Type": f"application/{form}"})
+        with urllib.request.urlopen(request, timeout=DEADLINE, context=ssl.create_default_context(cafile=self.certificate)) as answer:
             return answer.read()
 
     def is_ready(self):
@@ -62,11 +85,26 @@ class KubeServer:
 
     def create_account(self):
         self.call("POST", "/api/v1/namespaces", {"metadata": {"name": "shop"}})
-        self.call("POST", "/api/v1/namespaces/shop/serviceaccounts", {"metadata": {"name": "node"}})
-        made = json.loads(self.call("POST", "/api/v1/namespaces/shop/serviceaccounts/node/token", {"spec": {}}))
-        (self.account / "token").write_text(made["status"]["token"], encoding="ascii")
+        self.call("POST", ACCOUNTS, {"metadata": {"name": "node"}})
         (self.account / "namespace").write_text("shop", encoding="ascii")
-        shutil.copy(self.folder / "cert", self.account / "ca.crt")
+        self.write_token()
+        self.write_authority()
+
+    def write_token(self, account="node"):
+        made = json.loads(self.call("POST", f"{ACCOUNTS}/{account}/token", {"spec": {}}))
+        (self.account / "token").write_text(made["status"]["token"], encoding="ascii")
+
+    def revoke_token(self):
+        self.call("DELETE", f"{ACCOUNTS}/node")
+        self.call("POST", ACCOUNTS, {"metadata": {"name": "node"}})
+
+    def write_authority(self):
+        shutil.copy(self.certificate, self.account / "ca.crt")
+
+    def pod_options(self):
+        """Returns the options that give a process the environment and the files of a pod."""
+        return {"environment": {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self.port)},
+                "preexec_fn": mounts.replacing("/var/run", self.folder / "run")}
 
     def allow_discovery(self):
         rights = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop"
@@ -75,11 +113,11 @@ class KubeServer:
         self.call("POST", f"{rights}/rolebindings", {"metadata": {"name": "node"}, "roleRef": {"kind": "Role", "name": "node"},
                                                      "subjects": [{"kind": "ServiceAccount", "name": "node"}]})
 
-    def add(self, port, app="orders"):
-        """Adds a running pod with that gossip port on loopback."""
+    def add(self, port, app="orders", port_name="discovery-port", **status):
+        """Adds a running pod with that gossip port on loopback, unless `status` has other values."""
         self.call("POST", PODS, {"metadata": {"name": f"node-{port}", "labels": {"app": app}}, "spec": {"containers": [
-            {"name": "node", "image": "none", "ports": [{"name": "discovery-port", "containerPort": port}]}]}})
-        self.call("PATCH", f"{PODS}/node-{port}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1"}})
+            {"name": "node", "image": "none", "ports": [{"name": port_name, "containerPort": port}]}]}})
+        self.call("PATCH", f"{PODS}/node-{port}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1", **status}})
 
     def remove(self, port):
         self.call("DELETE", f"{PODS}/node-{port}")

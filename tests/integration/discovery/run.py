@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """run.py GOAKTD GOAKTCTL PLUGIN.so: tests nodes that find each other through servers.
 
+Consul and Kubernetes are imitated here; ../discovery_servers/ has the tests with the real ones.
 Every wait has a deadline that allows for a busy machine.
 """
 import contextlib
@@ -18,6 +19,8 @@ import urllib.parse
 
 FOLDER = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(FOLDER / "daemon"))
+sys.path.append(str(FOLDER / "discovery"))
+import nats_accounts  # noqa: E402
 import run as daemon  # noqa: E402
 from run import contains, equal, eventually  # noqa: E402
 
@@ -30,8 +33,6 @@ def load(name, path):
 
 
 clusters = load("clusters", FOLDER / "cluster" / "run.py")
-kube_server, name_server, nats_accounts = (
-    load(name, FOLDER / "discovery" / f"{name}.py") for name in ("kube_server", "name_server", "nats_accounts"))
 Etcd, metric, wait_for_members = clusters.Etcd, clusters.metric, clusters.wait_for_members
 
 
@@ -40,21 +41,6 @@ class Cluster(clusters.Cluster):
 
     def start(self, number, *flags, **more):
         return super().start(number, "--discovery.static.hosts=", *flags, **more)
-
-
-class ListedCluster(Cluster):
-    """Nodes that do not publish themselves: the test lists them in the server while they run."""
-
-    def __init__(self, server, folder, *flags, **process):
-        super().__init__(folder, 3, *flags)
-        self.server, self.process = server, process
-
-    @contextlib.contextmanager
-    def start(self, number):
-        self.server.add(self.gossip[number])
-        with super().start(number, **self.process) as node:
-            yield node
-        self.server.remove(self.gossip[number])
 
 
 class Nats:
@@ -89,8 +75,8 @@ def providers(node):
     return json.loads(node.ctl("discovery", "status", "-o", "json"))["items"]
 
 
-def check_three_nodes(cluster, server, host="127.0.0.1"):
-    """Two nodes start together, the server restarts, a third node joins, and is killed."""
+def check_three_nodes(cluster, server=None, host="127.0.0.1"):
+    """Two nodes start together, the server restarts if there is one, a third node joins, and is killed."""
     ids = [cluster.id(number) for number in range(3)]
     gossip = sorted(f"{host}:{port}" for port in cluster.gossip[:2])
 
@@ -104,16 +90,17 @@ def check_three_nodes(cluster, server, host="127.0.0.1"):
             node.ready()
             wait_for_members(node, ids[:2])
         eventually("both nodes are found", lambda: has("active", first))
-        server.stop()
-        eventually("the server is missed", lambda: has("failing", first))
-        wait_for_members(first, ids[:2])
-        server.start()
-        eventually("the server is used again", lambda: has("active", first))
+        if server:
+            server.stop()
+            eventually("the server is missed", lambda: has("failing", first))
+            wait_for_members(first, ids[:2])
+            server.start()
+            eventually("the server is used again", lambda: has("active", first))
         with cluster.start(2) as third:
             third.ready()
             wait_for_members(first, ids)
             eventually("all nodes are found", lambda: len(providers(first)[0]["addresses"]) == 3)
-        # Consul removes a service more than a minute after its failure.
+        # Consul removes a service more than a minute after its failure, multicast DNS after three minutes.
         eventually("the dead node is not found any more", lambda: has("active", first), 5 * daemon.DEADLINE)
 
 
@@ -121,6 +108,17 @@ def test_nodes_find_each_other_through_nats(folder):
     with Nats() as server:
         check_three_nodes(Cluster(folder, 3, "--discovery.providers=nats", f"--discovery.nats.servers=nats://{server.address}",
                                   "--discovery.nats.username=goakt", "--discovery.nats.password=secret"), server)
+
+
+def test_nodes_can_start_before_nats(folder):
+    server = Nats(password=None)
+    cluster = Cluster(folder, 2, "--discovery.providers=nats", f"--discovery.nats.servers=nats://{server.address}",
+                      "--cluster.bootstrap-timeout=1s")
+    with cluster.start(0) as first, cluster.start(1) as second:
+        for node in (first, second):
+            node.ready().said("discovery fails, trying again")
+        with server:
+            wait_for_members(first, [cluster.id(0), cluster.id(1)])
 
 
 def test_a_credentials_file_for_nats_can_be_replaced_while_the_node_runs(folder):
@@ -141,24 +139,10 @@ def test_a_credentials_file_for_nats_can_be_replaced_while_the_node_runs(folder)
             equal("the key in the log", user.seed in first.log(), False)
 
 
-def test_nodes_find_each_other_through_dnsmasq(folder):
-    daemon.requires("dnsmasq", "apt-get install dnsmasq-base")
-    if subprocess.run(["unshare", "--mount", "true"], check=False, capture_output=True).returncode != 0:
-        raise daemon.Skipped("the name server of a process cannot be replaced; hint: run as root")
-    with name_server.NameServer(folder) as server:
-        check_three_nodes(ListedCluster(server, folder, "--discovery.providers=dns", f"--discovery.dns.domain={server.SERVICE}",
-                                        preexec_fn=server.use), server, "node.orders.test")
-
-
 def test_nodes_of_one_machine_find_each_other_by_broadcasts(folder):
     port = daemon.free_ports(1)[0]
-    cluster = Cluster(folder, 2, "--discovery.providers=selfmanaged", "--discovery.selfmanaged.address=127.0.0.1",
-                      f"--discovery.selfmanaged.port={port}", "--discovery.selfmanaged.interval=1s")
-    ids = [cluster.id(number) for number in range(2)]
-    with cluster.start(0) as first, cluster.start(1) as second:
-        for node in (first, second):
-            node.ready()
-            wait_for_members(node, ids)
+    check_three_nodes(Cluster(folder, 3, "--discovery.providers=selfmanaged", "--discovery.selfmanaged.address=127.0.0.1",
+                              f"--discovery.selfmanaged.port={port}", "--discovery.selfmanaged.interval=1s"))
 
 
 def etcdctl(etcd, *words):
@@ -227,36 +211,6 @@ class RecordedServer:
         self.server.server_close()
 
 
-class Consul:
-    """A real agent without data, which removes services a minute after they have failed."""
-
-    def __init__(self, folder):
-        self.folder = folder
-        http_port, *others = daemon.free_ports(4)
-        self.address = f"127.0.0.1:{http_port}"
-        self.command = ["consul", "agent", "-dev", "-bind=127.0.0.1", f"-http-port={http_port}", "-grpc-port=-1",
-                        "-dns-port=-1", *(f"-{name}-port={port}" for name, port in zip(
-                            ("server", "serf-lan", "serf-wan"), others))]
-        # Consul has this port since 1.14.
-        if "-grpc-tls-port" in subprocess.getoutput("consul agent -help"):
-            self.command.append("-grpc-tls-port=-1")
-        self.process = None
-
-    def __enter__(self):
-        self.start()
-        return self
-
-    def __exit__(self, *_):
-        self.stop()
-
-    def start(self):
-        self.process = subprocess.Popen(self.command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
-
-
 def listens(port):
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.0.1", port)) == 0
@@ -293,13 +247,6 @@ def test_nodes_find_each_other_through_consul(folder):
             equal("services", services, {})
 
 
-def test_nodes_find_each_other_through_consul_itself(folder):
-    daemon.requires("consul", "developer.hashicorp.com/consul/install")
-    with Consul(folder) as consul:
-        check_three_nodes(Cluster(folder, 3, "--discovery.providers=consul", f"--discovery.consul.address={consul.address}"),
-                          consul)
-
-
 def test_nodes_find_each_other_through_kubernetes(folder):
     ports = []
 
@@ -314,27 +261,13 @@ def test_nodes_find_each_other_through_kubernetes(folder):
     with RecordedServer(respond) as server:
         flags = ("--discovery.providers=kubernetes", f"--discovery.kubernetes.api-server={server.url}",
                  "--discovery.kubernetes.pod-labels=app=orders", "--discovery.kubernetes.namespace=shop")
-        with Cluster(folder, 1, *flags).start(0) as node:
-            # Without any pod, not even its own, the node waits.
-            eventually("an attempt", node.log)
-            equal("started alone", node.lines("no other node was found; this node continues alone and searches on"), [])
+        with Cluster(folder, 1, *flags, "--cluster.bootstrap-timeout=1s").start(0) as node:
+            # Without any pod, not even its own, the node waits until the timeout.
+            node.said("no other node was found; this node continues alone and searches on")
+        node.log_path.unlink()
         cluster = Cluster(folder, 3, *flags)
         ports.extend(cluster.gossip)
         check_three_nodes(cluster, server)
-
-
-def test_nodes_find_each_other_through_kubernetes_itself(folder):
-    daemon.requires("kube-apiserver", "kubernetes.io/releases/download")
-    with Etcd(folder) as etcd, kube_server.KubeServer(folder, etcd) as server:
-        etcd.start()
-        server.start()
-        flags = ("--discovery.providers=kubernetes", f"--discovery.kubernetes.api-server={server.url}",
-                 f"--discovery.kubernetes.account-folder={server.account}", "--discovery.kubernetes.pod-labels=app=orders")
-        with Cluster(server.folder, 1, *flags).start(0) as node:
-            contains("without rights", node.said("discovery fails, trying again")[0]["error"], "403 pods is forbidden")
-        server.allow_discovery()
-        server.add(1, app="payments")
-        check_three_nodes(ListedCluster(server, folder, *flags), server)
 
 
 def test_nodes_find_each_other_through_etcd(folder):

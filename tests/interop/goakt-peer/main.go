@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tochemey/goakt/v4/actor"
@@ -257,6 +258,9 @@ func freePort() (int, error) {
 	return listener.Addr().(*net.TCPAddr).Port, nil
 }
 
+// The client of Kubernetes takes minutes to compile, so it is included only with the build tag kubernetes.
+var kubernetesProvider = func(namespace string) discovery.Provider { panic("build this program with -tags kubernetes") }
+
 // Finds other members through the server, or at the addresses.
 func providerOf(system string, gossip int, places []string) discovery.Provider {
 	switch {
@@ -268,11 +272,24 @@ func providerOf(system string, gossip int, places []string) discovery.Provider {
 			Host: "127.0.0.1", DiscoveryPort: gossip})
 	case strings.HasPrefix(places[0], "nats://"):
 		return nats.NewDiscovery(&nats.Config{NatsServer: places[0], NatsSubject: "goakt." + system, Host: "127.0.0.1", DiscoveryPort: gossip})
+	case strings.HasPrefix(places[0], "kubernetes://"):
+		return kubernetesProvider(strings.TrimPrefix(places[0], "kubernetes://"))
 	}
 	return static.NewDiscovery(&static.Config{Hosts: places})
 }
 
-// Parses GOSSIP-PORT,PEERS-PORT,PLACE,... with the URL of etcd, Consul or NATS, or the addresses of other members.
+// Stores the addresses that a provider has found last in discovered.
+type recorder struct{ discovery.Provider }
+
+var discovered atomic.Value
+
+func (r recorder) DiscoverPeers() ([]string, error) {
+	peers, err := r.Provider.DiscoverPeers()
+	discovered.Store(strings.Join(peers, " "))
+	return peers, err
+}
+
+// Parses GOSSIP-PORT,PEERS-PORT,PLACE,... with the URL of etcd, Consul, NATS or Kubernetes, or the addresses of other members.
 func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
 	gossip, _ := strconv.Atoi(words[0])
@@ -280,7 +297,7 @@ func clusterOf(system, text string) actor.Option {
 	return actor.WithCluster(newClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}).
 		// GoAkt panics at its start if a busy machine exceeds the default of one second.
 		WithReadTimeout(patience / 3).
-		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(providerOf(system, gossip, words[2:])))
+		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(recorder{providerOf(system, gossip, words[2:])}))
 }
 
 func start(name, compression, cluster string, port int) (*node, error) {
@@ -338,6 +355,7 @@ func main() {
 		say("fatal", "error", err.Error())
 		os.Exit(1)
 	}
-	say("started", "host", n.system.Host(), "port", strconv.Itoa(n.system.Port()), "kind", n.echo.Kind())
+	peers, _ := discovered.Load().(string)
+	say("started", "host", n.system.Host(), "port", strconv.Itoa(n.system.Port()), "kind", n.echo.Kind(), "discovered", peers)
 	n.serve()
 }

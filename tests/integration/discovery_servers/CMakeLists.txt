@@ -1,0 +1,1 @@
+goakt_integration_test(discovery_servers 1500)
