@@ -94,8 +94,8 @@ spec:
       labels: {app.kubernetes.io/name: goaktd}
     spec:
       serviceAccountName: goaktd
-      # Longer than shutdown.drain-timeout and system.shutdown-timeout together.
-      terminationGracePeriodSeconds: 150
+      # Longer than preStop, shutdown.drain-timeout and system.shutdown-timeout together.
+      terminationGracePeriodSeconds: 210
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -133,6 +133,9 @@ spec:
             exec: {command: [goaktctl, health, --ready]}
             periodSeconds: 5
             timeoutSeconds: 5
+          lifecycle:
+            preStop:
+              exec: {command: [goaktctl, drain, self, --yes, --deadline, 60s]}
           resources:
             requests: {cpu: 250m, memory: 128Mi}
             limits: {memory: 1Gi}

@@ -34,7 +34,7 @@ def check(bin_folder, path):
                 if done.returncode != 0 or done.stderr:
                     wrong.append(f"{name}, {sorted(variables)}: {done.stderr or done.stdout}")
         probes = [p for name, p in container.items() if name.endswith("Probe")]
-        for probe in probes:
+        for probe in [*probes, *container.get("lifecycle", {}).values()]:
             name, *words = probe["exec"]["command"]
             flags = [w for w in words if w.startswith("-")]
             page = run(f"{bin_folder}/{name}", *[w for w in words if w not in flags], "--help")

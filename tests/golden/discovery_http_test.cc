@@ -84,7 +84,7 @@ class RecordedServer {
 
 std::unique_ptr<Provider> consul(const RecordedServer& server, const std::string& address) {
   ConsulOptions options;
-  options.agent = *http::Address::parse(server.url());
+  options.agents = {*http::Address::parse(server.url())};
   options.token = "secret";
   return make_consul({"goakt-sys", address}, std::move(options));
 }
@@ -126,7 +126,7 @@ std::unique_ptr<httplib::Server> tls_server(const std::string& identity,
 
 std::unique_ptr<Provider> kubernetes(const RecordedServer& server, const Account& account) {
   KubernetesOptions options;
-  options.api_server = server.url();
+  options.api_servers = {*http::Address::parse(server.url())};
   options.account_folder = account.folder;
   options.pod_labels = {{"tier", "x"}, {"app", "goakt"}};
   options.port_name = "discovery-port";
@@ -177,7 +177,7 @@ TEST_CASE("a service without an address has that of its machine, in the chosen d
                         {"Node", {{"Address", "10.0.0.5"}}}};
   RecordedServer server({{{"status", 200}, {"body", {service}}}, {{"status", 200}, {"body", {}}}});
   ConsulOptions options;
-  options.agent = *http::Address::parse(server.url());
+  options.agents = {*http::Address::parse(server.url())};
   options.datacenter = "east";
   const auto provider = make_consul({"orders", "127.0.0.1:1"}, std::move(options));
   CHECK(*provider->find(kTimeout) == Texts{"10.0.0.5:3322"});
@@ -244,7 +244,7 @@ TEST_CASE("a new certificate of the authority of Kubernetes is used at once") {
   const RecordedServer server({vector_of("kubernetes.jsonl", "list")},
                               tls_server(account.write("server", identity)));
   KubernetesOptions options;
-  options.api_server = "https://" + server.address();
+  options.api_servers = {*http::Address::parse("https://" + server.address())};
   options.account_folder = account.folder;
   options.pod_labels = {{"app", "goakt"}};
   options.port_name = "discovery-port";
@@ -264,7 +264,7 @@ TEST_CASE("Consul may require a client certificate") {
   const RecordedServer server({vector_of("consul.jsonl", "two nodes")},
                               tls_server(server_identity, client_identity));
   ConsulOptions options;
-  options.agent = *http::Address::parse("https://" + server.address());
+  options.agents = {*http::Address::parse("https://" + server.address())};
   options.tls.ca_file = server_identity + ".crt";
   CHECK(!make_consul({"goakt-sys", "127.0.0.1:1"}, options)->find(kTimeout));
   options.tls.cert_file = client_identity + ".crt";

@@ -75,7 +75,9 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "datacenter.tls.key",
     "datacenter.zone",
     "discovery.consul.address",
+    "discovery.consul.allow-stale",
     "discovery.consul.datacenter",
+    "discovery.consul.only-passing",
     "discovery.consul.timeout",
     "discovery.consul.tls.ca",
     "discovery.consul.tls.cert",
@@ -83,6 +85,7 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "discovery.consul.token",
     "discovery.dns.domain",
     "discovery.dns.ipv6",
+    "discovery.dns.server",
     "discovery.etcd.dial-timeout",
     "discovery.etcd.endpoints",
     "discovery.etcd.password",
@@ -95,8 +98,10 @@ constexpr std::string_view kImplementedClusterKeys[] = {
     "discovery.kubernetes.account-folder",
     "discovery.kubernetes.api-server",
     "discovery.kubernetes.discovery-port-name",
+    "discovery.kubernetes.ip-family",
     "discovery.kubernetes.namespace",
     "discovery.kubernetes.pod-labels",
+    "discovery.kubernetes.service",
     "discovery.mdns.domain",
     "discovery.mdns.ipv6",
     "discovery.mdns.service",
@@ -224,6 +229,8 @@ void check_remoting(const Settings& settings, Checks& checks) {
 void check_member(const Settings& settings, Checks& checks) {
   if (!checks.are_valid("discovery.providers", "cluster.enabled")) return;
   for (const std::string& provider : settings.list("discovery.providers")) {
+    if (provider == "kubernetes" && !settings.text("discovery.kubernetes.service").empty())
+      continue;
     for (const auto& [name, key] : kRequiredKeys)
       if (provider == name && settings.text(key).empty())
         checks.report("discovery.providers", "\"" + provider + "\" requires " + std::string(key));

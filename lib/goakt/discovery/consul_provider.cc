@@ -40,7 +40,7 @@ class ConsulProvider final : public Provider {
   ConsulProvider(Self self, ConsulOptions options)
       : self_(std::move(self)),
         options_(std::move(options)),
-        calls_(options_.agent, options_.tls) {}
+        calls_(options_.agents, options_.tls) {}
 
   std::string_view name() const override { return "consul"; }
 
@@ -84,6 +84,8 @@ std::string ConsulProvider::search_target() const {
   const std::string name = http::encode(self_.system);
   std::string target = "/v1/health/service/" + name + "?tag=" + name;
   if (!options_.datacenter.empty()) target += "&dc=" + http::encode(options_.datacenter);
+  if (options_.only_passing) target += "&passing=1";
+  if (options_.allow_stale) target += "&stale=";
   return target;
 }
 
@@ -134,8 +136,8 @@ Result<std::vector<std::string>> ConsulProvider::find(Duration timeout) {
     const std::int64_t port = integer_of(member(service, "Port"));
     addresses.push_back(port > 0 ? join_host_port(host, port) : host);
   }
-  // Consul omits what the token may not read.
-  if (!addresses.empty())
+  // Consul omits what the token may not read. With the filter, an empty list proves nothing.
+  if (!addresses.empty() || options_.only_passing)
     empty_answers_ = 0;
   else if (++empty_answers_ > kMaxEmptyAnswers)
     return unexpected(Error(ErrorCode::permission_denied, "Consul: the service \"" + self_.system +
@@ -156,7 +158,7 @@ void ConsulProvider::wait_for_change(Duration timeout) {
 
 Status ConsulProvider::remove(Duration timeout) {
   // Is not affected by cancel().
-  HttpCalls last(options_.agent, options_.tls);
+  HttpCalls last(calls_.servers(), options_.tls);
   GOAKT_TRY(const http::Response response,
             last.send(request("PUT", "/v1/agent/service/deregister/" + http::encode(self_.address)),
                       timeout));

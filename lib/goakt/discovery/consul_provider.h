@@ -8,17 +8,22 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace goakt::discovery {
 
 struct ConsulOptions {
-  // The agent on this machine.
-  http::Address agent;
+  // At least one, usually the agent on this machine. The next one is used if one fails.
+  std::vector<http::Address> agents;
   http::Tls tls = {};
   // Empty: no access control.
   std::string token = {};
   // In which nodes are searched for. Empty: that of the agent.
   std::string datacenter = {};
+  // Leaves out nodes whose check fails.
+  bool only_passing = false;
+  // Lets any server respond, so that searches work while Consul has no leader.
+  bool allow_stale = false;
   // Maximum time of a request.
   Duration timeout = std::chrono::seconds(10);
 };

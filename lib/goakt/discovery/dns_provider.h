@@ -14,6 +14,8 @@ struct DnsOptions {
   std::string domain;
   // Uses only IPv6 addresses.
   bool ipv6 = false;
+  // IPV4:PORT of the name server. Empty: those of the operating system.
+  std::string server = {};
 };
 
 // Finds the nodes that have a DNS record, for example those behind a headless service of

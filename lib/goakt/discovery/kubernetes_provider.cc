@@ -12,7 +12,6 @@
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
-#include <optional>
 
 namespace goakt::discovery {
 
@@ -29,8 +28,7 @@ std::string trimmed_file(const std::string& path) {
   return text;
 }
 
-Result<http::Address> api_address(const std::string& configured) {
-  if (!configured.empty()) return http::Address::parse(configured);
+Result<http::Address> api_server_of_pod() {
   const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
   const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
   if (host == nullptr || port == nullptr)
@@ -44,26 +42,72 @@ Result<http::Address> api_address(const std::string& configured) {
                               ":" + port);
 }
 
-// Returns the gossip address of a pod, or nothing if it has none or is being deleted.
-std::optional<std::string> address_of(const Json& pod, const std::string& port_name) {
-  const std::string ip = text_of(member(pod, "status", "podIP"));
-  if (ip.empty() || !member(pod, "metadata", "deletionTimestamp").is_null()) return std::nullopt;
-  for (const Json& container : member(pod, "spec", "containers"))
-    for (const Json& port : member(container, "ports"))
-      if (text_of(member(port, "name")) == port_name)
-        if (const std::int64_t number = integer_of(member(port, "containerPort")); number > 0)
-          return join_host_port(ip, number);
-  return std::nullopt;
+bool has_ip_family(const std::string& ip, KubernetesOptions::IpFamily family) {
+  using enum KubernetesOptions::IpFamily;
+  return !ip.empty() && (family == any || family == (ip.find(':') == std::string::npos ? v4 : v6));
 }
 
-Error kubernetes_error(const http::Response& response) {
+// Returns the member `field` of the port with that name, or 0.
+std::int64_t named_port(const Json& ports, const std::string& name, const char* field) {
+  for (const Json& port : ports)
+    if (text_of(member(port, "name")) == name) return integer_of(member(port, field));
+  return 0;
+}
+
+// Returns the gossip address of a pod, or nothing if it has none or is being deleted.
+std::vector<std::string> pod_addresses(const Json& pod, const KubernetesOptions& options) {
+  std::string ip = text_of(member(pod, "status", "podIP"));
+  for (const Json& other : member(pod, "status", "podIPs"))
+    if (!has_ip_family(ip, options.ip_family)) ip = text_of(member(other, "ip"));
+  if (!has_ip_family(ip, options.ip_family)) return {};
+  if (!member(pod, "metadata", "deletionTimestamp").is_null()) return {};
+  for (const Json& container : member(pod, "spec", "containers")) {
+    const auto port = named_port(member(container, "ports"), options.port_name, "containerPort");
+    if (port > 0) return {join_host_port(ip, port)};
+  }
+  return {};
+}
+
+// Returns the gossip addresses in an endpoint slice, without those that are being deleted.
+std::vector<std::string> slice_addresses(const Json& slice, const KubernetesOptions& options) {
+  const auto port = named_port(member(slice, "ports"), options.port_name, "port");
+  if (port <= 0) return {};
+  std::vector<std::string> addresses;
+  for (const Json& endpoint : member(slice, "endpoints")) {
+    if (member(endpoint, "conditions", "terminating") == true) continue;
+    for (const Json& address : member(endpoint, "addresses"))
+      if (const std::string ip = text_of(address); has_ip_family(ip, options.ip_family))
+        addresses.push_back(join_host_port(ip, port));
+  }
+  return addresses;
+}
+
+// Returns path and query of the list of pods or endpoint slices.
+std::string list_target(const KubernetesOptions& options) {
+  std::string name_space = options.name_space;
+  if (name_space.empty()) name_space = trimmed_file(options.account_folder + "/namespace");
+  if (!options.service.empty())
+    return "/apis/discovery.k8s.io/v1/namespaces/" + http::encode(name_space) +
+           "/endpointslices?labelSelector=" +
+           http::encode("kubernetes.io/service-name=" + options.service);
+  std::vector<std::pair<std::string, std::string>> labels = options.pod_labels;
+  std::sort(labels.begin(), labels.end());
+  std::string selector;
+  for (const auto& [name, value] : labels)
+    selector += (selector.empty() ? "" : ",") + name + "=" + value;
+  return "/api/v1/namespaces/" + http::encode(name_space) +
+         "/pods?fieldSelector=status.phase%3DRunning&labelSelector=" + http::encode(selector);
+}
+
+Error kubernetes_error(const http::Response& response, const std::string& resource) {
   const Json status = Json::parse(response.body, nullptr, false);
   std::string reason = text_of(member(status, "message"));
   if (reason.empty()) reason = response.body.substr(0, 500);
   const std::string text = "Kubernetes: " + std::to_string(response.status) + " " + reason;
   if (response.status == 403)
     return Error(ErrorCode::permission_denied, text)
-        .with_hint("bind a role with the verbs list and watch for pods to the service account");
+        .with_hint("bind a role with the verbs list and watch for " + resource +
+                   " to the service account");
   if (response.status == 401) return Error(ErrorCode::permission_denied, text);
   const bool is_temporary =
       response.status >= 500 || response.status == 429 || response.status == 410;
@@ -107,27 +151,21 @@ class KubernetesProvider final : public Provider {
 Result<HttpCalls*> KubernetesProvider::connect() {
   MutexLock lock(mutex_);
   if (!calls_) {
-    GOAKT_TRY(http::Address address, api_address(options_.api_server));
+    std::vector<http::Address> servers = options_.api_servers;
+    if (servers.empty()) {
+      GOAKT_TRY(servers.emplace_back(), api_server_of_pod());
+    }
     http::Tls tls;
     const std::string authority = options_.account_folder + "/ca.crt";
     if (std::ifstream(authority)) tls.ca_file = authority;
-    calls_ = std::make_unique<HttpCalls>(std::move(address), std::move(tls));
+    calls_ = std::make_unique<HttpCalls>(std::move(servers), std::move(tls));
   }
   return calls_.get();
 }
 
 http::Request KubernetesProvider::request(const std::string& query) const {
-  std::vector<std::pair<std::string, std::string>> labels = options_.pod_labels;
-  std::sort(labels.begin(), labels.end());
-  std::string selector;
-  for (const auto& [name, value] : labels)
-    selector += (selector.empty() ? "" : ",") + name + "=" + value;
-  std::string name_space = options_.name_space;
-  if (name_space.empty()) name_space = trimmed_file(options_.account_folder + "/namespace");
   http::Request request;
-  request.target =
-      "/api/v1/namespaces/" + http::encode(name_space) +
-      "/pods?fieldSelector=status.phase%3DRunning&labelSelector=" + http::encode(selector) + query;
+  request.target = list_target(options_) + query;
   request.headers = {
       {"Accept", "application/json"},
       {"Authorization", "Bearer " + trimmed_file(options_.account_folder + "/token")}};
@@ -136,19 +174,21 @@ http::Request KubernetesProvider::request(const std::string& query) const {
 
 Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
   GOAKT_TRY(HttpCalls* const calls, connect());
+  const std::string resource = options_.service.empty() ? "pods" : "endpointslices";
+  const auto addresses_of = options_.service.empty() ? pod_addresses : slice_addresses;
   std::vector<std::string> addresses;
   std::string page;
   do {
     std::string query = std::string("&limit=") + kPageSize;
     if (!page.empty()) query += "&continue=" + http::encode(page);
     GOAKT_TRY(const http::Response response, calls->send(request(query), timeout));
-    if (response.status != 200) return unexpected(kubernetes_error(response));
+    if (response.status != 200) return unexpected(kubernetes_error(response, resource));
     const Json list = Json::parse(response.body, nullptr, false);
     if (!member(list, "items").is_array())
-      return fail(ErrorCode::connection_lost, "Kubernetes: the response is not a list of pods");
-    for (const Json& pod : member(list, "items"))
-      if (auto address = address_of(pod, options_.port_name))
-        addresses.push_back(*std::move(address));
+      return fail(ErrorCode::connection_lost,
+                  "Kubernetes: the response is not a list of " + resource);
+    for (const Json& item : member(list, "items"))
+      std::ranges::move(addresses_of(item, options_), std::back_inserter(addresses));
     version_ = text_of(member(list, "metadata", "resourceVersion"));
     page = text_of(member(list, "metadata", "continue"));
   } while (!page.empty());

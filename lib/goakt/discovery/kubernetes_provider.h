@@ -1,10 +1,12 @@
 #pragma once
 
+#include "goakt/backend/http/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/discovery/provider.h"
 
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -13,21 +15,27 @@
 namespace goakt::discovery {
 
 struct KubernetesOptions {
-  // https://HOST:PORT of the API server. Empty: the one that Kubernetes gives to each pod in the
+  enum class IpFamily : std::uint8_t { any, v4, v6 };
+
+  // The next one is used if one fails. Empty: the one that Kubernetes gives to each pod in the
   // environment variables KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.
-  std::string api_server = {};
+  std::vector<http::Address> api_servers = {};
   // Has the files token, ca.crt and namespace. They are read again for each request, because
   // Kubernetes replaces them.
   std::string account_folder = "/var/run/secrets/kubernetes.io/serviceaccount";
   // Empty: that of this pod.
   std::string name_space = {};
   std::vector<std::pair<std::string, std::string>> pod_labels;
-  // The name of the gossip port in the description of the containers.
+  // If set, the endpoint slices of this service are listed instead of pods.
+  std::string service = {};
+  // The name of the gossip port in the description of the containers, or of the service.
   std::string port_name;
+  // With `any`, a pod is found at its primary address, and in each of its slices.
+  IpFamily ip_family = IpFamily::any;
 };
 
 // Finds the pods that run and have certain labels, as GoAkt does. They need not be ready. The
-// service account needs the rights to list and to watch pods.
+// service account needs the rights to list and to watch pods, or endpoint slices.
 GOAKT_API std::unique_ptr<Provider> make_kubernetes(KubernetesOptions options);
 
 }  // namespace goakt::discovery

@@ -106,10 +106,10 @@ class KubeServer:
         return {"environment": {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self.port)},
                 "preexec_fn": mounts.replacing("/var/run", self.folder / "run")}
 
-    def allow_discovery(self):
+    def allow_discovery(self, group="", resource="pods"):
         rights = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop"
         self.call("POST", f"{rights}/roles", {
-            "metadata": {"name": "node"}, "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list", "watch"]}]})
+            "metadata": {"name": "node"}, "rules": [{"apiGroups": [group], "resources": [resource], "verbs": ["list", "watch"]}]})
         self.call("POST", f"{rights}/rolebindings", {"metadata": {"name": "node"}, "roleRef": {"kind": "Role", "name": "node"},
                                                      "subjects": [{"kind": "ServiceAccount", "name": "node"}]})
 

@@ -173,6 +173,49 @@ def test_consul_searches_another_data_center(folder):
             finds(node, "127.0.0.1:1")
 
 
+def test_consul_leaves_out_failing_nodes_on_request(folder):
+    with Consul(folder) as consul:
+        consul.add(1, Check={"TTL": "1h", "Status": "critical"})
+        for only_passing, more in (("false", ["127.0.0.1:1"]), ("true", [])):
+            with one_node(folder, *consul.flags, f"--discovery.consul.only-passing={only_passing}",
+                          "--discovery.consul.allow-stale=true", "--cluster.bootstrap-timeout=1s") as node:
+                finds(node, f"127.0.0.1:{node.port}", *more)
+                node.send(signal.SIGTERM)
+                node.ends(0)
+
+
+def test_consul_agents_replace_those_that_are_down_or_hang(folder):
+    with Consul(folder) as first, Consul(folder) as second, one_node(
+            folder, "--discovery.providers=consul", "--discovery.consul.timeout=2s",
+            f"--discovery.consul.address=127.0.0.1:1, {first.address},{second.address}") as node:
+        second.add(2)
+        finds(node, f"127.0.0.1:{node.port}")
+        first.process.send_signal(signal.SIGSTOP)
+        finds(node, f"127.0.0.1:{node.port}", "127.0.0.1:2")
+        node.send(signal.SIGTERM)
+        node.ends(0)
+        equal("records", list(second.call("GET", "agent/services")), ["node-2"])
+
+
+def test_kubernetes_lists_the_endpoint_slices_of_a_service(folder):
+    with KubeServer(folder, Etcd(folder)) as server:
+        def add_slice(name, service, family, conditions):
+            server.call("POST", "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices", {
+                "metadata": {"name": name, "labels": {"kubernetes.io/service-name": service}}, "addressType": family,
+                "ports": [{"name": "http", "port": 80}, {"name": "discovery-port", "port": 1}],
+                "endpoints": [{"addresses": [ip], "conditions": each} for ip, each in conditions.items()]})
+        # Slices cannot have loopback addresses; these are reserved for documentation.
+        add_slice("a", "orders", "IPv4", {"203.0.113.1": {"ready": False}, "203.0.113.2": {"terminating": True}})
+        add_slice("b", "orders", "IPv6", {"2001:db8::1": {}})
+        add_slice("c", "payments", "IPv4", {"203.0.113.3": {}})
+        flags = [flag for flag in server.flags if "pod-labels" not in flag]
+        with one_node(folder, *flags, "--discovery.kubernetes.service=orders", "--discovery.kubernetes.ip-family=ipv4",
+                      "--cluster.bootstrap-timeout=1s") as node:
+            contains("hint", fails(node, "403")["hint"], "endpointslices")
+            server.allow_discovery("discovery.k8s.io", "endpointslices")
+            finds(node, "203.0.113.1:1")
+
+
 def test_kubernetes_connects_three_nodes(folder):
     with KubeServer(folder, Etcd(folder)) as server:
         server.allow_discovery()
@@ -199,6 +242,9 @@ def test_kubernetes_lists_running_pods_with_an_address_and_the_named_port_on_all
         server.remove(28)
         with one_node(folder, *server.flags) as node:
             finds(node, "127.0.0.1:20", "127.0.0.1:21", "127.0.0.1:22", "[::1]:23")
+        with one_node(folder, *server.flags, "--discovery.kubernetes.ip-family=ipv6", "--cluster.bootstrap-timeout=1s",
+                      f"--discovery.kubernetes.api-server=127.0.0.1:1,{server.url}") as node:
+            finds(node, "[::1]:22", "[::1]:23")
 
 
 def test_kubernetes_without_any_pod_delays_the_start_and_reports_newcomers_at_once(folder):
@@ -259,6 +305,18 @@ def test_dnsmasq_has_the_addresses_of_nodes_with_the_same_port(folder):
             eventually("both nodes are members", lambda: len(discovery.clusters.members(first)) == 2)
         with dns_node(folder, server, "all.test", "--discovery.dns.ipv6=true") as node:
             finds(node, "::1")
+
+
+def test_dnsmasq_is_chosen_as_the_name_server(folder):
+    with NameServer(folder, "--port=5399", "--host-record=all.test,127.0.0.1,::1") as server:
+        server.add(1)
+        chosen = f"--discovery.dns.server={server.address}:5399"
+        for domain, addresses in (("all.test", ["127.0.0.1", "::1"]), (server.SERVICE, ["127.0.0.1:1"])):
+            with dns_node(folder, server, domain, chosen) as node:
+                finds(node, *addresses)
+        for flag, error in ((chosen, "Unknown host"), ("--discovery.dns.server=ns.test", "not an IPv4 address")):
+            with dns_node(folder, server, "unknown.test", flag) as node:
+                fails(node, error)
 
 
 def test_dnsmasq_has_more_records_than_fit_into_a_datagram(folder):

@@ -32,7 +32,7 @@ using Texts = std::vector<std::string>;
 constexpr int kServerFailure = 2;
 constexpr int kNoSuchName = 3;
 
-// A name server on loopback, which the resolver of the calling thread uses.
+// A name server on loopback, which getaddrinfo uses in the calling thread.
 class NameServer {
  public:
   explicit NameServer(std::vector<DnsRecord> records)
@@ -55,6 +55,7 @@ class NameServer {
     REQUIRE(::res_init() == 0);
     _res.nscount = 1;
     _res.nsaddr_list[0] = address;
+    address_ = "127.0.0.1:" + std::to_string(ntohs(address.sin_port));
   }
 
   ~NameServer() {
@@ -66,6 +67,8 @@ class NameServer {
 
   NameServer(const NameServer&) = delete;
   NameServer& operator=(const NameServer&) = delete;
+
+  const std::string& address() const { return address_; }
 
  private:
   void run() {
@@ -130,11 +133,12 @@ class NameServer {
   const int udp_;
   const int tcp_;
   std::array<int, 2> end_{};
+  std::string address_;
   std::thread thread_;
 };
 
-Result<Texts> find(const std::string& domain, bool ipv6 = false) {
-  auto found = make_dns({.domain = domain, .ipv6 = ipv6})->find(60s);
+Result<Texts> find(const std::string& domain, const std::string& server, bool ipv6 = false) {
+  auto found = make_dns({.domain = domain, .ipv6 = ipv6, .server = server})->find(60s);
   if (found) std::sort(found->begin(), found->end());
   return found;
 }
@@ -145,8 +149,10 @@ TEST_CASE("the addresses of a host name are found, or only those of IPv6") {
   const NameServer server({{.name = "nodes.test", .type = DnsType::a, .ip = "10.0.0.1"},
                            {.name = "nodes.test", .type = DnsType::a, .ip = "10.0.0.2"},
                            {.name = "nodes.test", .type = DnsType::aaaa, .ip = "fd00::1"}});
-  CHECK(*find("nodes.test") == Texts{"10.0.0.1", "10.0.0.2", "fd00::1"});
-  CHECK(*find("nodes.test", true) == Texts{"fd00::1"});
+  for (const std::string& chosen : Texts{"", server.address()}) {
+    CHECK(*find("nodes.test", chosen) == Texts{"10.0.0.1", "10.0.0.2", "fd00::1"});
+    CHECK(*find("nodes.test", chosen, true) == Texts{"fd00::1"});
+  }
 }
 
 TEST_CASE("SRV records have the ports of the nodes, also if there are too many for a datagram") {
@@ -157,7 +163,7 @@ TEST_CASE("SRV records have the ports of the nodes, also if there are too many f
                        .target = "node-" + std::to_string(i) + ".test",
                        .port = static_cast<std::uint16_t>(3'300 + i)});
   const NameServer server(records);
-  const auto found = find("_goakt._tcp.nodes.test");
+  const auto found = find("_goakt._tcp.nodes.test", server.address());
   REQUIRE_MESSAGE(found, (found ? "" : found.error().message()));
   REQUIRE(found->size() == records.size());
   CHECK(found->front() == "node-10.test:3310");
@@ -166,7 +172,7 @@ TEST_CASE("SRV records have the ports of the nodes, also if there are too many f
 TEST_CASE("unknown names and failures of the name server are errors") {
   const NameServer server({});
   for (const std::string name : {"none.test", "broken.test", "_goakt._tcp.none.test"}) {
-    const auto found = find(name);
+    const auto found = find(name, name.starts_with('_') ? server.address() : "");
     REQUIRE_FALSE(found);
     CHECK(found.error().is(ErrorCode::unreachable));
     CHECK(found.error().message().find("resolve " + name) == 0);

@@ -22,9 +22,22 @@ Result<http::Response> HttpCalls::stream(const http::Request& request, Duration 
 
 Result<http::Response> HttpCalls::run(const http::Request& request, Duration timeout,
                                       const http::Client::Receiver* receive) {
+  for (std::size_t left = servers_.size();;) {
+    auto response = attempt(request, timeout, receive);
+    if (response && response->status < 500) return response;
+    MutexLock lock(mutex_);
+    if (is_cancelled_) return response;
+    std::ranges::rotate(servers_, servers_.begin() + 1);
+    if (--left == 0 || response || response.error().code() != ErrorCode::unreachable)
+      return response;
+  }
+}
+
+Result<http::Response> HttpCalls::attempt(const http::Request& request, Duration timeout,
+                                          const http::Client::Receiver* receive) {
   const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
-  http::Client client(address_, {.connect = std::min(time, kMaxConnectTime), .request = time},
-                      tls_);
+  const auto connect_time = std::min(time / std::ssize(servers_), kMaxConnectTime);
+  http::Client client(servers_.front(), {.connect = connect_time, .request = time}, tls_);
   {
     MutexLock lock(mutex_);
     if (is_cancelled_) return fail(ErrorCode::request_canceled);

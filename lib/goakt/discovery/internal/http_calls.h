@@ -5,14 +5,24 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <utility>
+#include <vector>
+
 namespace goakt::discovery {
 
 // Sends requests to an HTTP server, each over a connection of its own, so that files of
 // certificates are read again for each. One request at a time.
+//
+// After a failure, later requests go to the next server. The request itself is repeated there only
+// if it could not be sent.
 class HttpCalls {
  public:
-  HttpCalls(http::Address address, http::Tls tls)
-      : address_(std::move(address)), tls_(std::move(tls)) {}
+  // `servers` must not be empty.
+  HttpCalls(std::vector<http::Address> servers, http::Tls tls)
+      : servers_(std::move(servers)), tls_(std::move(tls)) {}
+
+  // The server that gets the next request comes first.
+  const std::vector<http::Address>& servers() const { return servers_; }
 
   // Errors: those of http::Client, request_canceled.
   [[nodiscard]] Result<http::Response> send(const http::Request& request, Duration timeout);
@@ -28,8 +38,10 @@ class HttpCalls {
  private:
   [[nodiscard]] Result<http::Response> run(const http::Request& request, Duration timeout,
                                            const http::Client::Receiver* receive);
+  [[nodiscard]] Result<http::Response> attempt(const http::Request& request, Duration timeout,
+                                               const http::Client::Receiver* receive);
 
-  const http::Address address_;
+  std::vector<http::Address> servers_;
   const http::Tls tls_;
   Mutex mutex_;
   bool is_cancelled_ GOAKT_GUARDED_BY(mutex_) = false;

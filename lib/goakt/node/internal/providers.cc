@@ -11,6 +11,7 @@
 #include "goakt/discovery/static_provider.h"
 
 #include <chrono>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -18,39 +19,54 @@ namespace goakt::node {
 
 namespace {
 
-// Parses HOST:PORT, or a URL. The error names the key.
-Result<http::Address> server_address(const config::Settings& settings, std::string_view key) {
-  const std::string& text = settings.text(key);
-  auto address =
-      http::Address::parse(text.find("://") == std::string::npos ? "http://" + text : text);
-  if (!address) return unexpected(std::move(address).error().while_doing(key));
-  return address;
+// Parses a comma-separated list of HOST:PORT or URLs. The error names the key.
+Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
+                                                    std::string_view key,
+                                                    const std::string& default_scheme) {
+  std::vector<http::Address> addresses;
+  std::istringstream list(settings.text(key));
+  for (std::string text; std::getline(list, text, ',');) {
+    text.erase(0, text.find_first_not_of(' '));
+    auto address =
+        http::Address::parse(text.find("://") == std::string::npos ? default_scheme + text : text);
+    if (!address) return unexpected(std::move(address).error().while_doing(key));
+    addresses.push_back(*std::move(address));
+  }
+  return addresses;
 }
 
 Result<std::unique_ptr<discovery::Provider>> make_consul(const config::Settings& settings,
                                                          const discovery::Self& self) {
   discovery::ConsulOptions options;
-  GOAKT_TRY(options.agent, server_address(settings, "discovery.consul.address"));
+  GOAKT_TRY(options.agents, server_addresses(settings, "discovery.consul.address", "http://"));
   options.tls = client_tls(settings, "discovery.consul.tls.ca", "discovery.consul.tls.cert",
                            "discovery.consul.tls.key");
   options.token = settings.text("discovery.consul.token");
   options.datacenter = settings.text("discovery.consul.datacenter");
+  options.only_passing = settings.flag("discovery.consul.only-passing");
+  options.allow_stale = settings.flag("discovery.consul.allow-stale");
   options.timeout = settings.duration("discovery.consul.timeout");
   return discovery::make_consul(self, std::move(options));
 }
 
 std::unique_ptr<discovery::Provider> make_dns(const config::Settings& settings) {
   return discovery::make_dns({.domain = settings.text("discovery.dns.domain"),
-                              .ipv6 = settings.flag("discovery.dns.ipv6")});
+                              .ipv6 = settings.flag("discovery.dns.ipv6"),
+                              .server = settings.text("discovery.dns.server")});
 }
 
-std::unique_ptr<discovery::Provider> make_kubernetes(const config::Settings& settings) {
+Result<std::unique_ptr<discovery::Provider>> make_kubernetes(const config::Settings& settings) {
   discovery::KubernetesOptions options;
-  options.api_server = settings.text("discovery.kubernetes.api-server");
+  GOAKT_TRY(options.api_servers,
+            server_addresses(settings, "discovery.kubernetes.api-server", "https://"));
   options.account_folder = settings.text("discovery.kubernetes.account-folder");
   options.name_space = settings.text("discovery.kubernetes.namespace");
   options.pod_labels = settings.map("discovery.kubernetes.pod-labels");
   options.port_name = settings.text("discovery.kubernetes.discovery-port-name");
+  options.service = settings.text("discovery.kubernetes.service");
+  const std::string& family = settings.text("discovery.kubernetes.ip-family");
+  if (family == "ipv4") options.ip_family = discovery::KubernetesOptions::IpFamily::v4;
+  if (family == "ipv6") options.ip_family = discovery::KubernetesOptions::IpFamily::v6;
   return discovery::make_kubernetes(std::move(options));
 }
 
