@@ -30,4 +30,4 @@ goakt_planted_fault(clocks-compared ${view} 1
 goakt_planted_fault(lease-ignored ${view} 1
   "entry.record.lease_expiry <= clock_.wall()" "false")
 
-goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_core)
+goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_core goakt_gossip)
