@@ -133,6 +133,7 @@ std::string marks(const Key& key) {
   if (key.reload) add("reload");
   if (key.secret) add("secret");
   if (key.cluster_only) add("cluster only");
+  if (key.reserved) add("no effect in this version");
   return text;
 }
 
@@ -392,7 +393,8 @@ Marks in the tables below:
         out += "| `" + std::string(key.name) + "`" + (key.reload ? " ↻" : "") +
                (key.cluster_only ? " ○" : "") + " | `" +
                toml_value(key, std::string(key.default_value)) + "` | " + std::string(key.doc) +
-               "; " + type_text(key) + (key.secret ? "; never printed" : "") + " |\n";
+               "; " + type_text(key) + (key.secret ? "; never printed" : "") +
+               (key.reserved ? "; no effect in this version" : "") + " |\n";
         if (key.type == KeyType::tables) out += actors_as_markdown();
       });
   return out;
