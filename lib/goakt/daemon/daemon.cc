@@ -2,6 +2,7 @@
 
 #include "goakt/admin/service.h"
 #include "goakt/admin/settings_check.h"
+#include "goakt/cluster/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/daemon/bundle_file.h"
 #include "goakt/daemon/command_line.h"
@@ -12,6 +13,7 @@
 #include "goakt/daemon/exit_codes.h"
 #include "goakt/daemon/initial_actors.h"
 #include "goakt/daemon/node_log.h"
+#include "goakt/daemon/quorum_loss.h"
 #include "goakt/daemon/registration.h"
 #include "goakt/daemon/service_manager.h"
 #include "goakt/daemon/signals.h"
@@ -23,6 +25,7 @@
 
 #include <google/protobuf/stubs/logging.h>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <csignal>
@@ -31,6 +34,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <unistd.h>
 #include <vector>
@@ -82,18 +86,41 @@ bool ends_node(int signal) {
   return signal == SIGTERM || signal == SIGINT;
 }
 
-// Handles signals until the node should stop. Returns SIGTERM or SIGINT, 0 if an operator has made
-// the node leave, or nothing if the actor system has failed.
-std::optional<int> serve(const Running& running, admin::Service& admin) {
+// Why a node that was ready stops. `leave`: on request of an operator. `failure`: of the actor
+// system.
+enum class StopCause { sigterm, sigint, leave, quorum_lost, failure };
+
+const char* signal_of(StopCause cause) {
+  return cause == StopCause::sigterm ? "SIGTERM" : cause == StopCause::sigint ? "SIGINT" : "none";
+}
+
+// Returns nothing if the node keeps running without a quorum.
+std::optional<QuorumLoss> watch_quorum(const node::Node& node) {
+  const config::Settings settings = node.settings();
+  constexpr std::string_view kKey = "shutdown.exit-on-quorum-loss";
+  if (node.cluster() == nullptr || settings.text(kKey) == "never") return std::nullopt;
+  return QuorumLoss(settings.duration(kKey));
+}
+
+// Handles signals until the node should stop.
+StopCause serve(const Running& running, admin::Service& admin) {
+  std::optional<QuorumLoss> quorum_loss = watch_quorum(running.node);
+  auto interval = running.manager.watchdog_interval();
+  if (quorum_loss)
+    interval = std::min(interval.value_or(QuorumLoss::kInterval), QuorumLoss::kInterval);
   for (;;) {
-    if (running.node.has_failed()) return std::nullopt;
+    if (running.node.has_failed()) return StopCause::failure;
     node::Maintenance* const maintenance = running.node.maintenance();
-    if (maintenance != nullptr && maintenance->drainer().has_decided_to_leave()) return 0;
-    const int signal = running.signals.wait(running.manager.watchdog_interval());
-    switch (signal) {
+    if (maintenance != nullptr && maintenance->drainer().has_decided_to_leave())
+      return StopCause::leave;
+    if (quorum_loss &&
+        quorum_loss->update(running.node.cluster()->has_quorum(), SystemClock::instance().now()))
+      return StopCause::quorum_lost;
+    switch (running.signals.wait(interval)) {
       case SIGTERM:
+        return StopCause::sigterm;
       case SIGINT:
-        return signal;
+        return StopCause::sigint;
       case SIGHUP:
         running.node.audit_log().log().info("signal", {{"signal", "SIGHUP"}, {"action", "reload"}});
         static_cast<void>(running.node.reload());  // The hooks log the result.
@@ -298,12 +325,15 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   announce(**node, **admin, settings.text("system.name"), log->logger, begin);
   manager.ready("running");
 
-  const std::optional<int> signal = serve(running, **admin);
-  if (!signal || (*node)->has_failed()) exit_after_failure(running);
+  const StopCause cause = serve(running, **admin);
+  if ((*node)->has_failed()) exit_after_failure(running);
+  if (cause == StopCause::quorum_lost)
+    log->logger.error(
+        "the quorum was lost for longer than shutdown.exit-on-quorum-loss",
+        {{"present", (*node)->cluster()->size()}, {"quorum", (*node)->cluster()->quorum()}});
   StopRequest request(SystemClock::instance().now());
-  const char* const cause = *signal == SIGINT ? "SIGINT" : *signal == SIGTERM ? "SIGTERM" : "none";
   log->logger.info("goaktd stopping",
-                   {{"signal", cause}, {"actors", (*node)->system().num_actors()}});
+                   {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});
   // Stop the system before the admin API: that ends asks for which admin requests may be waiting.
   const auto stopped = stop_node(running, request);
   signals.end_at_once(request.hurry_from());
@@ -312,7 +342,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   events.reset();
   if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
   log->logger.info("goaktd stopped");
-  return kOk;
+  return cause == StopCause::quorum_lost ? kQuorumLost : kOk;
 }
 
 }  // namespace

@@ -163,6 +163,18 @@ def test_a_start_without_a_quorum_exits_with_75(folder):
         contains("hint", daemon.stderr_of(node.folder), "hint: ")
 
 
+def test_a_node_that_has_lost_its_quorum_can_exit_with_79(folder):
+    cluster = Cluster(folder, 2, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m")
+    with cluster.start(0, "--shutdown.exit-on-quorum-loss=1s") as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        first.ctl("spawn", "one", "--kind", "demo.counter")
+        second.process.kill()
+        first.ends(79)
+        [line] = first.lines("the quorum was lost for longer than shutdown.exit-on-quorum-loss")
+        equal("members", (line["present"], line["quorum"]), (1, 2))
+        first.said("goaktd stopped")
+
+
 def test_a_start_that_waits_for_members_can_be_stopped(folder):
     cluster = Cluster(folder, 2, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=1h")
     with cluster.start(0) as node:
@@ -674,7 +686,9 @@ def test_without_a_quorum_no_actor_is_spawned(folder):
             second.process.kill()
             second.process.wait()
             eventually("event about the crash", lambda: events(first, "node.failed") == [cluster.id(1)], CRASH_DETECTION)
-            contains("error", first.ctl("spawn", "late", "--kind", "demo.counter", code=6), "fewer members are present")
+            error = first.ctl("spawn", "late", "--kind", "demo.counter", code=6)
+            contains("error", error, "fewer members are present")
+            contains("problem", error, "(no-quorum)")
             equal("names", names_in_store(endpoint), ["sum"])
             equal("actors that run continue", first.ctl("ask", "sum", "--int", "1").strip(), '"1"')
             first.ctl("spawn", "part", "--kind", "demo.counter", "--parent", "sum")

@@ -177,7 +177,8 @@ constexpr Key kProcessKeys[] = {
      .type = KeyType::duration,
      .default_value = "never",
      .choices = "never",
-     .doc = "exit if the quorum is lost for this long",
+     .doc = "stop and exit with code 79 if fewer than cluster.minimum-peers-quorum members are "
+            "present for this time",
      .cluster_only = true},
 };
 
