@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 
 namespace goakt::internal {
@@ -50,6 +51,30 @@ Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint hurry_at
   return cell.masked == kMaskDeparting && x.async == nullptr && x.requests == nullptr;
 }
 
+// Each descendant holds `token` until it has had a turn.
+void probe_descendants(Cell& cell, const std::shared_ptr<void>& token) {
+  for (const Pid& child : pid_of(cell).children())
+    post(child, [token](Cell& next) { probe_descendants(next, token); });
+}
+
+// Finds out whether the descendants of an actor can stop. A stop cannot be undone, so one that is
+// stuck in a message would leave the actor without its other children and unable to continue.
+class DescendantProbe {
+ public:
+  bool have_all_responded(Cell& cell) {
+    if (!std::exchange(has_begun_, true)) {
+      const auto token = std::make_shared<char>();
+      token_ = token;
+      probe_descendants(cell, token);
+    }
+    return token_.expired();
+  }
+
+ private:
+  bool has_begun_ = false;
+  std::weak_ptr<void> token_;
+};
+
 void stop_for_move(Cell& cell) {
   auto snapshot = call_save_snapshot(cell);
   if (!snapshot) return stay(cell, std::move(snapshot).error());
@@ -66,15 +91,16 @@ void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint h
   }
   cell.flags.fetch_or(kDeparting, std::memory_order_release);
   extension_of(cell).departure = departure;
-  poll_in_turn(cell, [mark = MailboxMark(cell), hurry_at](Cell& actor) {
-    auto is_ready = finish_work(actor, mark, hurry_at);
-    if (is_ready && !*is_ready) return false;
-    if (is_ready)
-      stop_for_move(actor);
-    else
-      stay(actor, std::move(is_ready).error());
-    return true;
-  });
+  poll_in_turn(
+      cell, [mark = MailboxMark(cell), hurry_at, probe = DescendantProbe()](Cell& actor) mutable {
+        auto is_ready = finish_work(actor, mark, hurry_at);
+        if (is_ready && !(*is_ready && probe.have_all_responded(actor))) return false;
+        if (is_ready)
+          stop_for_move(actor);
+        else
+          stay(actor, std::move(is_ready).error());
+        return true;
+      });
 }
 
 // Ends a move after the actor has been stopped for it.
@@ -113,7 +139,8 @@ const Arrival* arrival_of(const Pid& actor) {
   return x == nullptr ? nullptr : x->arrival.get();
 }
 
-void begin_move(const Pid& actor, Duration grace, std::function<void(Result<ActorSnapshot>)> done) {
+std::function<void()> begin_move(const Pid& actor, Duration grace,
+                                 std::function<void(Result<ActorSnapshot>)> done) {
   internal::System& system = actor.system()->internals();
   const auto departure = std::make_shared<internal::Departure>(std::move(done));
   const TimePoint now = system.clock.now();
@@ -122,10 +149,16 @@ void begin_move(const Pid& actor, Duration grace, std::function<void(Result<Acto
                            "the actor has not finished its work within the grace period"));
   });
   system.dispatcher.normal().drain_lanes();
-  if (!internal::post(actor, [departure, hurry_at = time_after(now, grace / 2)](Cell& cell) {
-        internal::depart(cell, departure, hurry_at);
-      }))
-    departure->report(fail(ErrorCode::dead));
+  // An actor that has ended, or ends first, destroys the task without running it.
+  std::shared_ptr<void> finally(nullptr, [departure](void*) {
+    if (!departure->has_begun) departure->report(fail(ErrorCode::dead));
+  });
+  internal::post(actor, [departure, finally = std::move(finally),
+                         hurry_at = time_after(now, grace / 2)](Cell& cell) {
+    departure->has_begun = true;
+    internal::depart(cell, departure, hurry_at);
+  });
+  return [departure] { departure->report(fail(ErrorCode::request_canceled)); };
 }
 
 void finish_move(const Pid& actor, std::string address, std::shared_ptr<RemoteRoute> route,
@@ -138,6 +171,20 @@ void finish_move(const Pid& actor, std::string address, std::shared_ptr<RemoteRo
 
 void cancel_move(const Pid& actor) {
   internal::post(actor, [](Cell& cell) { internal::continue_here(cell); });
+}
+
+bool is_moving(const Pid& actor) {
+  return internal::PidAccess::cell(actor)->has(internal::kDeparting);
+}
+
+void stop_on_this_node(const Pid& actor) {
+  internal::post(actor, [](Cell& cell) {
+    if (cell.has(internal::kMoved)) return;
+    if (cell.has(internal::kStoppedForMove) && extension_of(cell).departure)
+      extension_of(cell).departure->must_stop = true;
+    else
+      begin_stop(cell, internal::StopMode::stop, nullptr);
+  });
 }
 
 bool is_forwarding(ActorSystem& system, Duration period) {

@@ -38,8 +38,10 @@ GOAKT_API const Arrival* arrival_of(const Pid& actor);
 // the latest after `grace` unless the system stops. If it gets a snapshot, finish_move() or
 // cancel_move() must follow. Errors, after which the actor stays: request_timeout,
 // relocation_in_progress (it is moving already), suspended, dead, and those of save_snapshot.
-GOAKT_API void begin_move(const Pid& actor, Duration grace,
-                          std::function<void(Result<ActorSnapshot>)> done);
+//
+// Returns a function that calls `done` with request_canceled, unless `done` has been called.
+GOAKT_API std::function<void()> begin_move(const Pid& actor, Duration grace,
+                                           std::function<void(Result<ActorSnapshot>)> done);
 
 // The actor runs at `address` now. Its handles stay valid: its stash, its mailbox and all later
 // messages go to `route`, in order. Watchers get Terminated. Calls `done` when this node no longer
@@ -49,6 +51,14 @@ GOAKT_API void finish_move(const Pid& actor, std::string address,
 
 // The actor restarts on this node, with its snapshot.
 GOAKT_API void cancel_move(const Pid& actor);
+
+// Returns true from begin_move() until the actor continues on this node, or for ever if it has
+// moved.
+GOAKT_API bool is_moving(const Pid& actor);
+
+// Stops an actor because this node may no longer run it. Unlike Pid::stop, this has no effect on
+// an actor that has moved to another node, or whose move turns out to have succeeded.
+GOAKT_API void stop_on_this_node(const Pid& actor);
 
 // Returns true if an actor has moved away or a message was forwarded to one within `period`, or if
 // a forwarded ask is open.

@@ -245,7 +245,10 @@ std::shared_ptr<Registry> ActorDirectory::registry() const {
 std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,
                                                               const Address& address) {
   const auto names = this->names();
-  return names ? names->route_after_move(actor, address) : nullptr;
+  if (!names) return nullptr;
+  // The offer must not apply to a later actor of that name.
+  if (const auto offered = names->take_offer(actor.name())) offered(std::nullopt);
+  return names->route_after_move(actor, address);
 }
 
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {

@@ -36,10 +36,17 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
         outcomes_(names.size()) {}
 
   std::vector<Status> run() {
-    stop_actors();
+    const auto cancellers = stop_actors();
     // Those that have stopped do not wait for slower ones.
     const TimePoint stop_limit = time_after(now() + kQuestionTime, options_.grace);
-    while (auto stopped = take_stopped(stop_limit)) transfer(*std::move(stopped));
+    for (;;) {
+      while (!await_stopped() && now() < stop_limit)
+        if (options_.is_cancelled())
+          for (const auto& cancel : cancellers) cancel();
+      auto stopped = take_stopped();
+      if (!stopped) break;
+      transfer(*std::move(stopped));
+    }
     std::vector<Status> outcomes = await_outcomes();
     for (auto& response : announce(names_)) static_cast<void>(response.get());
     return outcomes;
@@ -51,6 +58,7 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
   static constexpr Duration kSettleTime = std::chrono::seconds(15);
   // How long actors that have stopped wait for more, to share a request.
   static constexpr Duration kGatherTime = std::chrono::milliseconds(3);
+  static constexpr Duration kCancelCheckInterval = std::chrono::milliseconds(50);
   // Snapshots are not added to a request beyond this size.
   static constexpr std::size_t kRequestBytes = 256 * 1024;
 
@@ -85,7 +93,9 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
     return actor;
   }
 
-  void stop_actors() {
+  // Returns the results of begin_move().
+  std::vector<std::function<void()>> stop_actors() {
+    std::vector<std::function<void()>> cancellers;
     const auto kinds = peer(target_, options_.start_timeout).kinds().get();
     for (std::size_t i = 0; i < names_.size(); ++i) {
       auto found = find_movable(names_[i], kinds);
@@ -97,11 +107,13 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
         MutexLock lock(mutex_);
         ++stopping_;
       }
-      begin_move(*found, options_.grace,
-                 [self = shared_from_this(), i, actor = *found](Result<ActorSnapshot> snapshot) {
-                   self->on_stopped(i, actor, std::move(snapshot));
-                 });
+      cancellers.push_back(begin_move(
+          *found, options_.grace,
+          [self = shared_from_this(), i, actor = *found](Result<ActorSnapshot> snapshot) {
+            self->on_stopped(i, actor, std::move(snapshot));
+          }));
     }
+    return cancellers;
   }
 
   void on_stopped(std::size_t index, const Pid& actor, Result<ActorSnapshot> snapshot) {
@@ -112,18 +124,25 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
     }
     if (snapshot)
       stopped_.push_back({index, actor, *std::move(snapshot)});
+    else if (snapshot.error().is(ErrorCode::dead))  // It has ended by itself.
+      outcomes_[index] = unexpected(errors::actor_not_found(names_[index]));
     else
       outcomes_[index] = unexpected(std::move(snapshot).error());
     --stopping_;
     changed_.notify_all();
   }
 
-  // Returns the actors for the next request, or nothing if no more will stop.
-  std::optional<std::vector<Stopped>> take_stopped(TimePoint limit) {
+  // Waits for a short time. Returns true if an actor has stopped, or none will.
+  bool await_stopped() {
     MutexLock lock(mutex_);
-    changed_.wait_until(lock, limit, [this]() GOAKT_REQUIRES(mutex_) {
+    return changed_.wait_for(lock, kCancelCheckInterval, [this]() GOAKT_REQUIRES(mutex_) {
       return stopping_ == 0 || !stopped_.empty();
     });
+  }
+
+  // Returns the actors for the next request, or nothing if no more will stop.
+  std::optional<std::vector<Stopped>> take_stopped() {
+    MutexLock lock(mutex_);
     changed_.wait_for(lock, kGatherTime,
                       [this]() GOAKT_REQUIRES(mutex_) { return stopping_ == 0; });
     is_too_late_ = stopped_.empty();

@@ -30,6 +30,8 @@ struct MoveOptions {
   Duration grace = std::chrono::seconds(10);
   // How long the target may take to start the actors.
   Duration start_timeout = std::chrono::seconds(10);
+  // Polled while actors finish their work. If it returns true, those that have not stopped stay.
+  std::function<bool()> is_cancelled = [] { return false; };
 };
 
 // Moves running actors of this node to other members, with their snapshots and without losing a
@@ -56,7 +58,8 @@ class GOAKT_API ActorMover {
   //
   // After an error the actor runs here, unless the message says otherwise. Errors: actor_not_found,
   // invalid_argument (it is not relocatable), type_not_registered, relocation_in_progress (it is
-  // moving already), request_timeout, suspended, and those of the store and the target.
+  // moving already), request_timeout, request_canceled, suspended, and those of the store and the
+  // target.
   std::vector<Status> move(const std::vector<std::string>& names, const NodeMeta& target,
                            const MoveOptions& options = {});
 

@@ -189,7 +189,8 @@ Result<std::set<std::string>> PlacementService::find_spared(const std::vector<Pl
   return spared;
 }
 
-Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace) {
+Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace,
+                                                       const std::function<bool()>& is_cancelled) {
   const auto cluster = this->cluster();
   if (!cluster) return fail(ErrorCode::system_shutting_down);
   if (batch.from == batch.to)
@@ -199,12 +200,16 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
   GOAKT_TRY(const NodeMeta to, node_with_id(members, batch.to));
   std::vector<Status> results;
   if (batch.from == cluster->membership.id()) {
-    results = cluster->mover.move(batch.names, to, {.grace = grace});
+    const auto has_ended = [&] { return is_cancelled() || !this->cluster(); };
+    results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
+    for (Status& result : results)
+      if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled())
+        result = fail(ErrorCode::system_shutting_down);
   } else if (from.goaktd) {
-    GOAKT_TRY(results,
-              remoting::request_move(cluster->client, {from.host, from.remoting_port},
-                                     {batch.names, batch.to, grace}, grace + kDelegationTimeout));
+    GOAKT_TRY(results, remoting::request_move(cluster->client, {from.host, from.remoting_port},
+                                              {batch.names, batch.to, grace},
+                                              grace + kDelegationTimeout, abandons_delegated_));
   } else {
     for (const std::string& name : batch.names)
       results.push_back(stop_and_start(name, from, to, *cluster));
@@ -212,8 +217,9 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
   return results;
 }
 
-std::vector<Status> PlacementService::move(const MoveBatch& batch, Duration grace) {
-  auto results = try_move(batch, grace);
+std::vector<Status> PlacementService::move(const MoveBatch& batch, Duration grace,
+                                           const std::function<bool()>& is_cancelled) {
+  auto results = try_move(batch, grace, is_cancelled);
   if (results) return *std::move(results);
   std::vector<Status> failures(batch.names.size());
   for (Status& failure : failures) failure = unexpected(results.error().clone());
@@ -242,7 +248,8 @@ std::string PlacementService::exchange_status(const std::string& status) {
 }
 
 std::vector<Status> PlacementService::move_away(const remoting::MoveRequest& request) {
-  return move({states_->own().id, request.target, request.names}, request.grace);
+  return move({states_->own().id, request.target, request.names}, request.grace,
+              [] { return false; });
 }
 
 }  // namespace goakt::cluster

@@ -7,6 +7,7 @@
 #include "goakt/remoting/placement_requests.h"
 
 #include <atomic>
+#include <functional>
 #include <future>
 #include <map>
 #include <memory>
@@ -43,7 +44,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   };
 
   void open(const Cluster& cluster);
-  // Waits for calls that are in progress.
+  // Waits for calls that are in progress. Actors that have not yet stopped for a move stay.
   void close();
 
   const std::shared_ptr<MemberStates>& states() const { return states_; }
@@ -71,8 +72,14 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
                                                           const std::vector<Host>& hosts,
                                                           remoting::SpareLimits limits) const;
   // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
-  // stopped and started, which loses their waiting messages. Blocks.
-  std::vector<Status> move(const MoveBatch& batch, Duration grace);
+  // stopped and started, which loses their waiting messages. Blocks. `is_cancelled` applies to the
+  // actors of this node: see MoveOptions.
+  std::vector<Status> move(const MoveBatch& batch, Duration grace,
+                           const std::function<bool()>& is_cancelled);
+
+  // From now on, move() does not wait for other members, whose moves continue. For a node that
+  // stops.
+  void abandon_delegated_moves() { abandons_delegated_ = true; }
 
   // Returns true while requests of other nodes start actors here.
   bool is_starting_actors() const { return start_token_.use_count() > 1; }
@@ -91,11 +98,13 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
 
  private:
   std::shared_ptr<const Cluster> cluster() const;
-  Result<std::vector<Status>> try_move(const MoveBatch& batch, Duration grace);
+  Result<std::vector<Status>> try_move(const MoveBatch& batch, Duration grace,
+                                       const std::function<bool()>& is_cancelled);
 
   const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
   const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};
+  std::atomic<bool> abandons_delegated_{false};
 
   mutable Mutex mutex_;
   std::shared_ptr<const Cluster> cluster_ GOAKT_GUARDED_BY(mutex_);

@@ -1,5 +1,6 @@
 #include "goakt/cluster/relocator.h"
 
+#include "goakt/actor/move.h"
 #include "goakt/actor/publish.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
@@ -332,7 +333,9 @@ void Relocator::report(const std::vector<MemberInfo>& members, const Relocation:
 
 void Relocator::hand_over_singletons() {
   std::vector<Pid> singletons = system_.actors();
-  std::erase_if(singletons, [](const Pid& actor) { return !actor.is_singleton(); });
+  // One whose move has no result yet may run on another node, and a stop would follow it there.
+  std::erase_if(singletons,
+                [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
   const std::vector<MemberInfo> members = options_.membership->members();
   const std::string self = options_.membership->id();

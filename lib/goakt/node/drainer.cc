@@ -161,7 +161,11 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   const auto make_plan = [&](const cluster::MoveProgress& progress) {
     return plan_for(progress.remaining(local_actors()), request);
   };
-  Status ended = run_moves(operation, placement_, {make_plan, request.limits});
+  const auto has_left = [this](const std::string& name) {
+    return !RemoteAccess(node_.system()).find({}, name);
+  };
+  Status ended = run_moves(operation, placement_,
+                           {.plan = make_plan, .limits = request.limits, .has_left = has_left});
   const OperationStatus status = operation.status();
   for (const OperationFailure& failure : status.failures)
     log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
@@ -189,7 +193,7 @@ Status Drainer::run(Operation& operation, const DrainRequest& request) {
 
   const bool is_complete = ended && operation.status().failed == 0;
   const bool leaves = request.leaves && (is_complete || request.is_forced);
-  if (operation.is_cancelled() || !(is_complete || leaves)) {
+  if (!(is_complete || leaves) || !operation.commit()) {
     enter(request.keeps_cordoned ? NodeState::cordoned : NodeState::active);
   } else if (!leaves) {
     enter(NodeState::drained);

@@ -58,6 +58,7 @@ void Maintenance::run() {
 }
 
 void Maintenance::shut_down() {
+  placement_.abandon_delegated_moves();
   rebalancer_.stop();
   drainer_.shut_down();
   close();

@@ -57,7 +57,8 @@ Status take_steps(Operation& operation, cluster::PlacementService& placement, co
     } else {
       if (work.may_move) GOAKT_CHECK(work.may_move(progress, step.batch));
       const std::size_t before = progress.moved();
-      const auto results = placement.move(step.batch, std::min<Duration>(work.limits.grace, left));
+      const auto results = placement.move(step.batch, std::min<Duration>(work.limits.grace, left),
+                                          [&] { return operation.is_cancelled(); });
       progress.finish(step.batch, results, clock.now());
       journal.add_moves(step.batch, results);
       operation.item_done(progress.moved() - before);
@@ -178,6 +179,15 @@ Status run_moves(Operation& operation, cluster::PlacementService& placement, con
   Status ended = take_steps(operation, placement, work, progress, journal);
 
   std::vector<MoveOutcome> outcomes = progress.outcomes();
+  // An actor that was too slow for its move may have ended since, or its move may have completed.
+  for (auto& [kind, move] : outcomes) {
+    if (kind != MoveOutcome::Kind::failed ||
+        move.problem != problem_of(ErrorCode::request_timeout) || !work.has_left ||
+        !work.has_left(move.name))
+      continue;
+    kind = MoveOutcome::Kind::gone;
+    move.reason = "it no longer runs on that node; before, " + move.reason;
+  }
   if (ended) await_failure_detection(operation, placement, outcomes);
   const std::set<std::string> survivors = present_member_ids(placement);
   std::vector<MoveOutcome*> orphans;

@@ -33,6 +33,8 @@ struct MoveWork {
   MoveLimits limits = {};
   // Called before each batch. An error ends the work.
   std::function<Status(const cluster::MoveProgress&, const cluster::MoveBatch&)> may_move = {};
+  // Returns true if the source no longer has the actor. Set if this node is the only source.
+  std::function<bool(const std::string& name)> has_left = {};
 };
 
 // Moves actors as the work of an operation, until nothing is left to do or it is cancelled. In

@@ -67,6 +67,12 @@ bool Operation::wait_for_cancel(std::chrono::milliseconds timeout) const {
   return changed_.wait_for(lock, timeout, [this] { return is_cancelled(); });
 }
 
+bool Operation::commit() {
+  MutexLock lock(mutex_);
+  state_.is_committed = !is_cancelled();
+  return state_.is_committed;
+}
+
 void Operation::set_phase(std::string_view name) {
   update([&](State& state) { state.status.phase = name; });
 }
@@ -280,7 +286,7 @@ std::vector<OperationPtr> Operations::all() const {
 bool Operations::cancel(Operation& operation) {
   bool is_cancelled = false;
   operation.update([&](Operation::State& state) {
-    if (is_finished(state.status.state)) return;
+    if (is_finished(state.status.state) || state.is_committed) return;
     operation.cancelled_.store(true, std::memory_order_release);
     if (state.status.state == OperationState::running)
       state.status.state = OperationState::cancelling;

@@ -86,6 +86,9 @@ class GOAKT_API Operation {
 
   // Blocks until the operation is cancelled, or for `timeout`. Returns is_cancelled().
   bool wait_for_cancel(std::chrono::milliseconds timeout) const;
+  // Refuses later attempts to cancel, before a step that cannot be undone. Returns false if the
+  // operation has been cancelled.
+  [[nodiscard]] bool commit();
   void set_phase(std::string_view name);
   // Sets the expected number of items.
   void set_total(std::uint64_t total);
@@ -123,6 +126,7 @@ class GOAKT_API Operation {
     OperationStatus status;
     std::vector<OperationFailure> failures;  // the first Operations::kFailuresKept
     std::shared_ptr<const Attachment> attachment;
+    bool is_committed = false;
   };
 
   // Calls `change(state)` with the mutex held, and wakes those who wait for a change.
@@ -184,7 +188,7 @@ class GOAKT_API Operations {
   OperationPtr find(std::string_view id) const;
   // All operations that are kept, newest first.
   std::vector<OperationPtr> all() const;
-  // Returns false if the operation has already finished.
+  // Returns false if the operation has already finished or committed.
   bool cancel(Operation& operation);
   // Cancels the operation, and waits until it has finished. A queued one finishes at once.
   void abort(Operation& operation);

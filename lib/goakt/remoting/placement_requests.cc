@@ -20,6 +20,7 @@ namespace {
 
 // Limits the time for which a request occupies the event loop of the receiver.
 constexpr int kMaxSparedNames = 2'000;
+constexpr std::chrono::milliseconds kStopCheckInterval{250};
 
 RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
                                                   const SparedActorsRequest& query) {
@@ -69,13 +70,19 @@ std::future<Result<std::string>> send_status(Client& client, const HostPort& nod
 }
 
 Result<std::vector<Status>> request_move(Client& client, const HostPort& node,
-                                         const MoveRequest& request, Duration timeout) {
+                                         const MoveRequest& request, Duration timeout,
+                                         const std::atomic<bool>& is_stopping) {
   MoveActorsRequest query;
   for (const std::string& name : request.names) query.add_names(name);
   query.set_target(request.target);
   query.set_grace_ms(static_cast<std::uint32_t>(request.grace / std::chrono::milliseconds(1)));
+  auto pending = client.send(node.host, node.port, query, timeout);
+  while (pending.wait_for(kStopCheckInterval) != std::future_status::ready)
+    if (is_stopping)
+      return fail(ErrorCode::system_shutting_down,
+                  "this node stops, and does not wait for the result");
   MoveActorsResponse response;
-  GOAKT_CHECK(client.call(node.host, node.port, query, response, timeout));
+  GOAKT_CHECK(read_response(pending.get(), response));
   if (response.outcomes_size() != query.names_size()) return fail(ErrorCode::invalid_response);
   std::vector<Status> results;
   for (const auto& outcome : response.outcomes()) results.push_back(read_outcome(outcome));

@@ -5,6 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <future>
@@ -69,12 +70,12 @@ class PlacementHandler {
                                                                      const HostPort& node,
                                                                      const std::string& status,
                                                                      Duration timeout);
-// Calls PlacementHandler::move_away of another goaktd. Blocks. After an error, which is one of
-// Client::call, it is unknown whether the actors have moved.
-[[nodiscard]] GOAKT_API Result<std::vector<Status>> request_move(Client& client,
-                                                                 const HostPort& node,
-                                                                 const MoveRequest& request,
-                                                                 Duration timeout);
+// Calls PlacementHandler::move_away of another goaktd. Blocks, but not after `is_stopping` has
+// become true. After an error, which is system_shutting_down or one of Client::call, it is unknown
+// whether the actors have moved.
+[[nodiscard]] GOAKT_API Result<std::vector<Status>> request_move(
+    Client& client, const HostPort& node, const MoveRequest& request, Duration timeout,
+    const std::atomic<bool>& is_stopping);
 // Returns those of the top-level actors of a goaktd that are outside the limits. Blocks; `timeout`
 // applies to each of several requests. Errors: those of Client::call.
 [[nodiscard]] GOAKT_API Result<std::vector<std::string>> request_spared(

@@ -341,6 +341,32 @@ def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folde
         eventually("the rest is relocated", lambda: actors(first) == {"n0", "busy"})
 
 
+def test_a_signal_does_not_wait_for_the_grace_period_of_other_operations(folder):
+    cluster, ids = trio(folder, "--system.shutdown-timeout=1s", "--shutdown.actor-grace=100ms", "--shutdown.linger=0s")
+    with three_nodes(cluster, [], [], []) as (first, second, third):
+        settle(first, second, third)
+        spawn_busy(second, "busy")
+        spawn(second, "n", 1)
+        second.ctl("send", "n0", "--int", "7")
+        drain = second.ctl("drain", "self", "--to", ids[0], "--concurrency", "1", "--actor-grace", "10m", "--detach", "-y").strip()
+        second.ctl("wait", f"op/{drain}", "--for", "progress.total>0")
+        second.send(signal.SIGTERM)
+        second.process.wait(daemon.DEADLINE)
+        equal("the state has moved", first.ctl("ask", "n0", "--int", "0").strip(), '"7"')
+
+
+def test_an_actor_that_ends_during_a_drain_does_not_fail_it(folder):
+    cluster, _ = trio(folder)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        settle(first.ready(), second.ready())
+        spawn_busy(first, "busy")
+        drain = first.ctl("drain", "self", "--actor-grace", "10m", "--detach", "-y").strip()
+        first.ctl("wait", f"op/{drain}", "--for", "progress.total>0", "--stable", "200ms")
+        first.ctl("kill", "busy")
+        equal("outcomes", outcomes(document(first, "op", "wait", drain)), {"busy": "gone"})
+        equal("node", state(first, cluster.id(0)), "drained")
+
+
 def test_a_rebalance_spares_young_and_busy_actors(folder):
     cluster, _ = trio(folder)
     with cluster.start(0) as first:

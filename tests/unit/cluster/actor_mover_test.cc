@@ -2,6 +2,7 @@
 
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/move.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/core/memory_store.h"
@@ -420,6 +421,47 @@ TEST_CASE_FIXTURE(Trio, "an actor that does not finish its message stays") {
   CHECK(a.move(b));
 }
 
+TEST_CASE_FIXTURE(Trio, "a cancelled move does not wait for an actor, and does not restart it") {
+  a.script.in_handler.is_closed = true;
+  send(3);
+  a.script.in_handler.await();
+  CHECK(fails_with(a.move(b, {.grace = 1h, .is_cancelled = [] { return true; }}),
+                   ErrorCode::request_canceled));
+  a.script.in_handler.open();
+  CHECK(count() == 3);
+  CHECK(a.script.stops == 0);
+  CHECK(a.move(b));
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor whose child does not finish its message stays and continues") {
+  Script of_child;
+  of_child.in_handler.is_closed = true;
+  const auto child =
+      internal::spawn_child(x, "child", internal::recipe_of<Ledger>({}, &of_child), {});
+  REQUIRE(child);
+  REQUIRE(child->tell(entry(0, 0)));
+  of_child.in_handler.await();
+  CHECK(fails_with(a.move(b, {.grace = 100ms}), ErrorCode::request_timeout));
+  send(2);
+  CHECK(x.ask<Int64Value>(Empty(), kLong).value_or(Int64Value()).value() == 2);
+  of_child.in_handler.open();
+  CHECK(a.move(b));
+  CHECK(of_child.stops == 1);
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that ends while its move waits for it is not found") {
+  a.script.in_handler.is_closed = true;
+  send(1);
+  a.script.in_handler.await();
+  CHECK(x.stop());
+  const auto let_it_end = [&] {
+    a.script.in_handler.open();
+    return false;
+  };
+  CHECK(fails_with(a.move(b, {.grace = kLong, .is_cancelled = let_it_end}),
+                   ErrorCode::actor_not_found));
+}
+
 TEST_CASE_FIXTURE(Trio, "an actor that does not start on the target continues with its snapshot") {
   send(2);
   b.script.fails_to_restore = true;
@@ -481,6 +523,28 @@ TEST_CASE_FIXTURE(Trio, "a stop during a move ends the actor on whichever node h
   b.script.before_start.open();
   moved.wait();
   CHECK(eventually([&] { return !a.runs("x") && !b.runs("x") && !c.system->actor_of("x"); }));
+}
+
+TEST_CASE_FIXTURE(Trio, "a node that gives up a moving actor does not stop it on another node") {
+  bool succeeds = true;
+  SUBCASE("the move succeeds") {}
+  SUBCASE("the move fails") {
+    succeeds = false;
+  }
+  send(2);
+  b.script.fails_to_restore = !succeeds;
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  CHECK(is_moving(x));
+  stop_on_this_node(x);
+  b.script.before_start.open();
+  CHECK(moved.get().has_value() == succeeds);
+  CHECK(eventually([&] { return !a.runs("x"); }));
+  if (!succeeds) return;
+  stop_on_this_node(x);
+  CHECK(count() == 2);
+  CHECK(b.script.stops == 0);
 }
 
 }  // namespace actor_mover_test

@@ -41,8 +41,10 @@ struct Departure : FirstResult<ActorSnapshot> {
 
   // For the thread that runs the actor's turn.
   ActorSnapshot snapshot;
-  bool has_stopped = false;  // post_stop has run
-  bool must_stop = false;    // a stop was requested; it applies wherever the actor continues
+  bool has_begun = false;
+  bool has_stopped = false;    // post_stop has run
+  bool must_stop = false;      // the actor must not continue on this node
+  bool forwards_stop = false;  // nor on another one
 };
 
 // Continues the move of an actor whose post_stop has run.

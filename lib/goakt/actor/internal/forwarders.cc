@@ -121,7 +121,7 @@ void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<Rem
   }
   if (oldest) stop_forwarder(oldest);
   leave_after_move(cell);
-  if (!departure->must_stop) return;
+  if (!departure->forwards_stop) return;
   if (x.completions.empty()) x.completions.emplace_back();
   for (auto& completion : std::exchange(x.completions, {}))
     forward_command(cell, RemoteCommand::stop, std::move(completion));

@@ -190,6 +190,7 @@ void stop_moving(Cell& cell, StopMode mode, CompletionPtr completion) {
   }
   if (completion) x.completions.push_back(std::move(completion));
   x.departure->must_stop = true;
+  x.departure->forwards_stop = true;
   if (x.departure->has_stopped && !cell.system->running()) end_stopped(cell);
 }
 

@@ -32,7 +32,7 @@ struct MoveOutcome {
     // Its node has failed before a move was confirmed, and it runs on `move.to`.
     restarted,
     failed,
-    // The work ended before it was the actor's turn.
+    // The work ended before the actor had stopped for its move.
     unattempted,
     stayed,
     // It has stopped, or something else has moved it.
@@ -83,7 +83,8 @@ class GOAKT_API MoveProgress {
   // `failed_targets` of the others.
   std::vector<PlacedActor> remaining(std::vector<PlacedActor> actors) const;
   void set_plan(const MovePlan& plan, TimePoint now);
-  // `results` has one element for each name of the batch.
+  // `results` has one element for each name of the batch. request_canceled, which the caller may
+  // report only if it stops, is no attempt.
   void finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);
 
   // The number of actors in outcomes().

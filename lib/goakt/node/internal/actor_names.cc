@@ -1,5 +1,6 @@
 #include "goakt/node/internal/actor_names.h"
 
+#include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
@@ -102,7 +103,7 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
   };
   options.on_lost = [&system, log](const std::string& name) {
     log.error("another node has taken over the name of an actor; it is stopped", {{"actor", name}});
-    if (const Pid actor = RemoteAccess(system).find({}, name)) static_cast<void>(actor.stop());
+    if (const Pid actor = RemoteAccess(system).find({}, name)) stop_on_this_node(actor);
   };
   return options;
 }

@@ -1,5 +1,6 @@
 #include "goakt/node/internal/split_brain.h"
 
+#include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
 #include "goakt/cluster/actor_directory.h"
 
@@ -22,7 +23,7 @@ void give_up_actors(ActorSystem& system) {
   for (const Pid& actor : system.actors()) {
     if (runtime.find({}, actor.name()) != actor) continue;
     directory.offer_when_stopped(std::string(actor.name()), [](const auto&) {});
-    static_cast<void>(actor.stop());
+    stop_on_this_node(actor);
   }
 }
 
