@@ -1,5 +1,6 @@
 #include "goakt/cluster/go_records.h"
 
+#include "goakt/base/hash.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/core/registry.h"
@@ -10,6 +11,25 @@
 #include <utility>
 
 namespace goakt::cluster {
+
+namespace {
+
+constexpr std::string_view kCopyPrefix = "goaktd.relocating::";
+
+// The name of the actor could make the key too long.
+std::string copy_key(const std::string& record) {
+  return std::string(kCopyPrefix) + stable_hash_text(record, 16);
+}
+
+Status remove_if_equal(Store& store, const std::string& key, const std::string& value) {
+  auto read =
+      begin_call<std::optional<StoreEntry>>([&](auto done) { store.get(key, std::move(done)); });
+  GOAKT_TRY(const auto entry, read.get());
+  if (!entry || entry->value != value) return {};
+  return write_changes(store, {{.key = key, .value = {}, .version = entry->version}});
+}
+
+}  // namespace
 
 Status write_changes(Store& store, const std::vector<DepartedGoNodes::Change>& changes) {
   std::vector<std::future<Result<StoreWrite>>> writes;
@@ -49,6 +69,32 @@ Status release_go_records(Store& store, const std::string& departed,
       changes.push_back(DepartedGoNodes::release(entry));
   }
   return write_changes(store, changes);
+}
+
+Status set_record_aside(Store& store, const std::string& name, const std::string& record) {
+  GOAKT_CHECK(write_changes(store, {{.key = copy_key(record), .value = record, .version = 0}}));
+  return remove_if_equal(store, std::string(kActorPrefix) + name, record);
+}
+
+Status discard_record_copy(Store& store, const std::string& record) {
+  return remove_if_equal(store, copy_key(record), record);
+}
+
+Result<std::size_t> restore_record_copies(Store& store) {
+  auto listed = begin_call<std::vector<StoreEntry>>(
+      [&](auto done) { store.list(std::string(kCopyPrefix), std::move(done)); });
+  GOAKT_TRY(const auto copies, listed.get());
+  std::vector<DepartedGoNodes::Change> records, removals;
+  for (const StoreEntry& copy : copies) {
+    if (const auto record = ActorRecord::decode(copy.value))
+      records.push_back({.key = std::string(kActorPrefix).append(record->address.name()),
+                         .value = copy.value,
+                         .version = 0});
+    removals.push_back({.key = copy.key, .value = {}, .version = copy.version});
+  }
+  GOAKT_CHECK(write_changes(store, records));
+  GOAKT_CHECK(write_changes(store, removals));
+  return copies.size();
 }
 
 }  // namespace goakt::cluster

@@ -4,6 +4,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/core/departed_go_nodes.h"
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -24,5 +25,15 @@ GOAKT_API Status write_changes(Store& store, const std::vector<DepartedGoNodes::
 GOAKT_API Status release_go_records(Store& store, const std::string& departed,
                                     const std::vector<std::string>& actors,
                                     const std::vector<std::string>& grains);
+
+// GoAkt refuses to spawn an actor whose name has a record, but the record is all that remains of an
+// actor that waits for its relocation. So it is copied to another key before it is removed. It is
+// not removed if it differs from `record`.
+GOAKT_API Status set_record_aside(Store& store, const std::string& name, const std::string& record);
+// Removes the copy, once the actor runs.
+GOAKT_API Status discard_record_copy(Store& store, const std::string& record);
+// Turns all copies into records again, unless their names are taken. They remain of spawns that
+// have failed, and of leaders that have. Returns the number of copies.
+GOAKT_API Result<std::size_t> restore_record_copies(Store& store);
 
 }  // namespace goakt::cluster

@@ -240,6 +240,11 @@ Duration Relocator::look(const std::vector<MemberInfo>& members) {
   while (relocation_.is_due(SystemClock::instance().now()) && !is_stopping())
     if (!start_missing(members)) return kBusyInterval;
   for (const Relocation::Summary& summary : relocation_.take_summaries()) report(members, summary);
+  // Last, so that the usual relocation does not wait for this rare case.
+  if (const auto restored = restore_record_copies(*options_.store); !restored || *restored != 0) {
+    next_full_look_ = {};
+    return kBusyInterval;
+  }
   if (relocation_.is_busy()) return kBusyInterval;
   return std::min(kIdleInterval, next_full_look_ - now);
 }
@@ -250,27 +255,25 @@ std::vector<Host> Relocator::find_targets(const std::vector<MemberInfo>& members
 
 std::vector<Relocation::Failure> Relocator::start_on_go_node(const Relocation::Batch& batch) const {
   std::vector<Relocation::Failure> failures;
-  std::vector<std::future<Result<std::string>>> answers;
+  std::vector<std::future<Result<std::string>>> answers(batch.names.size());
+  Store& store = *options_.store;
   const auto peer = peer_of(*options_.client, batch.target, kStartTimeout);
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
-    // GoAkt refuses a name that has a record.
-    const std::string key = std::string(kActorPrefix) + batch.names[i];
-    const auto entry = wait_for<std::optional<StoreEntry>>(
-        [&](auto done) { options_.store->get(key, std::move(done)); });
-    if (entry && *entry && (*entry)->value == batch.records[i])
-      static_cast<void>(wait_for<StoreWrite>(
-          [&](auto done) { options_.store->remove(key, (*entry)->version, std::move(done)); }));
-    answers.push_back(peer.spawn_again(batch.records[i], /*may_run_elsewhere=*/true));
+    if (const Status removed = set_record_aside(store, batch.names[i], batch.records[i]))
+      answers[i] = peer.spawn_again(batch.records[i], /*may_run_elsewhere=*/true);
+    else
+      failures.push_back({batch.names[i], removed.error().message()});
   }
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
+    if (!answers[i].valid()) continue;
     const auto address = answers[i].get();
-    if (address || address.error().is(ErrorCode::actor_already_exists)) continue;
-    failures.push_back({batch.names[i], address.error().message()});
-    static_cast<void>(wait_for<StoreWrite>([&](auto done) {
-      options_.store->create(std::string(kActorPrefix) + batch.names[i], batch.records[i], {},
-                             std::move(done));
-    }));
+    if (address || address.error().is(ErrorCode::actor_already_exists))
+      static_cast<void>(discard_record_copy(store, batch.records[i]));
+    else
+      failures.push_back({batch.names[i], address.error().message()});
   }
+  // After an error, look() tries it again.
+  if (!failures.empty()) static_cast<void>(restore_record_copies(store));
   return failures;
 }
 

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include <internal/grain.pb.h>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -70,6 +71,33 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   registry->close();
   REQUIRE(grains.size() == 1);
   CHECK(grains[0].key == "grains::kind/moved");
+}
+
+TEST_CASE("a record that was removed for a spawn on a Go node returns, unless the actor runs") {
+  FakeClock clock;
+  MemoryStore store(clock);
+  const auto contents = [&] {
+    std::map<std::string, std::string> all;
+    store.list("", [&](const auto& listed) {
+      for (const StoreEntry& entry : *listed) all[entry.key] = entry.value;
+    });
+    return all;
+  };
+  const auto put = [&](const std::string& host, const std::string& name) {
+    store.create("actors::" + name, actor(host, name).encode(), {}, [](const auto&) {});
+  };
+  for (const std::string name : {"interrupted", "started", "ended"}) {
+    put("gone", name);
+    CHECK(set_record_aside(store, name, actor("gone", name).encode()));
+    CHECK_FALSE(contents().contains("actors::" + name));
+  }
+  put("go", "started");
+  CHECK(discard_record_copy(store, actor("gone", "ended").encode()));
+  // The next leader.
+  CHECK(restore_record_copies(store).value_or(0) == 2);
+  CHECK(contents() == std::map<std::string, std::string>{
+                          {"actors::interrupted", actor("gone", "interrupted").encode()},
+                          {"actors::started", actor("go", "started").encode()}});
 }
 
 }  // namespace go_records_test
