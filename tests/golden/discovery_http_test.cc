@@ -222,6 +222,16 @@ TEST_CASE("pods with an address and the named port are found, ready or not, on a
   CHECK(server.requests[2].target.find("&continue=eyJ2") != std::string::npos);
 }
 
+TEST_CASE("the time limit applies to all pages of a list together") {
+  const Json page = {{"status", 200}, {"body", R"({"items":[],"metadata":{"continue":"more"}})"}};
+  // Each page takes a connection, so that these last much longer than the limit.
+  const RecordedServer server(std::deque<Json>(20'000, page));
+  const Account account;
+  const auto found = kubernetes(server, account)->find(std::chrono::milliseconds(100));
+  REQUIRE_FALSE(found);
+  CHECK(found.error().is(ErrorCode::request_timeout));
+}
+
 TEST_CASE("a change of the pods ends the wait, as does an expired state of the list") {
   const Json event = {{"type", "DELETED"}, {"object", Json::object()}};
   const Json expired = {{"type", "ERROR"}, {"object", {{"code", 410}}}};

@@ -5,8 +5,11 @@
 #include "goakt/discovery/internal/dns_message.h"
 #include "goakt/discovery/internal/host_names.h"
 
+#include <algorithm>
 #include <arpa/inet.h>
 #include <array>
+#include <chrono>
+#include <cstdint>
 #include <memory>
 #include <netdb.h>
 #include <resolv.h>
@@ -29,9 +32,28 @@ Result<sockaddr_in> name_server_address(const std::string& server) {
   return address;
 }
 
-// Returns the records of that type. `server`: see DnsOptions.
+// One call of find(), which may consist of many queries.
+struct DnsSearch {
+  const DnsOptions& options;
+  const Cancellation& cancellation;
+  TimePoint deadline;
+
+  Duration time_left() const { return deadline - SystemClock::instance().now(); }
+
+  Status check_open() const {
+    if (cancellation.is_cancelled()) return fail(ErrorCode::request_canceled);
+    if (time_left() > Duration::zero()) return {};
+    return fail(ErrorCode::request_timeout,
+                "resolve " + options.domain + ": the name server does not respond in time");
+  }
+};
+
+// Returns the records of that type.
 Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType type,
-                                             const std::string& server) {
+                                             const DnsSearch& search) {
+  GOAKT_CHECK(search.check_open());
+  const std::string& server = search.options.server;
+
   struct __res_state resolver {};
 
   if (::res_ninit(&resolver) != 0) return fail(ErrorCode::unreachable, "cannot start the resolver");
@@ -40,6 +62,10 @@ Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType ty
     GOAKT_TRY(resolver.nsaddr_list[0], name_server_address(server));
     resolver.nscount = 1;
   }
+  // A query cannot be interrupted, and the resolver counts in whole seconds.
+  const auto seconds_left = std::chrono::ceil<std::chrono::seconds>(search.time_left()).count();
+  resolver.retrans =
+      static_cast<int>(std::clamp<std::int64_t>(seconds_left, 1, std::max(resolver.retrans, 1)));
   std::array<unsigned char, 64 * 1024> buffer{};
   const int size = ::res_nsearch(&resolver, name.c_str(), kInternetClass, static_cast<int>(type),
                                  buffer.data(), static_cast<int>(buffer.size()));
@@ -54,12 +80,12 @@ Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType ty
 }
 
 // Returns the IP addresses of a host according to the chosen name server.
-Result<std::vector<std::string>> query_ips(const std::string& host, const DnsOptions& options) {
+Result<std::vector<std::string>> query_ips(const std::string& host, const DnsSearch& search) {
   std::vector<std::string> ips;
   Status status;
   for (const DnsType type : {DnsType::aaaa, DnsType::a}) {
-    if (options.ipv6 && type == DnsType::a) continue;
-    auto records = query_records(host, type, options.server);
+    if (search.options.ipv6 && type == DnsType::a) continue;
+    auto records = query_records(host, type, search);
     if (!records) {
       status = unexpected(std::move(records).error());
       continue;
@@ -74,12 +100,14 @@ Result<std::vector<std::string>> query_ips(const std::string& host, const DnsOpt
 
 // Returns HOST:PORT of each SRV record. A chosen name server resolves the hosts too, because the
 // operating system may not know them.
-Result<std::vector<std::string>> find_services(const DnsOptions& options) {
-  GOAKT_TRY(const auto records, query_records(options.domain, DnsType::srv, options.server));
+Result<std::vector<std::string>> find_services(const DnsSearch& search) {
+  const DnsOptions& options = search.options;
+  GOAKT_TRY(const auto records, query_records(options.domain, DnsType::srv, search));
   std::vector<std::string> addresses;
   for (const DnsRecord& record : records) {
     std::vector<std::string> hosts{record.target};
-    if (!options.server.empty()) hosts = query_ips(record.target, options).value_or(hosts);
+    if (!options.server.empty()) hosts = query_ips(record.target, search).value_or(hosts);
+    GOAKT_CHECK(search.check_open());
     for (const std::string& host : hosts) addresses.push_back(join_host_port(host, record.port));
   }
   return addresses;
@@ -95,10 +123,11 @@ class DnsProvider final : public Provider {
 
   Status publish(Duration) override { return {}; }
 
-  // The resolver of the operating system has timeouts of its own.
-  Result<std::vector<std::string>> find(Duration) override {
-    if (options_.domain.starts_with('_')) return find_services(options_);
-    if (!options_.server.empty()) return query_ips(options_.domain, options_);
+  Result<std::vector<std::string>> find(Duration timeout) override {
+    const DnsSearch search{options_, cancellation_, SystemClock::instance().now() + timeout};
+    if (options_.domain.starts_with('_')) return find_services(search);
+    if (!options_.server.empty()) return query_ips(options_.domain, search);
+    // The resolver of the operating system has timeouts of its own.
     GOAKT_TRY(
         const auto endpoints,
         resolve_host(options_.domain, 0, options_.ipv6 ? AddressFamily::v6 : AddressFamily::any));

@@ -177,11 +177,16 @@ Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
   const std::string resource = options_.service.empty() ? "pods" : "endpointslices";
   const auto addresses_of = options_.service.empty() ? pod_addresses : slice_addresses;
   std::vector<std::string> addresses;
+  const TimePoint deadline = SystemClock::instance().now() + timeout;
   std::string page;
   do {
+    const Duration left = deadline - SystemClock::instance().now();
+    if (left <= Duration::zero())
+      return fail(ErrorCode::request_timeout,
+                  "Kubernetes: the list of " + resource + " has too many pages for the time limit");
     std::string query = std::string("&limit=") + kPageSize;
     if (!page.empty()) query += "&continue=" + http::encode(page);
-    GOAKT_TRY(const http::Response response, calls->send(request(query), timeout));
+    GOAKT_TRY(const http::Response response, calls->send(request(query), left));
     if (response.status != 200) return unexpected(kubernetes_error(response, resource));
     const Json list = Json::parse(response.body, nullptr, false);
     if (!member(list, "items").is_array())

@@ -155,6 +155,18 @@ TEST_CASE("the addresses of a host name are found, or only those of IPv6") {
   }
 }
 
+TEST_CASE("no query is sent after the deadline, or by a cancelled provider") {
+  const NameServer server({{.name = "nodes.test", .type = DnsType::a, .ip = "10.0.0.1"}});
+  const auto provider = make_dns({.domain = "nodes.test", .server = server.address()});
+  const auto fails_with = [&](Duration timeout, ErrorCode code) {
+    const auto found = provider->find(timeout);
+    return !found && found.error().is(code);
+  };
+  CHECK(fails_with(0s, ErrorCode::request_timeout));
+  provider->cancel();
+  CHECK(fails_with(60s, ErrorCode::request_canceled));
+}
+
 TEST_CASE("SRV records have the ports of the nodes, also if there are too many for a datagram") {
   std::vector<DnsRecord> records;
   for (int i = 10; i < 60; ++i)
