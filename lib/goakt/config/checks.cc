@@ -24,6 +24,17 @@ constexpr std::pair<std::string_view, std::string_view> kRequiredKeys[] = {
     {"nats", "discovery.nats.servers"},
 };
 
+// The keys with URLs of servers, and those for their credentials.
+constexpr std::pair<std::string_view, std::string_view> kServerKeys[] = {
+    {"cluster.etcd.endpoints", "cluster.etcd.username and .password"},
+    {"datacenter.etcd.endpoints", "datacenter.etcd.username and .password"},
+    {"datacenter.nats.url", "datacenter.nats.username and .password"},
+    {"discovery.consul.address", "discovery.consul.token"},
+    {"discovery.etcd.endpoints", "discovery.etcd.username and .password"},
+    {"discovery.kubernetes.api-server", "discovery.kubernetes.account-folder"},
+    {"discovery.nats.servers", "discovery.nats.username and .password"},
+};
+
 // Collects diagnostics. Rules about two keys are skipped if the value of one of them is invalid.
 class Checks {
  public:
@@ -141,10 +152,6 @@ void check_datacenter(const Settings& settings, Checks& checks) {
     if (settings.duration(key).count() <= 0) checks.report(key, "must be greater than 0");
   if (settings.real("datacenter.jitter") > 0.5)
     checks.report("datacenter.jitter", settings.text("datacenter.jitter") + " exceeds 0.5");
-  // Unlike the password, the URL is shown to everybody who may read the settings.
-  if (settings.text("datacenter.nats.url").find('@') != std::string::npos)
-    checks.report("datacenter.nats.url",
-                  "must not contain credentials; use datacenter.nats.username and .password");
   checks.spans("datacenter.max-staleness", 2, "datacenter.cache-refresh");
   const std::string& plane = settings.text("datacenter.control-plane");
   if (plane.empty()) return;
@@ -166,6 +173,10 @@ void check_cluster(const Settings& settings, Checks& checks) {
       (settings.duration(key) < std::chrono::seconds(1) ||
        settings.duration(key) > std::chrono::hours(1)))
     checks.report(key, settings.text(key) + " is out of range (1s to 1h)");
+  // Unlike a password, a URL is shown to everybody who may read the settings or the log.
+  for (const auto& [key, credentials] : kServerKeys)
+    if (settings.text(key).find('@') != std::string::npos)
+      checks.report(key, "must not contain credentials; use " + std::string(credentials));
   if (settings.flag("cluster.enabled")) check_member(settings, checks);
   if (settings.flag("datacenter.enabled")) check_datacenter(settings, checks);
 }

@@ -1,5 +1,6 @@
 #include "goakt/node/settings_check.h"
 
+#include "goakt/backend/http/address.h"
 #include "goakt/config/remoting.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -47,6 +48,12 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
         settings, std::string(kLongestAddress), std::numeric_limits<std::uint16_t>::max()));
     if (!carried)
       findings.push_back(settings.diagnostic(longest_key(settings), carried.error().message()));
+    // A client reads an endpoint only when those before it have failed.
+    for (const char* key :
+         {"cluster.etcd.endpoints", "discovery.etcd.endpoints", "datacenter.etcd.endpoints"})
+      for (const std::string& endpoint : settings.list(key))
+        if (const auto address = http::Address::parse(endpoint, "http"); !address)
+          findings.push_back(settings.diagnostic(key, address.error().message()));
   }
   return findings;
 }

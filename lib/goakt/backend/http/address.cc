@@ -9,8 +9,12 @@ namespace goakt::http {
 namespace {
 
 tl::unexpected<Error> invalid_url(std::string_view url, std::string_view why) {
-  std::string text("\"");
-  text.append(url).append("\" is not an endpoint: ").append(why);
+  // What precedes an @ may be a password.
+  const std::size_t at = url.rfind('@');
+  std::string text(at == std::string_view::npos ? "\"" : "\"...");
+  text.append(url.substr(at == std::string_view::npos ? 0 : at))
+      .append("\" is not an endpoint: ")
+      .append(why);
   return unexpected(Error(ErrorCode::invalid_argument, std::move(text))
                         .with_hint("write unix:///path, http://host:port or https://host:port"));
 }
@@ -38,6 +42,11 @@ Result<Address> Address::parse(std::string_view url) {
   address.host = std::move(at->host);
   address.port = at->port;
   return address;
+}
+
+Result<Address> Address::parse(std::string_view url, std::string_view default_scheme) {
+  if (url.find("://") != std::string_view::npos) return parse(url);
+  return parse(std::string(default_scheme).append("://").append(url));
 }
 
 std::string Address::to_string() const {

@@ -27,6 +27,8 @@ struct Address {
   // is required: admin servers do not listen on port 80, so a missing port is a mistake, which
   // would otherwise cause a timeout.
   [[nodiscard]] static Result<Address> parse(std::string_view url);
+  // Also accepts HOST:PORT, which gets `default_scheme`: "http" or "https".
+  [[nodiscard]] static Result<Address> parse(std::string_view url, std::string_view default_scheme);
   std::string to_string() const;
 };
 

@@ -22,13 +22,12 @@ namespace {
 // Parses a comma-separated list of HOST:PORT or URLs. The error names the key.
 Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
                                                     std::string_view key,
-                                                    const std::string& default_scheme) {
+                                                    std::string_view default_scheme) {
   std::vector<http::Address> addresses;
   std::istringstream list(settings.text(key));
   for (std::string text; std::getline(list, text, ',');) {
     text.erase(0, text.find_first_not_of(' '));
-    auto address =
-        http::Address::parse(text.find("://") == std::string::npos ? default_scheme + text : text);
+    auto address = http::Address::parse(text, default_scheme);
     if (!address) return unexpected(std::move(address).error().while_doing(key));
     addresses.push_back(*std::move(address));
   }
@@ -38,7 +37,7 @@ Result<std::vector<http::Address>> server_addresses(const config::Settings& sett
 Result<std::unique_ptr<discovery::Provider>> make_consul(const config::Settings& settings,
                                                          const discovery::Self& self) {
   discovery::ConsulOptions options;
-  GOAKT_TRY(options.agents, server_addresses(settings, "discovery.consul.address", "http://"));
+  GOAKT_TRY(options.agents, server_addresses(settings, "discovery.consul.address", "http"));
   options.tls = client_tls(settings, "discovery.consul.tls.ca", "discovery.consul.tls.cert",
                            "discovery.consul.tls.key");
   options.token = settings.text("discovery.consul.token");
@@ -58,7 +57,7 @@ std::unique_ptr<discovery::Provider> make_dns(const config::Settings& settings) 
 Result<std::unique_ptr<discovery::Provider>> make_kubernetes(const config::Settings& settings) {
   discovery::KubernetesOptions options;
   GOAKT_TRY(options.api_servers,
-            server_addresses(settings, "discovery.kubernetes.api-server", "https://"));
+            server_addresses(settings, "discovery.kubernetes.api-server", "https"));
   options.account_folder = settings.text("discovery.kubernetes.account-folder");
   options.name_space = settings.text("discovery.kubernetes.namespace");
   options.pod_labels = settings.map("discovery.kubernetes.pod-labels");

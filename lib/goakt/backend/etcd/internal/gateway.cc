@@ -11,11 +11,6 @@ namespace {
 
 constexpr auto kRetryDelay = std::chrono::milliseconds(50);
 
-Result<http::Address> address_of(const std::string& endpoint) {
-  return http::Address::parse(endpoint.find("://") == std::string::npos ? "http://" + endpoint
-                                                                        : endpoint);
-}
-
 // The codes that say more than that the request failed.
 Error error_of(const Rejection& rejection) {
   const std::string text = "etcd: " + rejection.message;
@@ -110,7 +105,7 @@ Result<http::Client*> Gateway::connect() {
   if (!current_) {
     if (options_.endpoints.empty())
       return fail(ErrorCode::invalid_argument, "there are no endpoints of etcd");
-    GOAKT_TRY(const auto address, address_of(options_.endpoints[endpoint_]));
+    GOAKT_TRY(const auto address, http::Address::parse(options_.endpoints[endpoint_], "http"));
     auto client = std::make_unique<http::Client>(
         address,
         http::Client::Timeouts{.connect = std::min(options_.endpoint_timeout, silence_),
