@@ -16,6 +16,10 @@ constexpr std::chrono::milliseconds kRetryInterval(100);
 // Messages that were sent longer ago are assumed to have arrived.
 constexpr std::chrono::milliseconds kMaxTravelTime(20'000);
 
+bool is_not_found(const Result<Pid>& actor) {
+  return !actor && actor.error().is(ErrorCode::actor_not_found);
+}
+
 }  // namespace
 
 Error explain_store_error(Error error) {
@@ -73,10 +77,19 @@ void NameResolver::discover(const std::string& name, std::function<void(Result<P
   if (!others_) return resolve(name, std::move(done));
   const auto local = others_->local_name(name);
   if (!local) return find_elsewhere(name, std::move(done));
-  resolve(*local, [self = shared_from_this(), name, done = std::move(done)](Result<Pid> pid) {
+  resolve(*local, [self = shared_from_this(), name, local = *local,
+                   done = std::move(done)](Result<Pid> pid) {
     // After any other error, this cluster may have the actor.
-    if (pid || !pid.error().is(ErrorCode::actor_not_found)) return done(std::move(pid));
-    self->find_elsewhere(name, done);
+    if (!is_not_found(pid)) return done(std::move(pid));
+    self->find_elsewhere(name, [self, local, done](Result<Pid> elsewhere) {
+      if (!is_not_found(elsewhere)) return done(std::move(elsewhere));
+      // The search may have taken seconds. Messages that were sent after a spawn in this cluster
+      // wait for its result, too.
+      self->resolve(local, [done, error = std::make_shared<Error>(std::move(elsewhere).error())](
+                               Result<Pid> here) {
+        done(is_not_found(here) ? unexpected(error->clone()) : std::move(here));
+      });
+    });
   });
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/core/name_cache.h"
+#include "goakt/datacenter/core/silent_datacenters.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/endpoint_search.h"
 #include "goakt/datacenter/selection.h"
@@ -93,16 +94,43 @@ class ActorFinder final : public cluster::OtherClusters,
     return std::vector{std::move(named)};
   }
 
-  void search(const std::string& name, Found done) const {
+  void search(const std::string& name, Found done) {
     const QualifiedName parts = split_name(name);
     auto places = places_of(parts);
     if (!places) return done(unexpected(std::move(places).error()));
     if (places->empty()) return done(unexpected(errors::actor_not_found(name)));
     const auto first = std::make_shared<FirstFound>(places->size(), errors::actor_not_found(name),
                                                     std::move(done));
-    for (Record& place : *places)
-      search_endpoints(client_, std::move(place), std::string(parts.actor), timeout_,
-                       [first](Result<SearchResult> result) { first->add(std::move(result)); });
+    using Request = SilentDatacenters::Request;
+    for (Record& place : *places) {
+      const Request request = parts.datacenter.empty() ? begin_request(place.id) : Request::awaited;
+      if (request != Request::awaited)
+        first->add(fail(ErrorCode::unreachable,
+                        "the datacenter " + place.id + " is skipped after a timeout"));
+      if (request != Request::none)
+        search_in(std::move(place), parts.actor, request == Request::awaited ? first : nullptr);
+    }
+  }
+
+  SilentDatacenters::Request begin_request(const std::string& id) {
+    MutexLock lock(mutex_);
+    return silent_.begin(id, SystemClock::instance().now());
+  }
+
+  // `first` gets the result, unless it is null.
+  void search_in(Record place, std::string_view actor, std::shared_ptr<FirstFound> first) {
+    // Members that refuse connections cost no time.
+    auto done = [self = shared_from_this(), id = place.id, first = std::move(first),
+                 slow_from =
+                     SystemClock::instance().now() + timeout_ / 2](Result<SearchResult> result) {
+      const TimePoint now = SystemClock::instance().now();
+      {
+        MutexLock lock(self->mutex_);
+        self->silent_.finish(id, !result && now >= slow_from, now);
+      }
+      if (first) first->add(std::move(result));
+    };
+    search_endpoints(client_, std::move(place), std::string(actor), timeout_, std::move(done));
   }
 
   // The address is valid until any datacenter changes.
@@ -120,6 +148,7 @@ class ActorFinder final : public cluster::OtherClusters,
   const Duration timeout_;
   Mutex mutex_;
   cluster::NameCache cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames};
+  SilentDatacenters silent_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace

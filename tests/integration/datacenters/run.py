@@ -259,6 +259,32 @@ def test_a_crashed_datacenter_disappears_and_returns(folder):
             wait_for(node, fra=1, nyc=1)
 
 
+def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(NatsPlane(folder)).started()
+        node = Site(folder, stack, plane, "fra", 1, *LONG_LEASES).start(0, "--datacenter.request-timeout=4s")
+        [far] = Site(folder, stack, plane, "nyc", 1, *LONG_LEASES).start_all()
+        wait_for(node, fra=1, nyc=1)
+        spawn(far, "remote")
+        far.send(signal.SIGSTOP)
+        contains("the first lookup", ask(node, "ghost", code=3), "not all datacenters were searched")
+        contains("the next one", ask(node, "ghost", code=3), "nyc is skipped after a timeout")
+        far.send(signal.SIGCONT)
+        eventually("it is searched again", lambda: "skipped" not in ask(node, "ghost", code=3))
+        ask(node, "remote")
+
+
+def test_a_bucket_with_a_shorter_time_than_the_lease_is_reported(folder):
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(NatsPlane(folder)).started()
+        [first] = Site(folder, stack, plane, "fra", 1).start_all()
+        wait_for(first, fra=1)
+        [second] = Site(folder, stack, plane, "nyc", 1, *LONG_LEASES).start_all()
+        warning = "the bucket removes records before their lease ends"
+        equal("seconds", [(line["bucketTtlSeconds"], line["ttlSeconds"]) for line in second.said(warning)[:1]], [(30, 600)])
+        equal("with the same time", first.lines(warning), [])
+
+
 def test_endpoints_that_are_down_or_of_another_cluster_are_skipped(folder):
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(NatsPlane(folder)).started()
@@ -317,22 +343,36 @@ def test_a_second_cluster_with_the_same_id_reports_it_and_yields(folder):
         wait_for(second, eufra=1)
 
 
+def check_configuration(*flags):
+    """Returns the output of a check that must fail."""
+    result = subprocess.run([daemon.GOAKTD, "config", "check", "--cluster.enabled=true", *flags], capture_output=True, text=True,
+                            timeout=daemon.DEADLINE, check=False)
+    equal("exit code", result.returncode, 78)
+    return result.stdout + result.stderr
+
+
 def test_invalid_settings_are_reported(_):
-    result = subprocess.run(
-        [daemon.GOAKTD, "config", "check", "--cluster.enabled=true", "--cluster.store=none", "--datacenter.enabled=true",
-         "--datacenter.name=a/b", "--datacenter.control-plane=nats", "--datacenter.heartbeat=11s",
-         "--datacenter.labels=goaktd.drain=x"], capture_output=True, text=True, timeout=daemon.DEADLINE, check=False)
+    errors = check_configuration("--cluster.store=none", "--datacenter.enabled=true", "--datacenter.name=a/b",
+                                 "--datacenter.control-plane=nats", "--datacenter.heartbeat=11s", "--datacenter.labels=goaktd.drain=x")
     for text in ("requires common names", "only letters", "requires datacenter.nats.url", "reserved prefix",
                  "at least 3 times datacenter.heartbeat"):
-        contains("errors", result.stdout + result.stderr, text)
+        contains("errors", errors, text)
 
 
-def test_a_password_in_the_url_of_nats_is_rejected_and_not_printed(_):
-    result = subprocess.run(
-        [daemon.GOAKTD, "config", "check", "--cluster.enabled=true", "--datacenter.enabled=true",
-         "--datacenter.nats.url=nats://user:hunter2@127.0.0.1"], capture_output=True, text=True, timeout=daemon.DEADLINE, check=False)
-    contains("error", result.stdout + result.stderr, "use datacenter.nats.username")
-    equal("printed", "hunter2" in result.stdout + result.stderr, False)
+def test_a_password_in_the_url_of_a_server_is_rejected_and_not_printed(_):
+    for key, remedy in (("datacenter.nats.url", "datacenter.nats.username"), ("datacenter.etcd.endpoints", "datacenter.etcd.username"),
+                        ("cluster.etcd.endpoints", "cluster.etcd.username"), ("discovery.etcd.endpoints", "discovery.etcd.username"),
+                        ("discovery.nats.servers", "discovery.nats.username"), ("discovery.consul.address", "discovery.consul.token"),
+                        ("discovery.kubernetes.api-server", "discovery.kubernetes.account-folder")):
+        errors = check_configuration(f"--{key}=https://user:hunter2@127.0.0.1:1")
+        contains("error", errors, f"use {remedy}")
+        equal("printed", "hunter2" in errors, False)
+
+
+def test_each_endpoint_of_etcd_is_checked_before_it_is_needed(_):
+    for section in ("cluster", "discovery", "datacenter"):
+        contains("error", check_configuration(f"--{section}.etcd.endpoints=http://127.0.0.1:1,http://second"),
+                 '"http://second" is not an endpoint')
 
 
 if __name__ == "__main__":

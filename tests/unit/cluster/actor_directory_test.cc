@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace actor_directory_test {
 
@@ -119,6 +120,31 @@ TEST_CASE("other datacenters are searched only for names that are not found") {
   CHECK_FALSE(member.resolve("a"));
   member.registry->close();
   CHECK_FALSE(discover());
+}
+
+TEST_CASE("an actor that is spawned in this cluster while others are searched is found") {
+  struct SlowSearch final : OtherClusters {
+    std::optional<std::string> local_name(const std::string& name) const override { return name; }
+
+    void find(const std::string&, std::function<void(Result<Address>)> done) override {
+      finish = std::move(done);
+    }
+
+    std::optional<Address> cached(const std::string&) override { return std::nullopt; }
+
+    std::function<void(Result<Address>)> finish;
+  };
+
+  Member member;
+  const auto others = std::make_shared<SlowSearch>();
+  member.directory.set_other_clusters(others);
+  member.directory.open(*member.system, member.client, member.registry, {});
+  auto found = begin_call<Pid>([&](auto done) { member.directory.discover("a", done); });
+  REQUIRE(others->finish);
+  const ActorRecord spawned{.address = *Address::parse("goakt://sys@10.0.0.9:1/a"), .kind = "kind"};
+  member.store.create("actors::a", spawned.encode(), {}, [](const auto&) {});
+  std::exchange(others->finish, nullptr)(fail(ErrorCode::actor_not_found));
+  CHECK(found.get().value_or(Pid()).path() == "goakt://sys@10.0.0.9:1/a");
 }
 
 TEST_CASE("a timeout of the store is not reported as one of the actor") {

@@ -117,7 +117,9 @@ Result<Change> Watch::next(Duration timeout) {
         natsSubscription_NextMsg(&message, subscription, std::max<std::int64_t>(left, 1));
     if (status == NATS_OK) {
       const Handle<natsMsg> owner(message);
-      return impl_->convert(message);
+      if (std::string_view(natsMsg_GetSubject(message)).starts_with(impl_->prefix))
+        return impl_->convert(message);
+      return fail(ErrorCode::connection_lost, "NATS has sent a message that is not of the bucket");
     }
     if (status == NATS_TIMEOUT) return unexpected(error_of(status));
     // It was cancelled, or begins anew.
@@ -169,6 +171,13 @@ Result<Bucket> Bucket::open(const Client& client, const BucketOptions& options) 
   impl->store.reset(store);
   impl->timeout = options.timeout;
   return Bucket(std::move(impl));
+}
+
+Result<std::chrono::nanoseconds> Bucket::ttl() const {
+  kvStatus* raw = nullptr;
+  GOAKT_CHECK(check(kvStore_Status(&raw, impl_->store.get())));
+  const Handle<kvStatus> owner(raw);
+  return std::chrono::nanoseconds(kvStatus_TTL(raw));
 }
 
 Result<std::optional<Entry>> Bucket::get(const std::string& key) const {

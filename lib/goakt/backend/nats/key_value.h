@@ -81,6 +81,8 @@ class GOAKT_API Bucket {
   Bucket& operator=(Bucket&&) noexcept;
   ~Bucket();
 
+  // Returns the time after which the servers delete entries; see BucketOptions.
+  [[nodiscard]] Result<std::chrono::nanoseconds> ttl() const;
   [[nodiscard]] Result<std::optional<Entry>> get(const std::string& key) const;
   // Returns all entries, in the order in which they were last written.
   [[nodiscard]] Result<std::vector<Entry>> list() const;

@@ -64,8 +64,22 @@ class LazyBucket {
     if (connection_) return connection_;
     GOAKT_TRY(nats::Client client, nats::Client::connect(options_.client));
     GOAKT_TRY(nats::Bucket bucket, nats::Bucket::open(client, options_.bucket));
+    check_ttl(bucket);
     connection_ = std::make_shared<Connection>(Connection{std::move(client), std::move(bucket)});
     return connection_;
+  }
+
+  // The bucket is not changed, because all datacenters share it.
+  void check_ttl(const nats::Bucket& bucket) const {
+    const auto ttl = bucket.ttl();
+    if (!ttl || ttl->count() == 0 || *ttl >= options_.bucket.ttl) return;
+    constexpr std::chrono::seconds kUnit{1};
+    options_.log.warn(
+        "the bucket removes records before their lease ends",
+        {{"bucket", options_.bucket.name},
+         {"bucketTtlSeconds", *ttl / kUnit},
+         {"ttlSeconds", options_.bucket.ttl / kUnit},
+         {"hint", "raise the maximum age of the bucket in NATS, or lower datacenter.nats.ttl"}});
   }
 
   const NatsOptions options_;

@@ -3,6 +3,7 @@
 #include "goakt/backend/nats/client.h"
 #include "goakt/backend/nats/key_value.h"
 #include "goakt/base/export.h"
+#include "goakt/base/log.h"
 #include "goakt/controlplane/control_plane.h"
 
 #include <chrono>
@@ -13,6 +14,7 @@ namespace goakt::controlplane {
 struct NatsOptions {
   nats::Options client;
   nats::BucketOptions bucket = {.name = "goakt_datacenters", .ttl = std::chrono::seconds(30)};
+  Logger log = {};
 };
 
 // Keeps each record in the key ID.datacenterrecord of a JetStream bucket, as GoAkt does. The bucket

@@ -40,7 +40,7 @@ controlplane::EtcdOptions etcd_plane_options(const config::Settings& settings) {
           .ttl = settings.duration("datacenter.etcd.ttl")};
 }
 
-controlplane::NatsOptions nats_plane_options(const config::Settings& settings) {
+controlplane::NatsOptions nats_plane_options(const config::Settings& settings, const Logger& log) {
   return {.client = {.servers = {settings.text("datacenter.nats.url")},
                      .username = settings.text("datacenter.nats.username"),
                      .password = settings.text("datacenter.nats.password"),
@@ -49,13 +49,15 @@ controlplane::NatsOptions nats_plane_options(const config::Settings& settings) {
                                        "datacenter.tls.key")},
           .bucket = {.name = settings.text("datacenter.nats.bucket"),
                      .ttl = settings.duration("datacenter.nats.ttl"),
-                     .timeout = settings.duration("datacenter.request-timeout")}};
+                     .timeout = settings.duration("datacenter.request-timeout")},
+          .log = log};
 }
 
-std::unique_ptr<controlplane::ControlPlane> make_control_plane(const config::Settings& settings) {
+std::unique_ptr<controlplane::ControlPlane> make_control_plane(const config::Settings& settings,
+                                                               const Logger& log) {
   if (settings.text("datacenter.control-plane") == "etcd")
     return controlplane::make_etcd(etcd_plane_options(settings));
-  return controlplane::make_nats(nats_plane_options(settings));
+  return controlplane::make_nats(nats_plane_options(settings, log));
 }
 
 datacenter::DatacentersOptions datacenter_options(const config::Settings& settings, Logger log) {
@@ -98,7 +100,7 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(Node& node,
   std::shared_ptr<datacenter::Datacenters> datacenters;
   if (settings.flag("datacenter.enabled")) {
     datacenters = std::make_shared<datacenter::Datacenters>(datacenter_options(settings, log),
-                                                            make_control_plane(settings));
+                                                            make_control_plane(settings, log));
     placer.datacenters = datacenters;
     placer.client = node.remoting()->shared_client();
     placer.timeout = settings.duration("datacenter.request-timeout");
@@ -124,7 +126,8 @@ void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters
 }
 
 Status check_control_plane(const config::Settings& settings) {
-  if (settings.flag("datacenter.enabled")) GOAKT_CHECK(make_control_plane(settings)->list_active());
+  if (settings.flag("datacenter.enabled"))
+    GOAKT_CHECK(make_control_plane(settings, {})->list_active());
   return {};
 }
 

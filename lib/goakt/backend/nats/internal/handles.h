@@ -21,6 +21,8 @@ struct Delete {
 
   void operator()(kvEntry* entry) const { kvEntry_Destroy(entry); }
 
+  void operator()(kvStatus* status) const { kvStatus_Destroy(status); }
+
   void operator()(natsSubscription* one) const { natsSubscription_Destroy(one); }
 };
 
