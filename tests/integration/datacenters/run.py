@@ -223,7 +223,7 @@ def check_outages(folder, kind):
             eventually("the view is stale", lambda node=node: view(node)["nyc"]["stale"])
         error = spawn(strict, "a@nyc", code=6)
         contains("stale", error, "are stale")
-        contains("problem", error, "(cluster-unavailable)")
+        contains("problem", error, '"code":"cluster-unavailable"')
         contains("check", strict.ctl("cluster", "check", code=11), "are stale")
         contains("a missing actor", ask(strict, "ghost", code=3), "actor-not-found")
         equal("ready", status_of(strict, "/readyz"), 200)

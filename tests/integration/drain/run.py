@@ -342,7 +342,7 @@ def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folde
 
 
 def test_a_signal_does_not_wait_for_the_grace_period_of_other_operations(folder):
-    cluster, ids = trio(folder, "--system.shutdown-timeout=1s", "--shutdown.actor-grace=100ms", "--shutdown.linger=0s")
+    cluster, ids = trio(folder, "--system.shutdown-timeout=1s", "--shutdown.actor-grace=100ms", "--shutdown.linger=1ms")
     with three_nodes(cluster, [], [], []) as (first, second, third):
         settle(first, second, third)
         spawn_busy(second, "busy")
@@ -362,7 +362,7 @@ def test_an_actor_that_ends_during_a_drain_does_not_fail_it(folder):
         spawn_busy(first, "busy")
         drain = first.ctl("drain", "self", "--actor-grace", "10m", "--detach", "-y").strip()
         first.ctl("wait", f"op/{drain}", "--for", "progress.total>0", "--stable", "200ms")
-        first.ctl("kill", "busy")
+        first.ctl("kill", "busy", "-y")
         equal("outcomes", outcomes(document(first, "op", "wait", drain)), {"busy": "gone"})
         equal("node", state(first, cluster.id(0)), "drained")
 

@@ -55,13 +55,18 @@ tl::expected<std::optional<std::string>, ProblemDetails> route_to_datacenter(Req
     const bool may_leave =
         request.role >= Role::operate && path == actor &&
         (request.is_safe() || named.action == "/messages" || named.action == "/ask");
-    if (!may_leave || node.find(actor, NameMatch::unambiguous)) return std::nullopt;
+    if (!may_leave) return std::nullopt;
+    const auto here = node.find(actor, NameMatch::unambiguous);
+    if (here || here.error().is(ErrorCode::ambiguous_name)) return std::nullopt;
   } else {
     top.append("@").append(place);
   }
   const auto pid = node.system().actor_of(top);
-  // The routes of this node report a missing actor, or ignore it if the request says so.
-  if (pid ? pid->is_local() : pid.error().is(ErrorCode::actor_not_found)) return std::nullopt;
+  // The routes of this node report a missing actor, or ignore it if the request says so. They
+  // would not have the hint that a datacenter could not be searched.
+  if (pid ? pid->is_local()
+          : pid.error().is(ErrorCode::actor_not_found) && pid.error().hint().empty())
+    return std::nullopt;
   if (!pid) return problem(pid.error());
   named.replace(request, actor);
   return std::string(Address::parse(pid->path()).value_or(Address()).host_port());
