@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
 """run.py GOAKTD GOAKTCTL PLUGIN.so: tests clusters whose members have clocks that are an hour apart.
 
-FAKETIME_LIBRARY is the path of libfaketimeMT.so.1 (package libfaketime); without it, the tests are skipped. Use a build without
-sanitizers, which replace the same functions.
+The tests are skipped without libfaketime. Use a build without sanitizers, which replace the same functions.
 """
 import contextlib
 import datetime
+import glob
 import importlib.util
-import os
 import pathlib
 import signal
 import sys
@@ -18,10 +17,12 @@ clusters = importlib.util.module_from_spec(spec)
 spec.loader.exec_module(clusters)
 daemon, equal = clusters.daemon, clusters.equal
 
+FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
+
 
 def shifted(hours):
     """Returns the environment of a process whose wall clock is wrong."""
-    return {"LD_PRELOAD": os.environ["FAKETIME_LIBRARY"], "FAKETIME": f"{hours:+}h", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+    return {"LD_PRELOAD": FAKETIME, "FAKETIME": f"{hours:+}h", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
             "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
 
 
@@ -68,7 +69,7 @@ def test_later_members_can_have_clocks_that_are_behind(folder):
 
 
 if __name__ == "__main__":
-    if "FAKETIME_LIBRARY" not in os.environ:
-        print("SKIPPED: FAKETIME_LIBRARY is not set; hint: apt-get install libfaketime")
+    if FAKETIME is None:
+        print("SKIPPED: libfaketime is not installed; hint: apt-get install libfaketime")
         sys.exit(77)
     daemon.run_tests(globals(), "goakt-clocks-")
