@@ -5,15 +5,9 @@
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
+#include "bench/net/name_store.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/node/node.h"
-
-#include <array>
-#include <csignal>
-#include <filesystem>
-#include <optional>
-#include <sys/wait.h>
-#include <unistd.h>
 
 namespace goakt::bench {
 
@@ -25,66 +19,13 @@ constexpr std::uint64_t kLookups = 50'000;
 constexpr std::uint64_t kTells = 100'000;
 constexpr unsigned kCallers = 64;
 
-// An etcd with its data in the current folder: a memory disk, such as /tmp may be, would flatter
-// it.
-class Etcd {
- public:
-  Etcd() {
-    std::string pattern = std::filesystem::current_path().string() + "/etcd-XXXXXX";
-    if (::mkdtemp(pattern.data()) == nullptr)
-      give_up(Error(ErrorCode::internal, "cannot create " + pattern));
-    folder_ = pattern;
-    const std::string peer = "http://127.0.0.1:" + std::to_string(free_port());
-    const std::array<std::string, 7> arguments = {
-        "etcd",
-        "--data-dir=" + pattern,
-        "--listen-client-urls=" + endpoint_,
-        "--advertise-client-urls=" + endpoint_,
-        "--listen-peer-urls=" + peer,
-        "--initial-advertise-peer-urls=" + peer,
-        "--initial-cluster=default=" + peer,
-    };
-    process_ = ::fork();
-    if (process_ != 0) return;
-    std::array<char*, 9> argv{};
-    for (std::size_t i = 0; i < arguments.size(); ++i)
-      argv[i] = const_cast<char*>(arguments[i].c_str());
-    static std::string quiet = "--log-level=fatal";
-    argv[arguments.size()] = quiet.data();
-    ::execvp("etcd", argv.data());
-    ::_exit(127);
-  }
-
-  ~Etcd() {
-    ::kill(process_, SIGKILL);
-    ::waitpid(process_, nullptr, 0);
-    std::error_code ignored;
-    std::filesystem::remove_all(folder_, ignored);
-  }
-
-  Etcd(const Etcd&) = delete;
-  Etcd& operator=(const Etcd&) = delete;
-
-  const std::string& endpoint() const { return endpoint_; }
-
- private:
-  const std::string endpoint_ = "http://127.0.0.1:" + std::to_string(free_port());
-  std::filesystem::path folder_;
-  pid_t process_ = 0;
-};
-
 class Cluster {
  public:
   // `store`: the value of cluster.store.
-  explicit Cluster(const std::string& store) {
-    if (store == "etcd") etcd_.emplace();
-    const config::Settings::KeyValues flags = {
-        {"cluster.store", store},
-        {"cluster.etcd.endpoints", etcd_ ? etcd_->endpoint() : ""},
-    };
+  explicit Cluster(const std::string& store) : store_(store) {
     const std::uint16_t seed = free_port();
     for (int i = 0; i < 3; ++i)
-      nodes_.push_back(start_member(i == 0 ? seed : free_port(), seed, {}, flags));
+      nodes_.push_back(start_member(i == 0 ? seed : free_port(), seed, {}, store_.flags()));
   }
 
   ~Cluster() {
@@ -97,7 +38,7 @@ class Cluster {
   ActorSystem& operator[](std::size_t index) { return nodes_[index]->system(); }
 
  private:
-  std::optional<Etcd> etcd_;
+  const NameStore store_;
   std::vector<std::unique_ptr<node::Node>> nodes_;
 };
 

@@ -4,6 +4,7 @@
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
+#include "bench/net/name_store.h"
 #include "bench/net/second_process.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/node/node.h"
@@ -11,7 +12,6 @@
 
 #include <atomic>
 #include <csignal>
-#include <functional>
 
 namespace goakt::bench {
 
@@ -32,10 +32,13 @@ class Idle final : public Actor {
   static constexpr auto handles = handlers();
 };
 
-std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed) {
+std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed,
+                                       const NameStore& store) {
   Kinds kinds;
   Plugin(kinds, "bench").actor<Idle>("bench.idle");
-  return start_member(gossip_port, seed, std::move(kinds), {{"shutdown.drain", "false"}});
+  auto flags = store.flags();
+  flags.emplace_back("shutdown.drain", "false");
+  return start_member(gossip_port, seed, std::move(kinds), std::move(flags));
 }
 
 char receive(int pipe) {
@@ -47,13 +50,26 @@ void send(int pipe, char byte) {
   if (::write(pipe, &byte, 1) != 1) give_up(Error(ErrorCode::internal, "the pipe is closed"));
 }
 
-// `end` makes the node disappear.
-void measure(Run& run, const std::function<void(const SecondProcess&)>& end) {
+void shut_down(const SecondProcess& node) {
+  send(node.out(), 'l');
+}
+
+void crash(const SecondProcess& node) {
+  node.signal(SIGKILL);
+}
+
+void freeze(const SecondProcess& node) {
+  node.signal(SIGSTOP);
+}
+
+// `end` makes the node disappear. `store_kind`: the value of cluster.store.
+void measure(Run& run, void (*end)(const SecondProcess&), const std::string& store_kind) {
+  const NameStore store(store_kind);
   const std::uint64_t actors = run.count(kActors);
   const std::uint16_t seed = free_port();
   const SecondProcess leaving([&](int in, int out) {
     if (receive(in) == '\0') return;
-    const auto node = start_node(free_port(), seed);
+    const auto node = start_node(free_port(), seed, store);
     std::vector<std::string> names;
     for (std::uint64_t i = 0; i < actors; ++i) names.push_back("actor-" + std::to_string(i));
     for (auto& spawned : spawn_all<Idle>(node->system(), names, {})) must(std::move(spawned));
@@ -61,8 +77,8 @@ void measure(Run& run, const std::function<void(const SecondProcess&)>& end) {
     receive(in);
     static_cast<void>(node->stop());
   });
-  const auto first = start_node(seed, seed);
-  const auto second = start_node(free_port(), seed);
+  const auto first = start_node(seed, seed, store);
+  const auto second = start_node(free_port(), seed, store);
   send(leaving.out(), 's');
   if (receive(leaving.in()) != 'r') give_up(Error(ErrorCode::internal, "the node has not started"));
 
@@ -82,15 +98,28 @@ void measure(Run& run, const std::function<void(const SecondProcess&)>& end) {
 }  // namespace
 
 GOAKT_BENCHMARK("relocate-leave", "10,000 actors run again after their node was shut down") {
-  measure(run, [](const SecondProcess& node) { send(node.out(), 'l'); });
+  measure(run, shut_down, "map");
+}
+
+GOAKT_BENCHMARK("relocate-leave-etcd", "the same with the names in etcd") {
+  measure(run, shut_down, "etcd");
 }
 
 GOAKT_BENCHMARK("relocate-crash", "10,000 actors run again after their process was killed") {
-  measure(run, [](const SecondProcess& node) { node.signal(SIGKILL); });
+  measure(run, crash, "map");
 }
 
-GOAKT_BENCHMARK("relocate-lost", "the same if the process hangs, which looks like a lost machine") {
-  measure(run, [](const SecondProcess& node) { node.signal(SIGSTOP); });
+GOAKT_BENCHMARK("relocate-crash-etcd", "the same with the names in etcd") {
+  measure(run, crash, "etcd");
+}
+
+GOAKT_BENCHMARK("relocate-lost",
+                "10,000 actors run again after their process froze, like a lost host") {
+  measure(run, freeze, "map");
+}
+
+GOAKT_BENCHMARK("relocate-lost-etcd", "the same with the names in etcd") {
+  measure(run, freeze, "etcd");
 }
 
 }  // namespace goakt::bench
