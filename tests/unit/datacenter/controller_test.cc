@@ -106,6 +106,28 @@ TEST_CASE_FIXTURE(OneNode, "only the last member removes the record") {
   CHECK(controller.has_left());
 }
 
+TEST_CASE_FIXTURE(OneNode, "the record is removed once, also if the watch does not report that") {
+  run();
+  controller.leave();
+  run();
+  controller.set_members({{"a:1"}, true});
+  CHECK(controller.has_left());
+}
+
+TEST_CASE_FIXTURE(OneNode, "conflicts that no refresh resolves are reported as an error") {
+  for (int writes = 0; writes < 4; clock.advance(100ms)) {
+    const auto request = controller.next_request();
+    if (!request) continue;
+    CHECK(controller.snapshot().error.empty());
+    const bool is_write = request->kind != Request::Kind::list;
+    writes += is_write ? 1 : 0;
+    controller.on_response(is_write ? fail(ErrorCode::datacenter_record_conflict) : Response());
+  }
+  CHECK_FALSE(controller.snapshot().error.empty());
+  CHECK(run(15s).starts_with("registered active"));
+  CHECK(controller.snapshot().error.empty());
+}
+
 TEST_CASE_FIXTURE(OneNode, "a drain outlasts new members and the loss of the record") {
   run();
   REQUIRE(plane.set_state("fra", State::draining, own().version, "repairs"));

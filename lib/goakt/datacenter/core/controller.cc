@@ -14,6 +14,8 @@ namespace {
 constexpr std::chrono::milliseconds kFirstWriteRetry{250};
 // A node that stops leaves the record to expire after this many conflicts.
 constexpr unsigned kMaxWithdrawalConflicts = 3;
+// A refresh resolves a conflict. More than these in a row mean that the server contradicts itself.
+constexpr unsigned kMaxSilentConflicts = 3;
 
 }  // namespace
 
@@ -67,16 +69,16 @@ void Controller::on_written(Request::Kind kind, Response response) {
     // Unlike reads, writes are repeated sooner than usual, because the lease is running out.
     const ExponentialBackoff backoff{kFirstWriteRetry, options_.heartbeat};
     retry_at_ = now + with_jitter(backoff.after(++failed_writes_));
-    if (response.error().is(ErrorCode::datacenter_record_conflict) ||
-        response.error().is(ErrorCode::datacenter_record_not_found))
-      refresh_at_ = now;
-    else
+    const bool is_conflict = response.error().is(ErrorCode::datacenter_record_conflict) ||
+                             response.error().is(ErrorCode::datacenter_record_not_found);
+    if (is_conflict) refresh_at_ = now;
+    if (!is_conflict || failed_writes_ > kMaxSilentConflicts)
       write_error_ = response.error().message();
     return;
   }
   failed_writes_ = 0;
   if (kind == Request::Kind::deregister)
-    members_ = {};
+    has_deregistered_ = true;
   else
     on_event({Event::Kind::upsert, std::move(response->front())});
   if (kind != Request::Kind::set_state) heartbeat_at_ = now + with_jitter(options_.heartbeat);
@@ -158,6 +160,7 @@ std::optional<Controller::Write> Controller::next_write() const {
 
 std::optional<Controller::Write> Controller::next_withdrawal(const View::Entry* own) const {
   using enum Request::Kind;
+  if (has_deregistered_) return std::nullopt;
   if (members_.endpoints.size() > 1 || own == nullptr || is_foreign(*own)) return std::nullopt;
   if (failed_reads_ > 0 || !write_error_.empty() || failed_writes_ >= kMaxWithdrawalConflicts)
     return std::nullopt;

@@ -111,6 +111,8 @@ class Controller {
   std::string trusted_writer_;
   std::optional<Request::Kind> in_flight_;
   bool is_leaving_ = false;
+  // The view has the record until the watch or a refresh reports its removal.
+  bool has_deregistered_ = false;
 
   TimePoint refresh_at_ = TimePoint::min();
   unsigned failed_reads_ = 0;
