@@ -110,6 +110,7 @@ Result<Handle<natsOptions>> convert(const Options& options) {
 struct Subscription::Impl {
   std::function<void(const Message&)> receive;
   natsSubscription* handle = nullptr;
+  std::shared_ptr<EndedSubscriptions> ended;
   Mutex mutex;
   CondVar changed;
   bool is_finished GOAKT_GUARDED_BY(mutex) = false;
@@ -137,7 +138,7 @@ struct Subscription::Impl {
       MutexLock lock(mutex);
       changed.wait(lock, [this]() GOAKT_REQUIRES(mutex) { return is_finished; });
     }
-    natsSubscription_Destroy(handle);
+    ended->add(Handle<natsSubscription>(handle));
   }
 };
 
@@ -193,6 +194,7 @@ Result<Subscription> Client::subscribe(const std::string& subject,
                                        std::function<void(const Message&)> receive) {
   auto impl = std::make_unique<Subscription::Impl>();
   impl->receive = std::move(receive);
+  impl->ended = impl_->ended;
   GOAKT_CHECK(
       check(natsConnection_Subscribe(&impl->handle, impl_->connection.get(), subject.c_str(),
                                      Subscription::Impl::on_message, impl.get())));
@@ -213,8 +215,9 @@ Status Client::flush(Duration timeout) {
   // The library would wait for the next connection.
   if (natsConnection_Status(connection) == NATS_CONN_STATUS_RECONNECTING)
     return fail(ErrorCode::connection_lost, "NATS: the connection to the server is lost");
-  GOAKT_CHECK(
-      check(natsConnection_FlushTimeout(connection, std::max<std::int64_t>(timeout / 1ms, 1))));
+  GOAKT_CHECK(check(impl_->ended->destroy_after([&] {
+    return natsConnection_FlushTimeout(connection, std::max<std::int64_t>(timeout / 1ms, 1));
+  })));
   const char* text = nullptr;
   if (natsConnection_GetLastError(connection, &text) == NATS_NOT_PERMITTED)
     return fail(ErrorCode::permission_denied, std::string("NATS: ") + text);

@@ -28,15 +28,19 @@ int size_of(std::string_view value) {
 }  // namespace
 
 struct Watch::Impl {
-  Impl(jsCtx* js, const std::string& bucket)
-      : context(js), stream("KV_" + bucket), prefix("$KV." + bucket + ".") {}
+  Impl(jsCtx* js, EndedSubscriptions& of_client, const std::string& bucket)
+      : context(js), ended(of_client), stream("KV_" + bucket), prefix("$KV." + bucket + ".") {}
+
+  ~Impl() { end(); }
 
   // The library's own watches are not used: their destructor races with its thread that begins them
   // anew after a lost connection.
   Status begin() GOAKT_REQUIRES(mutex);
+  void end() GOAKT_REQUIRES(mutex);
   Change convert(natsMsg* message);
 
   jsCtx* const context;
+  EndedSubscriptions& ended;
   const std::string stream;
   const std::string prefix;
   // Of the thread that calls next().
@@ -58,8 +62,9 @@ Status Watch::Impl::begin() {
   // If several are missing, the server has forgotten the watch.
   options.Config.Heartbeat = std::chrono::nanoseconds(kHeartbeat).count();
   natsSubscription* raw = nullptr;
-  GOAKT_CHECK(
-      check(js_SubscribeSync(&raw, context, (prefix + ">").c_str(), nullptr, &options, nullptr)));
+  GOAKT_CHECK(check(ended.destroy_after([&] {
+    return js_SubscribeSync(&raw, context, (prefix + ">").c_str(), nullptr, &options, nullptr);
+  })));
   subscription.reset(raw);
   jsConsumerInfo* info = nullptr;
   GOAKT_CHECK(check(natsSubscription_GetConsumerInfo(&info, raw, nullptr, nullptr)));
@@ -67,6 +72,12 @@ Status Watch::Impl::begin() {
   has_reported_that = false;
   jsConsumerInfo_Destroy(info);
   return {};
+}
+
+void Watch::Impl::end() {
+  if (!subscription) return;
+  natsSubscription_Unsubscribe(subscription.get());
+  ended.add(std::move(subscription));
 }
 
 Change Watch::Impl::convert(natsMsg* message) {
@@ -101,7 +112,7 @@ Result<Change> Watch::next(Duration timeout) {
       if (impl_->is_cancelled) return fail(ErrorCode::request_canceled);
       if (!impl_->subscription) {
         if (Status begun = impl_->begin(); !begun) {
-          impl_->subscription.reset();
+          impl_->end();
           return unexpected(std::move(begun).error());
         }
       }
@@ -124,7 +135,7 @@ Result<Change> Watch::next(Duration timeout) {
     if (status == NATS_TIMEOUT) return unexpected(error_of(status));
     // It was cancelled, or begins anew.
     MutexLock lock(impl_->mutex);
-    if (!impl_->is_cancelled) impl_->subscription.reset();
+    if (!impl_->is_cancelled) impl_->end();
   }
 }
 
@@ -135,6 +146,7 @@ void Watch::cancel() {
 }
 
 struct Bucket::Impl {
+  std::shared_ptr<EndedSubscriptions> ended;
   Handle<jsCtx> context;
   Handle<kvStore> store;
   std::chrono::milliseconds timeout;
@@ -167,6 +179,7 @@ Result<Bucket> Bucket::open(const Client& client, const BucketOptions& options) 
     return fail(ErrorCode::unreachable, "the NATS server has no JetStream, or it does not respond");
   GOAKT_CHECK(check(status));
   auto impl = std::make_unique<Impl>();
+  impl->ended = client.impl_->ended;
   impl->context = std::move(context);
   impl->store.reset(store);
   impl->timeout = options.timeout;
@@ -236,8 +249,8 @@ Status Bucket::remove(const std::string& key) {
 }
 
 Result<Watch> Bucket::watch() const {
-  auto impl =
-      std::make_unique<Watch::Impl>(impl_->context.get(), kvStore_Bucket(impl_->store.get()));
+  auto impl = std::make_unique<Watch::Impl>(impl_->context.get(), *impl_->ended,
+                                            kvStore_Bucket(impl_->store.get()));
   {
     MutexLock lock(impl->mutex);
     GOAKT_CHECK(impl->begin());

@@ -1,10 +1,13 @@
 #pragma once
 
 #include "goakt/backend/nats/client.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
 #include <memory>
 #include <nats/nats.h>
+#include <utility>
+#include <vector>
 
 namespace goakt::nats {
 
@@ -30,7 +33,37 @@ struct Delete {
 template <class T>
 using Handle = std::unique_ptr<T, Delete>;
 
+// Subscriptions that have ended, but cannot be destroyed yet: the reader thread of cnats 3.4 holds
+// no reference to the subscription to which it delivers a message. It has finished with one when it
+// has read the response to a later request, or when the connection has been closed. Thread-safe.
+class EndedSubscriptions {
+ public:
+  // Call it after natsSubscription_Unsubscribe.
+  void add(Handle<natsSubscription> subscription) {
+    MutexLock lock(mutex_);
+    ended_.push_back(std::move(subscription));
+  }
+
+  // Makes a request to the server. If it succeeds, destroys the subscriptions that ended before it.
+  template <class Request>
+  natsStatus destroy_after(const Request& request) {
+    MutexLock lock(mutex_);
+    auto earlier = std::exchange(ended_, {});
+    lock.unlock();
+    const natsStatus status = request();
+    if (status != NATS_OK)
+      for (auto& subscription : earlier) add(std::move(subscription));
+    return status;
+  }
+
+ private:
+  Mutex mutex_;
+  std::vector<Handle<natsSubscription>> ended_ GOAKT_GUARDED_BY(mutex_);
+};
+
 struct Client::Impl {
+  // Declared first, so that the connection is closed before the rest of them are destroyed.
+  const std::shared_ptr<EndedSubscriptions> ended = std::make_shared<EndedSubscriptions>();
   Handle<natsConnection> connection;
 };
 
