@@ -163,6 +163,31 @@ def test_a_start_without_a_quorum_exits_with_75(folder):
         contains("hint", daemon.stderr_of(node.folder), "hint: ")
 
 
+def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(folder):
+    with three_nodes(Cluster(folder, 3)) as (first, _, third):
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        third.ctl("spawn", "one", "--kind", "demo.counter")
+        third.send(signal.SIGSTOP)
+        eventually("the relocation", lambda: first.complete_lines("relocation finished"), CRASH_DETECTION)
+        third.send(signal.SIGCONT)
+        third.said("this side of the split has lost; actors stop")
+
+        def is_found_elsewhere():
+            status, body = daemon.UnixConnection(f"{third.folder}/admin.sock").ask("GET", "/v1/actors/one")
+            if status == 404:
+                raise Failed(f"a running actor is missing: {body}")
+            return status == 200 and json.loads(body)["node"] != json.loads(third.ctl("node", "get", "self", "-o", "json"))["id"]
+        eventually("it finds the actor", is_found_elsewhere, CRASH_DETECTION)
+
+
+def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1, "--remoting.compression=zstd") as second:
+        first.ready(), second.ready()
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        contains("finding", first.ctl("cluster", "check", code=11), f"{cluster.id(1)} does not respond to remoting")
+
+
 def test_a_node_that_has_lost_its_quorum_can_exit_with_79(folder):
     cluster = Cluster(folder, 2, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m")
     with cluster.start(0, "--shutdown.exit-on-quorum-loss=1s") as first, cluster.start(1) as second:

@@ -7,10 +7,13 @@
 #include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/peer.h"
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <future>
 #include <string>
 #include <utility>
 #include <vector>
@@ -71,6 +74,24 @@ double dead_letters_rate(const ActorSystem& system) {
     return one.send_time >= begin;
   });
   return static_cast<double>(recent) / static_cast<double>(std::chrono::seconds(kPeriod).count());
+}
+
+// Gossip has a port of its own, so it also works with a member whose actors cannot be reached.
+void check_remoting(ClusterCheck& check, const std::vector<cluster::MemberInfo>& members,
+                    const node::Node& node) {
+  constexpr std::chrono::seconds kTimeout{3};
+  std::vector<std::pair<std::string, std::future<Result<std::uint64_t>>>> responses;
+  for (const cluster::MemberInfo& member : members)
+    if (!member.self && member.state == State::alive && member.node &&
+        member.node->remoting_port != 0)
+      responses.emplace_back(member.id, remoting::Peer(node.remoting()->client(), member.node->host,
+                                                       member.node->remoting_port, kTimeout)
+                                            .load());
+  for (auto& [id, response] : responses)
+    if (const auto load = response.get(); !load)
+      check.expect(false, "responds",
+                   id + " does not respond to remoting (" + load.error().message() +
+                       "); check its port, remoting.compression and tls.*");
 }
 
 HandlerResult check_cluster(const Request& request, node::Node& node) {
@@ -135,6 +156,7 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
                  member.id + " became " + std::string(state_word(member.state)) + " at " +
                      time_text(member.since));
   }
+  check_remoting(check, members, node);
   if (max_rate >= 0) {
     const double rate = dead_letters_rate(node.system());
     check.expect(rate <= max_rate, "dead-letters",

@@ -23,8 +23,9 @@ constexpr Duration kMaxWatchedCacheAge = std::chrono::minutes(10);
 
 void Registry::resolve(const std::string& name, Callback<Address> done) {
   const StateChange change(mutex_, calls_);
+  // An actor that this node has offered to others may run on one of them by now.
   if (const auto own = names_.find(name);
-      own != names_.end() && own->second.phase != Phase::claiming)
+      own != names_.end() && own->second.phase != Phase::claiming && !own->second.is_offered)
     return calls_.complete<Address>(std::move(done),
                                     ActorRecord::decode(own->second.value)->address);
   if (const auto* found = find_cached(name))
