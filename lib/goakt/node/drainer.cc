@@ -112,9 +112,11 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
 cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& actors,
                                     const DrainRequest& request) const {
   if (actors.empty()) return {};
-  return cluster::plan_evacuation(
-      actors, placement_.survey(), *rules_.cached(),
-      {.to = request.to, .moves_pinned = request.is_forced, .moves_singletons = request.leaves});
+  return cluster::plan_evacuation(actors, placement_.survey(), *rules_.cached(),
+                                  {.to = request.to,
+                                   .moves_pinned = request.is_forced,
+                                   .moves_singletons = request.leaves,
+                                   .may_break_rules = request.leaves && request.is_forced});
 }
 
 OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {

@@ -105,6 +105,18 @@ TEST_CASE_FIXTURE(Fleet, "an evacuation avoids a member") {
   CHECK(targets(evacuation()) == "c=4");
 }
 
+TEST_CASE_FIXTURE(Fleet,
+                  "a node that leaves in any case uses excluded members if there are no others") {
+  add(2, "a");
+  hosts[1].status.weight = 0;
+  CHECK(targets(evacuation({.may_break_rules = true})) == "c=2");
+  rules.policies["cart"].exclude = {"c"};
+  CHECK(evacuation().moves.empty());
+  CHECK(evacuation({.may_break_rules = true}).moves.size() == 2);
+  hosts[2].status.weight = 0;
+  CHECK(evacuation({.may_break_rules = true}).moves.size() == 2);
+}
+
 TEST_CASE_FIXTURE(Fleet, "an evacuation says why actors do not move") {
   add(5, "a");
   actors[0].kind = "till";

@@ -52,6 +52,9 @@ struct EvacuationOptions {
   bool moves_pinned = false;
   // For a node that leaves. Singletons move to the oldest goaktd that can run them.
   bool moves_singletons = false;
+  // For a node that leaves in any case. If policies and weights exclude all targets, one of these
+  // is chosen, as the relocation would do afterwards, but without the actor's state.
+  bool may_break_rules = false;
 };
 
 // Plans to move all `actors` away from their nodes. Of the active members that can run an actor and
