@@ -631,6 +631,7 @@ components:
         address: {type: string}
         actorKind: {type: string}
         node: {type: string}
+        datacenter: {type: string, description: set if the actor runs in another datacenter}
         impl: {type: string}
         parent: {type: string}
         state: {type: string, examples: [running, paused, suspended, stopping, stopped]}

@@ -115,7 +115,10 @@ Document combine_nodes(const Document& list) {
 
 Snapshot get_object(Session& session, const std::string& path) {
   const auto answer = session.client().get(session.with_node(path));
-  if (!answer && answer.error().exit == Exit::not_found) return {};
+  // An actor is not known to be gone if its datacenter is unknown.
+  if (!answer && answer.error().exit == Exit::not_found &&
+      (answer.error().code != "dc-not-found" || path.starts_with("/v1/dcs/")))
+    return {};
   if (!answer) return {std::nullopt, answer.error()};
   return {Document::parse(answer->body).value_or(Document::object())};
 }

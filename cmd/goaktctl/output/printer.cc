@@ -15,7 +15,10 @@ namespace goaktctl {
 namespace {
 
 std::string name_line(const Schema& schema, const Document& object) {
-  return schema.noun + "/" + id_of(schema, object) + "\n";
+  // Without its datacenter, the name could be that of another actor in this one.
+  const std::string datacenter = schema.noun == "actor" ? object.text("datacenter") : "";
+  return schema.noun + "/" + id_of(schema, object) + (datacenter.empty() ? "" : "@" + datacenter) +
+         "\n";
 }
 
 // The schema's field with that header or path. Any other path becomes a text column.

@@ -4,6 +4,7 @@
 #include "goakt/admin/api/member_request.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
+#include "goakt/datacenter/datacenters.h"
 
 #include <algorithm>
 #include <optional>
@@ -118,7 +119,13 @@ Result<Json> remote_actor_document(const Request& request, const Peer& peer, con
     if (auto document = Json::parse(response.body); document && response.status == 200)
       return *std::move(document);
   }
-  return peer_actor_document(peer, actor);
+  GOAKT_TRY(Json document, peer_actor_document(peer, actor));
+  if (const auto* const datacenters = node.datacenters())
+    for (const controlplane::Record& record : datacenters->snapshot().records)
+      if (!datacenters->is_self(record.id) &&
+          std::ranges::count(record.endpoints, actor.host_port()) != 0)
+        document.set("datacenter", record.id);
+  return document;
 }
 
 Result<Json> peer_subtree(const Peer& peer, std::string_view name, std::int64_t depth,
