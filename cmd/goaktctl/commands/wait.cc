@@ -242,6 +242,7 @@ class WaitLoop {
   // waits for nodes that are unreachable.
   std::optional<int> check_failure(const Snapshot& snapshot) {
     if (!snapshot.failure) return std::nullopt;
+    if (snapshot.failure->code == "dc-not-found") return std::nullopt;  // It may appear.
     const int exit = snapshot.failure->exit;
     if (o_.tolerate_unreachable && (exit == Exit::unreachable || exit == Exit::timeout))
       return std::nullopt;

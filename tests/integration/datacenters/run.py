@@ -156,7 +156,7 @@ def check_names_fall_back_only_if_not_found(node, fra, nyc):
         equal("a name for other commands", node.ctl(*command, "-o", "name").strip(), "actor/a@busnyc")
     equal("in its own datacenter", node.ctl("get", "a@fra", "-o", "name").strip(), "actor/a")
     node.ctl("wait", "actor/a@busnyc", "--for", "running")
-    contains("not gone", node.ctl("wait", "actor/a@ams", "--for", "gone", "--wait-timeout", "1s", code=3), "dc-not-found")
+    contains("not gone", node.ctl("wait", "actor/a@ams", "--for", "gone", "--wait-timeout", "1s", code=8), "ams")
     node.ctl("kill", "c", "-y", code=3)
     node.ctl("kill", "c@nyc", "-y")
     eventually("it has stopped", lambda: status_of(node, "/v1/actors/c@nyc") == 404)

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <atomic>
 #include <optional>
 #include <string>
 #include <thread>
@@ -115,6 +116,21 @@ TEST_CASE("a watch reports what exists and all changes, also after a restart of 
   CHECK(reports({Change::Kind::put, {"a", "3", third}}));
   CHECK(bucket.remove("a"));
   CHECK(reports({Change::Kind::removed, {"a", "", third + 1}}));
+}
+
+TEST_CASE("watches can end while changes arrive") {
+  Store store;
+  must(store.bucket->put("a", "0"));
+  std::atomic<bool> is_done = false;
+  std::thread writer([&] {
+    while (!is_done) static_cast<void>(store.bucket->put("a", "1"));
+  });
+  int reported = 0;
+  for (int i = 0; i < 300; ++i)
+    if (auto watch = store.bucket->watch(); watch && watch->next(kTimeout)) ++reported;
+  is_done = true;
+  writer.join();
+  CHECK(reported == 300);
 }
 
 TEST_CASE("cancelling a watch ends the wait for a change") {

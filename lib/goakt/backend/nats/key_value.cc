@@ -76,7 +76,8 @@ Status Watch::Impl::begin() {
 
 void Watch::Impl::end() {
   if (!subscription) return;
-  natsSubscription_Unsubscribe(subscription.get());
+  // Unlike natsSubscription_Unsubscribe, this does not wait for the server to delete the consumer.
+  natsSubscription_AutoUnsubscribe(subscription.get(), 1);
   ended.add(std::move(subscription));
 }
 

@@ -38,7 +38,7 @@ using Handle = std::unique_ptr<T, Delete>;
 // has read the response to a later request, or when the connection has been closed. Thread-safe.
 class EndedSubscriptions {
  public:
-  // Call it after natsSubscription_Unsubscribe.
+  // Call it after unsubscribing.
   void add(Handle<natsSubscription> subscription) {
     MutexLock lock(mutex_);
     ended_.push_back(std::move(subscription));
