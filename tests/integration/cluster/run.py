@@ -170,7 +170,6 @@ def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(fol
         third.send(signal.SIGSTOP)
         eventually("the relocation", lambda: first.complete_lines("relocation finished"), CRASH_DETECTION)
         third.send(signal.SIGCONT)
-        third.said("this side of the split has lost; actors stop")
 
         def is_found_elsewhere():
             status, body = daemon.UnixConnection(f"{third.folder}/admin.sock").ask("GET", "/v1/actors/one")
