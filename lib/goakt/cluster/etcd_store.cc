@@ -62,11 +62,12 @@ void EtcdStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
               });
 }
 
-void EtcdStore::write(std::string key, std::optional<std::string> value, Version expected,
+void EtcdStore::write(std::string key, std::optional<std::string> value, Expected expected,
                       etcd::LeaseId lease, Callback<StoreWrite> done) {
   const std::string full_key = prefix_ + key;
-  etcd::Transaction transaction{.conditions = {{full_key, revision_of(expected)}},
-                                .writes = {{full_key, value, lease, value && expected != 0}}};
+  etcd::Transaction transaction{
+      .conditions = {{full_key, revision_of(expected.version), std::move(expected.value)}},
+      .writes = {{full_key, value, lease, value && expected.version != 0}}};
   client_.commit(std::move(transaction), [this, key = std::move(key), value = std::move(value),
                                           done = std::move(done)](
                                              Result<etcd::TransactionResult> result) {
@@ -100,20 +101,21 @@ void EtcdStore::create(std::string key, std::string value, Duration ttl,
       });
 }
 
-void EtcdStore::replace(std::string key, std::string value, Version expected,
+void EtcdStore::replace(std::string key, std::string value, Expected expected,
                         Callback<StoreWrite> done) {
-  write(std::move(key), std::move(value), expected, 0, std::move(done));
+  write(std::move(key), std::move(value), std::move(expected), 0, std::move(done));
 }
 
-void EtcdStore::remove(std::string key, Version expected, Callback<StoreWrite> done) {
+void EtcdStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
   const etcd::LeaseId lease = lease_of(key);
-  write(key, std::nullopt, expected, 0, [this, key, lease, done = std::move(done)](auto written) {
-    if (lease != 0 && written && written->applied) {
-      forget_lease(key, lease);
-      client_.revoke(lease, [](const Status&) {});
-    }
-    done(std::move(written));
-  });
+  write(key, std::nullopt, std::move(expected), 0,
+        [this, key, lease, done = std::move(done)](auto written) {
+          if (lease != 0 && written && written->applied) {
+            forget_lease(key, lease);
+            client_.revoke(lease, [](const Status&) {});
+          }
+          done(std::move(written));
+        });
 }
 
 void EtcdStore::renew(std::string key, Callback<bool> done) {

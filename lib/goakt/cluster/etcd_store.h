@@ -26,9 +26,9 @@ class GOAKT_API EtcdStore final : public Store {
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
-  void replace(std::string key, std::string value, Version expected,
+  void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override;
-  void remove(std::string key, Version expected, Callback<StoreWrite> done) override;
+  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
   void increment(std::string key, Callback<std::uint64_t> done) override;
@@ -48,7 +48,7 @@ class GOAKT_API EtcdStore final : public Store {
 
   StoreEntry entry_of(const etcd::KeyValue& entry) const;
   // Writes the value, or removes the key if there is none, if its revision is `expected`.
-  void write(std::string key, std::optional<std::string> value, Version expected,
+  void write(std::string key, std::optional<std::string> value, Expected expected,
              etcd::LeaseId lease, Callback<StoreWrite> done);
   // Returns 0 if the key was not created with a ttl.
   etcd::LeaseId lease_of(const std::string& key);

@@ -193,15 +193,15 @@ void MapStore::create(std::string key, std::string value, Duration ttl, Callback
        });
 }
 
-void MapStore::replace(std::string key, std::string value, Version expected,
+void MapStore::replace(std::string key, std::string value, Expected expected,
                        Callback<StoreWrite> done) {
-  call({"goaktd.write", kMapName, key, std::to_string(expected), value}, options_.write_timeout,
-       [key, done = std::move(done)](Result<dmap::Reply> reply) {
+  call({"goaktd.write", kMapName, key, std::to_string(expected.version), value},
+       options_.write_timeout, [key, done = std::move(done)](Result<dmap::Reply> reply) {
          finish_write(key, done, std::move(reply));
        });
 }
 
-void MapStore::remove(std::string key, Version expected, Callback<StoreWrite> done) {
+void MapStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
   const auto on_removed = [this, key, done = std::move(done)](Result<StoreWrite> written) {
     if (written && written->applied) {
       MutexLock lock(mutex_);
@@ -209,7 +209,7 @@ void MapStore::remove(std::string key, Version expected, Callback<StoreWrite> do
     }
     done(std::move(written));
   };
-  call({"goaktd.remove", kMapName, key, std::to_string(expected)}, options_.write_timeout,
+  call({"goaktd.remove", kMapName, key, std::to_string(expected.version)}, options_.write_timeout,
        [key, on_removed](Result<dmap::Reply> reply) {
          finish_write(key, on_removed, std::move(reply));
        });

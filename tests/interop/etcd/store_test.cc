@@ -83,6 +83,20 @@ TEST_CASE("the store in etcd satisfies the contract") {
       store, [](Duration time) { std::this_thread::sleep_for(time); }, 6s);
 }
 
+TEST_CASE("a write that expects a value does not change another entry with the same version") {
+  EtcdStore store(options(), prefix());
+  const Version version = create(store, "x", "new").entry.version;
+  const auto replaced = wait<StoreWrite>([&](auto done) {
+    store.replace("x", "other", {version, "old"}, done);
+  });
+  CHECK_FALSE(replaced->applied);
+  CHECK(replaced->entry.value == "new");
+  CHECK_FALSE(wait<StoreWrite>([&](auto done) {
+                store.remove("x", {version, "old"}, done);
+              })->applied);
+  CHECK(wait<StoreWrite>([&](auto done) { store.remove("x", {version, "new"}, done); })->applied);
+}
+
 TEST_CASE("clusters with different prefixes do not see each other") {
   EtcdStore a(options(), "a/");
   EtcdStore b(options(), "b/");

@@ -7,6 +7,12 @@ goakt_test_properties(sim.names.today "" FALSE 600)
 add_test(NAME sim.names.relocation COMMAND test_sim_names --relocation --sweep 60)
 goakt_test_properties(sim.names.relocation "" FALSE 600)
 
+# A late release reaches a store that has lost its data and has used the same version again.
+foreach(seed 2700 4780)
+  add_test(NAME sim.names.reused-version-${seed} COMMAND test_sim_names --relocation --seed ${seed})
+  goakt_test_properties(sim.names.reused-version-${seed} "" FALSE 300)
+endforeach()
+
 goakt_planted_fault(never-suspended cluster/core/node_lease.cc 1
   "now >= held_until_" "false")
 goakt_planted_fault(lease-begins-with-response cluster/core/node_lease.cc 231

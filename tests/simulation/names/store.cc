@@ -183,14 +183,14 @@ void StoreClient::create(std::string key, std::string value, Duration ttl,
   });
 }
 
-void StoreClient::replace(std::string key, std::string value, Version expected,
+void StoreClient::replace(std::string key, std::string value, Expected expected,
                           Callback<StoreWrite> done) {
   call(std::move(done), [=](MemoryStore& store, bool is_repeated, auto respond) {
     store.replace(key, value, expected, repeated(is_repeated, value, respond));
   });
 }
 
-void StoreClient::remove(std::string key, Version expected, Callback<StoreWrite> done) {
+void StoreClient::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
   call(std::move(done),
        [=](MemoryStore& store, bool, auto respond) { store.remove(key, expected, respond); });
 }

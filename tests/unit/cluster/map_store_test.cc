@@ -133,12 +133,12 @@ class AlternatingStore final : public Store {
     });
   }
 
-  void replace(std::string key, std::string value, Version expected,
+  void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override {
     next().replace(std::move(key), std::move(value), expected, std::move(done));
   }
 
-  void remove(std::string key, Version expected, Callback<StoreWrite> done) override {
+  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override {
     next().remove(std::move(key), expected, std::move(done));
   }
 

@@ -68,13 +68,13 @@ class Link final : public Store {
     send(std::move(done), [=, this](auto reply) { world_.store.create(key, value, ttl, reply); });
   }
 
-  void replace(std::string key, std::string value, Version expected,
+  void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override {
     send(std::move(done),
          [=, this](auto reply) { world_.store.replace(key, value, expected, reply); });
   }
 
-  void remove(std::string key, Version expected, Callback<StoreWrite> done) override {
+  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override {
     send(std::move(done), [=, this](auto reply) { world_.store.remove(key, expected, reply); });
   }
 

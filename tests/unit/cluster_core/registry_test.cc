@@ -37,7 +37,7 @@ class Link final : public Store {
       store_.create(std::move(key), std::move(value), ttl, through);
   }
 
-  void replace(std::string key, std::string value, Version expected,
+  void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override {
     if (loses_replacements)
       done = [done](const Result<StoreWrite>&) { done(fail(ErrorCode::request_timeout)); };
@@ -45,7 +45,7 @@ class Link final : public Store {
       store_.replace(std::move(key), std::move(value), expected, through);
   }
 
-  void remove(std::string key, Version expected, Callback<StoreWrite> done) override {
+  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override {
     if (auto through = pass(std::move(done))) store_.remove(std::move(key), expected, through);
   }
 

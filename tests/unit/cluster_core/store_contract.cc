@@ -35,11 +35,11 @@ class Waiting {
     return *wait<StoreWrite>([&](auto done) { store_.create(key, value, ttl, done); });
   }
 
-  StoreWrite replace(const std::string& key, const std::string& value, Version expected) {
+  StoreWrite replace(const std::string& key, const std::string& value, Expected expected) {
     return *wait<StoreWrite>([&](auto done) { store_.replace(key, value, expected, done); });
   }
 
-  StoreWrite remove(const std::string& key, Version expected) {
+  StoreWrite remove(const std::string& key, Expected expected) {
     return *wait<StoreWrite>([&](auto done) { store_.remove(key, expected, done); });
   }
 

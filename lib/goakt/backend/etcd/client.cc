@@ -66,7 +66,7 @@ class Batch {
     std::size_t bytes = 0;
     for (const Condition& condition : transaction.conditions) {
       if (is_written(condition.key)) return false;
-      bytes += condition.key.size();
+      bytes += condition.key.size() + condition.value.size();
     }
     for (const Write& write : transaction.writes) {
       if (keys_.contains(write.key)) return false;

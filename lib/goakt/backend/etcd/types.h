@@ -50,6 +50,8 @@ struct KeyValue {
 struct Condition {
   std::string key;
   Revision revision = 0;
+  // Unless this is empty or the revision is 0, the key must have this value, too.
+  std::string value = {};
 };
 
 struct Write {

@@ -32,14 +32,14 @@ void ClosableStore::create(std::string key, std::string value, Duration ttl,
        [&](auto next) { store_.create(std::move(key), std::move(value), ttl, std::move(next)); });
 }
 
-void ClosableStore::replace(std::string key, std::string value, Version expected,
+void ClosableStore::replace(std::string key, std::string value, Expected expected,
                             Callback<StoreWrite> done) {
   pass(std::move(done), [&](auto next) {
     store_.replace(std::move(key), std::move(value), expected, std::move(next));
   });
 }
 
-void ClosableStore::remove(std::string key, Version expected, Callback<StoreWrite> done) {
+void ClosableStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
   pass(std::move(done),
        [&](auto next) { store_.remove(std::move(key), expected, std::move(next)); });
 }

@@ -43,21 +43,21 @@ void MemoryStore::create(std::string key, std::string value, Duration ttl,
   finish(std::move(done), write(key, std::move(value)));
 }
 
-void MemoryStore::replace(std::string key, std::string value, Version expected,
+void MemoryStore::replace(std::string key, std::string value, Expected expected,
                           Callback<StoreWrite> done) {
   const StateChange change(mutex_, calls_);
   erase_expired();
   StoreEntry entry = current(key);
-  if (entry.version == 0 || entry.version != expected)
+  if (entry.version == 0 || !expected.is_met_by(entry))
     return finish(std::move(done), StoreWrite{false, std::move(entry)});
   finish(std::move(done), write(key, std::move(value)));
 }
 
-void MemoryStore::remove(std::string key, Version expected, Callback<StoreWrite> done) {
+void MemoryStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
   const StateChange change(mutex_, calls_);
   erase_expired();
   StoreEntry entry = current(key);
-  const bool applied = entry.version == 0 || entry.version == expected;
+  const bool applied = entry.version == 0 || expected.is_met_by(entry);
   if (applied && entry.version != 0) {
     erase(key);
     entry = current(key);

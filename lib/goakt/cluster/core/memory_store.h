@@ -29,9 +29,9 @@ class GOAKT_API MemoryStore final : public Store {
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
-  void replace(std::string key, std::string value, Version expected,
+  void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override;
-  void remove(std::string key, Version expected, Callback<StoreWrite> done) override;
+  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
   void increment(std::string key, Callback<std::uint64_t> done) override;

@@ -381,15 +381,15 @@ void Registry::offer(const std::string& name, Callback<std::optional<std::string
 void Registry::remove(const std::string& name) {
   Name& state = names_.at(name);
   state.phase = Phase::releasing;
-  calls_.add([self = shared_from_this(), name, version = state.version,
+  calls_.add([self = shared_from_this(), name, own = Expected(state.version, state.value),
               offered = state.is_offered ? ownerless(state.value) : state.restored] {
     auto done = [self, name](auto written) { self->on_removed(name, std::move(written)); };
     if (offered.empty())
-      self->store_->remove(actor_key(name), version, std::move(done));
-    else if (version == 0 && self->options_.admit)
+      self->store_->remove(actor_key(name), own, std::move(done));
+    else if (own.version == 0 && self->options_.admit)
       self->store_->create(actor_key(name), offered, {}, std::move(done));
     else
-      self->store_->replace(actor_key(name), offered, version, std::move(done));
+      self->store_->replace(actor_key(name), offered, own, std::move(done));
   });
 }
 
@@ -399,7 +399,9 @@ void Registry::on_removed(const std::string& name, Result<StoreWrite> written) {
   if (written && !written->applied &&
       (is_same_actor(ActorRecord::decode(written->entry.value), names_.at(name).value) ||
        (options_.admit && written->entry.version == 0))) {
-    names_.at(name).version = written->entry.version;
+    Name& state = names_.at(name);
+    state.version = written->entry.version;
+    if (state.version != 0) state.value = written->entry.value;
     return remove(name);
   }
   // If it is the record of another actor, another node has taken over the name.

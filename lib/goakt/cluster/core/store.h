@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace goakt::cluster {
@@ -23,6 +24,23 @@ struct StoreEntry {
   Version version = 0;
 
   bool operator==(const StoreEntry&) const = default;
+};
+
+// The condition of a write.
+struct Expected {
+  // Implicit, because a version usually suffices.
+  Expected(Version of_entry, std::string known_value = {})  // NOLINT(google-explicit-constructor)
+      : version(of_entry), value(std::move(known_value)) {}
+
+  bool is_met_by(const StoreEntry& entry) const {
+    return entry.version == version && (value.empty() || version == 0 || entry.value == value);
+  }
+
+  Version version;
+  // If it is not empty, the entry must have this value, too. An etcd that has lost its data uses
+  // its versions again, so a late request could change another entry. The distributed map ignores
+  // the value: its versions are times.
+  std::string value;
 };
 
 // The result of a conditional write.
@@ -93,12 +111,12 @@ class GOAKT_API Store {
   virtual void create(std::string key, std::string value, Duration ttl,
                       Callback<StoreWrite> done) = 0;
 
-  // Writes the entry if its version is `expected`, which must not be 0. It keeps its ttl.
-  virtual void replace(std::string key, std::string value, Version expected,
+  // Writes the entry if it is as expected; the version must not be 0. It keeps its ttl.
+  virtual void replace(std::string key, std::string value, Expected expected,
                        Callback<StoreWrite> done) = 0;
 
-  // Removes the entry if its version is `expected`. Also counts as applied if there is no entry.
-  virtual void remove(std::string key, Version expected, Callback<StoreWrite> done) = 0;
+  // Removes the entry if it is as expected. Also counts as applied if there is no entry.
+  virtual void remove(std::string key, Expected expected, Callback<StoreWrite> done) = 0;
 
   // Restarts the ttl of an entry that this Store has created. The ttl begins at the time of the
   // call or later. The result is false if the entry has expired. Does not change the version.

@@ -112,6 +112,11 @@ Json operation(const Transaction& transaction) {
                        {"target", "MOD"},
                        {"key", base64_encode(condition.key)},
                        {"mod_revision", std::to_string(condition.revision)}});
+    if (condition.revision != 0 && !condition.value.empty())
+      compare.push_back({{"result", "EQUAL"},
+                         {"target", "VALUE"},
+                         {"key", base64_encode(condition.key)},
+                         {"value", base64_encode(condition.value)}});
     failure.push_back(read(condition.key));
   }
   for (const Write& write : transaction.writes) success.push_back(operation(write));
