@@ -203,9 +203,6 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
     const auto has_ended = [&] { return is_cancelled() || !this->cluster(); };
     results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
-    for (Status& result : results)
-      if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled())
-        result = fail(ErrorCode::system_shutting_down);
   } else if (from.goaktd) {
     GOAKT_TRY(results, remoting::request_move(cluster->client, {from.host, from.remoting_port},
                                               {batch.names, batch.to, grace},
@@ -219,11 +216,15 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
 
 std::vector<Status> PlacementService::move(const MoveBatch& batch, Duration grace,
                                            const std::function<bool()>& is_cancelled) {
-  auto results = try_move(batch, grace, is_cancelled);
-  if (results) return *std::move(results);
-  std::vector<Status> failures(batch.names.size());
-  for (Status& failure : failures) failure = unexpected(results.error().clone());
-  return failures;
+  auto tried = try_move(batch, grace, is_cancelled);
+  std::vector<Status> results = tried ? *std::move(tried) : std::vector<Status>(batch.names.size());
+  for (Status& result : results) {
+    if (!tried) result = unexpected(tried.error().clone());
+    // Only a cancellation by the caller does not count as an attempt (MoveProgress::finish).
+    if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled())
+      result = fail(ErrorCode::system_shutting_down);
+  }
+  return results;
 }
 
 bool PlacementService::accepts_actors() const {

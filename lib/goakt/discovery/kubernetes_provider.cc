@@ -186,7 +186,9 @@ Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
                   "Kubernetes: the list of " + resource + " has too many pages for the time limit");
     std::string query = std::string("&limit=") + kPageSize;
     if (!page.empty()) query += "&continue=" + http::encode(page);
-    GOAKT_TRY(const http::Response response, calls->send(request(query), left));
+    // A request without time to connect would count as a failure of the server.
+    GOAKT_TRY(const http::Response response,
+              calls->send(request(query), std::max<Duration>(left, std::chrono::seconds(1))));
     if (response.status != 200) return unexpected(kubernetes_error(response, resource));
     const Json list = Json::parse(response.body, nullptr, false);
     if (!member(list, "items").is_array())
