@@ -115,12 +115,12 @@ TEST_CASE_FIXTURE(OneNode, "the record is removed once, also if the watch does n
 }
 
 TEST_CASE_FIXTURE(OneNode, "conflicts that no refresh resolves are reported as an error") {
-  for (int writes = 0; writes < 4; clock.advance(100ms)) {
+  for (int attempts = 0; attempts < 4; clock.advance(100ms)) {
     const auto request = controller.next_request();
     if (!request) continue;
     CHECK(controller.snapshot().error.empty());
     const bool is_write = request->kind != Request::Kind::list;
-    writes += is_write ? 1 : 0;
+    attempts += is_write ? 1 : 0;
     controller.on_response(is_write ? fail(ErrorCode::datacenter_record_conflict) : Response());
   }
   CHECK_FALSE(controller.snapshot().error.empty());

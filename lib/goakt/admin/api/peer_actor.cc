@@ -5,6 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/datacenter/datacenters.h"
+#include "goakt/node/node.h"
 
 #include <algorithm>
 #include <optional>
