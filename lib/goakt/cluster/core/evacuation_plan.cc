@@ -46,12 +46,12 @@ PlannedMove assign_target(const PlacedActor& actor, std::vector<Host>& hosts,
     if (host->id() == pin && is_untried(host)) return choose(host, "it is pinned there");
 
   const PlacementPolicy* const policy = rules.policy_of(actor.kind);
-  if (options.may_break_rules)
-    prefer(able,
-           [&](const Host* host) { return !options.to.empty() || host->is_allowed_by(policy); });
-  else if (options.to.empty() &&
-           !keep([&](const Host& host) { return host.is_allowed_by(policy); }))
-    return nowhere("all targets have the weight 0, or the policy excludes them");
+  if (options.to.empty()) {
+    const auto is_allowed = [&](const Host* host) { return host->is_allowed_by(policy); };
+    if (!options.may_break_rules && std::ranges::none_of(able, is_allowed))
+      return nowhere("all targets have the weight 0, or the policy excludes them");
+    prefer(able, is_allowed);
+  }
   if (able.size() == 1) return choose(able.front(), "the only possible target");
 
   prefer(able, is_untried);
