@@ -24,9 +24,10 @@ const RequestPart kNodeId{"ID", "node", As::path, "id of the node, or self", "@n
 const RequestPart kReason{"--reason", "reason", As::text,
                           "reason, recorded in the audit log and shown to other operators"};
 
-// Documents without a schema are text on a terminal, and JSON for programs.
+// Documents without a schema are text on a terminal or with -o table, and JSON for programs.
 bool prints_for_people(Session& session) {
-  return session.out().is_plain_table() && is_terminal(STDOUT_FILENO);
+  return session.out().is_plain_table() &&
+         (is_terminal(STDOUT_FILENO) || session.settings().at("output").origin == Origin::flag);
 }
 
 // Lines for people: "unhealthy", and a line for each finding.
@@ -53,7 +54,7 @@ Command cluster_check_command() {
       .verb = "check",
       .summary =
           "Check the health of the cluster; exits with 11 if it is unhealthy. The result is "
-          "JSON unless stdout is a terminal",
+          "JSON in a pipe, except with -o table",
       .http = "GET /v1/cluster/check",
       .examples = {"goaktctl cluster check",
                    "goaktctl cluster check --min-members 3 --settled 10s"},
@@ -110,7 +111,7 @@ Command status_command() {
       .noun = "cluster",
       .verb = "status",
       .aliases = {"status"},
-      .summary = "Show the status of the cluster; as JSON unless stdout is a terminal",
+      .summary = "Show the status of the cluster; in a pipe as JSON, except with -o table",
       .http = "GET /v1/cluster",
       .examples = {"goaktctl status", "goaktctl status --jq .hasQuorum"},
       .run = [](Session& session) -> int {

@@ -325,6 +325,7 @@ def test_one_endpoint_reaches_all_nodes(folder):
             if not {"load", "actors", "mailbox", "uptimeSeconds"} <= set(one):
                 raise Failed(f"incomplete member: {one}")
         equal("check", json.loads(first.ctl("cluster", "check", "--min-members", "3")), {"healthy": True, "findings": []})
+        equal("text in a pipe", first.ctl("cluster", "check", "-o", "table").strip(), "healthy")
         contains("check", first.ctl("cluster", "check", "--min-members", "4", code=11), "fewer than 4")
 
         listed, _ = rows(first, "ls", "--nodes", "all", "--sort", "name")

@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <deque>
@@ -243,6 +244,16 @@ TEST_CASE("a member whose resolver is off counts while gossip reports it, and ne
   CHECK(members.run_for(30s) == "dao");
 }
 
+TEST_CASE("members with another strategy are reported") {
+  Members members(2);
+  members.add({Kind::keep_oldest}, {0, 1});
+  members.add({Kind::off}, {0, 1, 2});
+  members.run_for(2s);
+  auto reported = members[0].status().misconfigured;
+  std::sort(reported.begin(), reported.end());
+  CHECK(reported == std::vector<std::string>{"2", "3"});
+}
+
 TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no harm") {
   const Heartbeat message{.is_response = true,
                           .sender = Members::process(1),
@@ -256,7 +267,8 @@ TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no h
                           .name = "billing",
                           .request_sent = TimePoint(6s),
                           .is_vote = true,
-                          .name_use = NameUse::held};
+                          .name_use = NameUse::held,
+                          .options = 1};
   const std::string bytes = message.encode();
   CHECK(Heartbeat::decode(bytes + "later") == message);
   FakeClock clock;
@@ -264,7 +276,8 @@ TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no h
   const auto ignore = [](const auto&...) {};
   resolver.open(Members::process(0), {ignore, ignore, ignore});
   for (std::size_t i = 0; i < bytes.size(); ++i) {
-    CHECK_FALSE(Heartbeat::decode(bytes.substr(0, i)));
+    // Earlier versions do not send the options, which are the last byte here.
+    CHECK(Heartbeat::decode(bytes.substr(0, i)).has_value() == (i == bytes.size() - 1));
     for (const char byte : {'\0', '\x7f', '\x80', '\xcf', '\xff'})
       resolver.on_message(std::string(bytes).replace(i, 1, 1, byte));
   }

@@ -116,6 +116,10 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
   if (cluster.resolver() != nullptr) {
     const auto split = cluster.resolver()->status();
     check.expect(split.runs_actors() && split.unreachable.empty(), "split-brain", split.describe());
+    for (const std::string& id : split.misconfigured)
+      check.expect(false, "split-brain",
+                   id + " has another strategy, quorum or timeout than " + node.id() +
+                       ", so both sides of a split may continue; check cluster.split-brain.*");
   }
   check.expect(!node.is_paused(), "names",
                "the store of names does not respond; the actors of " + node.id() + " are paused");

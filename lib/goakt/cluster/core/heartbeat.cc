@@ -71,6 +71,7 @@ std::string Heartbeat::encode() const {
   for (const Fence& fence : fences) numbers(fence.process, fence.term);
   numbers(silent.size());
   for (const ProcessKey process : silent) numbers(process);
+  numbers(options);
   return bytes;
 }
 
@@ -98,6 +99,7 @@ std::optional<Heartbeat> Heartbeat::decode(std::string_view bytes) {
   message.silent.resize(in.number(kMaxHeartbeatList));
   for (ProcessKey& process : message.silent) process = in.number();
   if (!in.is_valid()) return std::nullopt;
+  message.options = in.number();
   return message;
 }
 

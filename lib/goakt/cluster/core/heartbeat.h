@@ -84,6 +84,9 @@ struct Heartbeat {
   bool has_lease = false;
   NameUse name_use = NameUse::none;
 
+  // The result of SplitBrainOptions::digest, or 0 if the sender has an earlier version.
+  std::uint64_t options = 0;
+
   GOAKT_API std::string encode() const;
   // Returns nothing if the bytes are invalid. Ignores what a later version has appended.
   GOAKT_API static std::optional<Heartbeat> decode(std::string_view bytes);

@@ -1,6 +1,7 @@
 #include "goakt/cluster/core/split_brain_resolver.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/hash.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -30,6 +31,11 @@ void readmit(Voter& voter, TimePoint now) {
 }
 
 }  // namespace
+
+std::uint64_t SplitBrainOptions::digest() const {
+  return stable_hash(std::string(strategy.name()) + "/" + std::to_string(strategy.quorum) + "/" +
+                     std::to_string(timeout.count()));
+}
 
 std::string SplitBrainStatus::describe() const {
   constexpr std::string_view kTexts[] = {
@@ -132,7 +138,8 @@ void SplitBrainResolver::on_message(std::string_view bytes) {
                              .receiver = message->sender.key(),
                              .sent = now_,
                              .state = state_,
-                             .request_sent = message->sent});
+                             .request_sent = message->sent,
+                             .options = digest_});
     return;
   }
   if (message->is_response &&
@@ -187,9 +194,13 @@ Status SplitBrainResolver::check() {
 
 SplitBrainStatus SplitBrainResolver::current_status() {
   SplitBrainStatus result{.state = state_, .downs = downs_};
-  for (const Voter& voter : voters_)
-    if (voter.is_member() && std::max(voter.contact, voter.known_since) <= now_ - options_.timeout)
+  for (const Voter& voter : voters_) {
+    if (!voter.is_member()) continue;
+    if (std::max(voter.contact, voter.known_since) <= now_ - options_.timeout)
       result.unreachable.push_back(voter.process.id);
+    if (voter.latest.options != 0 && voter.latest.options != digest_)
+      result.misconfigured.push_back(voter.process.id);
+  }
   std::sort(result.unreachable.begin(), result.unreachable.end());
   return result;
 }
@@ -337,7 +348,8 @@ Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
                     .sent = now_,
                     .term = term_,
                     .state = state_,
-                    .view = view_};
+                    .view = view_,
+                    .options = digest_};
   for (const Voter& other : voters_)
     if (other.standing == Voter::Standing::fenced || (&other == &voter && !other.is_member()))
       message.fences.push_back({other.key, other.latest.term});

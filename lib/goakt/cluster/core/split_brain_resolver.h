@@ -31,12 +31,17 @@ struct SplitBrainOptions {
   Duration timeout = std::chrono::seconds(4);
   // For how long a side that loses keeps its paused actors.
   Duration stable_after = std::chrono::seconds(20);
+
+  // Covers what decides whether two sides can win: the strategy and the timeout.
+  std::uint64_t digest() const;
 };
 
 struct SplitBrainStatus {
   ResolverState state = ResolverState::joining;
   // The ids of the members that do not respond and may still run actors.
   std::vector<std::string> unreachable = {};
+  // The ids of the members with another strategy or timeout.
+  std::vector<std::string> misconfigured = {};
   // How often this node has stopped its actors.
   std::uint64_t downs = 0;
 
@@ -169,6 +174,7 @@ class GOAKT_API SplitBrainResolver {
   const SplitBrainOptions options_;
   // Between two rounds of heartbeats.
   const Duration interval_ = options_.timeout / 4;
+  const std::uint64_t digest_ = options_.digest();
   Transport transport_;  // set by open()
   SerialCalls calls_;
   // These are changed while the mutex is held.
