@@ -33,6 +33,7 @@ class Link final : public Store {
 
   void create(std::string key, std::string value, Duration ttl,
               Callback<StoreWrite> done) override {
+    if (on_create) std::exchange(on_create, nullptr)();
     if (auto through = pass(std::move(done)))
       store_.create(std::move(key), std::move(value), ttl, through);
   }
@@ -71,6 +72,8 @@ class Link final : public Store {
   bool loses_replacements = false;
   bool can_watch = true;
   int reads = 0;
+  // Called before the next create().
+  std::function<void()> on_create;
 
  private:
   // Returns the function that the store calls, or null if the request does not reach it.
@@ -449,6 +452,23 @@ TEST_CASE("a node does not start at the address of another one") {
   CHECK(a.events.empty());
 }
 
+TEST_CASE("a node does not wait for a session that it has created itself without a response") {
+  World world;
+  // It does not expire, as if the clock of this node were ahead.
+  const NodeSession first{"10.0.0.1:1", world.clock.wall().time_since_epoch() / 1ns};
+  Link link(world.store);
+  const auto registry =
+      Registry::create(link, world.clock, {.node = first.node, .birthdate = world.clock.wall()});
+  link.on_create = [&] { world.store.create(session_key(first), first.node, {}, [](auto) {}); };
+  bool has_started = false;
+  registry->start([&](const Status& started) { has_started = started.has_value(); });
+  for (int i = 0; i < 30; ++i) {
+    world.clock.advance(500ms);
+    registry->tick();
+  }
+  CHECK(has_started);
+}
+
 TEST_CASE("a claim with an unknown outcome is withdrawn") {
   World world;
   Node a(world, "10.0.0.1:1");
@@ -465,6 +485,56 @@ TEST_CASE("a claim with an unknown outcome is withdrawn") {
   pass(world, 60s, {&a, &b});
   CHECK(b.resolve("x") == "10.0.0.2:1");
   CHECK(b.resolve("y") == "10.0.0.1:1");
+}
+
+TEST_CASE("a move with an unknown outcome leaves the record of the actor on its source") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x", true);
+  const MovingName moving = *a.registry->begin_move("x");
+  ActorRecord arriving = moving.record;
+  arriving.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
+  a.link.loses_replacements = b.link.loses_replacements = true;
+  const auto fails = [](const Status& claimed) { CHECK_FALSE(claimed); };
+  SUBCASE("on the target") {
+    b.registry->take_over(arriving, moving, fails);
+  }
+  SUBCASE("on the source") {
+    a.registry->take_back(moving, fails);
+  }
+  CHECK(b.resolve("x") == "10.0.0.1:1");
+  CHECK(b.claim("x") == "actor_already_exists");
+  pass(world, 60s, {&a, &b});
+  CHECK(b.claim("x") == "actor_already_exists");
+  pass(world, 11s, {&b});
+  CHECK(b.resolve("x") == "relocation_in_progress");
+}
+
+TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x", true);
+  a.link.loses_replacements = true;
+  a.registry->take_back(*a.registry->begin_move("x"), [](const Status&) {});
+  a.registry->end_move("x");
+  pass(world, 1s, {&a, &b});
+  CHECK(b.claim("x") == "ok");
+}
+
+TEST_CASE("a forwarder uses a resolved address for 5 seconds") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x");
+  b.resolve("x");
+  pass(world, 4s, {&a, &b});
+  b.registry->forget_if_old("x");
+  pass(world, 1s, {&a, &b});
+  CHECK(b.registry->cached("x").has_value());
+  b.registry->forget_if_old("x");
+  CHECK_FALSE(b.registry->cached("x").has_value());
 }
 
 TEST_CASE("a lost response to the transfer to a new session does not lose the name") {

@@ -117,6 +117,7 @@ void Registry::tick() {
     calls_.add([self = shared_from_this()] { self->lease_->check([](const auto&) {}); });
   if (has_lease_ && !is_open_) find_identity();
   repeat_failed_requests();
+  if (!watch_) ended_.clear();
   if (is_active_ && is_open_ && !watch_ && !is_stopping_) check_records();
   resume_if_ready();
 }
@@ -231,7 +232,7 @@ void Registry::write(const ClaimPtr& claim, Version replaced) {
 void Registry::on_written(const ClaimPtr& claim, Result<StoreWrite> written) {
   const StateChange change(mutex_, calls_);
   if (!written) {
-    withdraw(claim->name);
+    withdraw(*claim);
     return reject(claim, std::move(written).error());
   }
   if (written->applied) {
@@ -250,6 +251,8 @@ void Registry::on_written(const ClaimPtr& claim, Result<StoreWrite> written) {
     return reject(claim, errors::actor_already_exists(claim->name));
   if (claim->mode == ClaimMode::take_back && is_same_actor(record, claim->value))
     return write(claim, other.version);  // the target has given it back
+  if (find_restored(claim->name, other.value) != nullptr)
+    return reject(claim, errors::actor_already_exists(claim->name));  // It runs on its source.
   const auto search = searches_.find(claim->name);
   names_.at(claim->name).is_relocated = record->owner == claim->session
                                             ? search != searches_.end() && search->second.is_offered
@@ -268,13 +271,15 @@ void Registry::on_claim_checked(const ClaimPtr& claim, Version version,
                                 const Result<NodeSession>& session) {
   const StateChange change(mutex_, calls_);
   if (!session || *session != claim->session || session_ != claim->session || !is_active_) {
-    withdraw(claim->name);
+    withdraw(*claim);
     return reject(claim, session ? not_ready() : session.error().clone());
   }
   Name& state = names_.at(claim->name);
   state.phase = Phase::held;
   state.version = version;
   state.value = claim->value;
+  if (const auto search = searches_.find(claim->name); search != searches_.end())
+    search->second.restored.clear();
   calls_.complete<void>(claim->done, {});
   if (state.is_released) remove(claim->name);
 }
@@ -307,8 +312,24 @@ void Registry::reject(const ClaimPtr& claim, Error error) {
 
 void Registry::withdraw(const std::string& name) {
   const Name& state = names_.at(name);
-  searches_[name] = {.next = clock_.now(),
-                     .is_offered = state.phase == Phase::claiming && state.is_relocated};
+  Search& search = searches_[name];
+  search.next = clock_.now();
+  search.reads = 0;
+  search.is_offered = state.phase == Phase::claiming && state.is_relocated;
+}
+
+void Registry::withdraw(const Claim& claim) {
+  withdraw(claim.name);
+  if (claim.mode == ClaimMode::claim) return;
+  searches_.at(claim.name).restored[claim.value] =
+      claim.mode == ClaimMode::take_over ? names_.at(claim.name).previous : claim.value;
+}
+
+const std::string* Registry::find_restored(const std::string& name, const std::string& left) const {
+  const auto search = searches_.find(name);
+  if (search == searches_.end()) return nullptr;
+  const auto found = search->second.restored.find(left);
+  return found == search->second.restored.end() ? nullptr : &found->second;
 }
 
 void Registry::on_search_result(const std::string& name, Result<std::optional<StoreEntry>> entry) {
@@ -323,14 +344,19 @@ void Registry::on_search_result(const std::string& name, Result<std::optional<St
     if (++search->second.reads == kSearches) searches_.erase(search);
     return;
   }
+  const StoreEntry& left = **entry;
+  std::string replacement;
+  if (const std::string* restored = find_restored(name, left.value))
+    replacement = *restored;
+  else if (search->second.is_offered && record->relocatable)
+    replacement = ownerless(left.value);
+  if (replacement == left.value) return;
   // The next search shows whether this succeeds.
-  calls_.add([self = shared_from_this(), name, left = **entry,
-              is_offered = search->second.is_offered && record->relocatable] {
-    if (is_offered)
-      self->store_->replace(actor_key(name), ownerless(left.value), left.version,
-                            [](const auto&) {});
+  calls_.add([self = shared_from_this(), name, replacement, version = left.version] {
+    if (replacement.empty())
+      self->store_->remove(actor_key(name), version, [](const auto&) {});
     else
-      self->store_->remove(actor_key(name), left.version, [](const auto&) {});
+      self->store_->replace(actor_key(name), replacement, version, [](const auto&) {});
   });
 }
 

@@ -151,6 +151,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // As claim(), on the source of a move. If it succeeds, take_over() fails.
   void take_back(const MovingName& name, Callback<void> done);
 
+  // On the source of a move: the actor runs on another node, although take_back() was tried.
+  void end_move(const std::string& name);
+
   // Returns whether this node has an actor of that name.
   NameUse use_of(const std::string& name);
 
@@ -164,6 +167,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   void forget(const Address& address);
   // Drops the resolved address of an actor that has moved.
   void forget_name(const std::string& name);
+  // Drops it if it is older than 5 seconds. For those who forward messages: with two outdated
+  // addresses, messages would go in a circle.
+  void forget_if_old(const std::string& name);
   // Drops the resolved addresses of a node that has left the cluster.
   void forget_node(std::string_view host_port);
 
@@ -217,6 +223,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     int reads = 0;
     // The record is offered instead of removed, so that a failed relocation loses no actor.
     bool is_offered = false;
+    // For each record that a move has tried to write, the one that belongs in its place. A moving
+    // actor always has a record, so that it is relocated if its source fails.
+    std::unordered_map<std::string, std::string> restored = {};
   };
 
   // A request for a name, and the calls of resolve() that wait for it.
@@ -260,8 +269,12 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   void on_owner_read(const ClaimPtr& claim, Version version, const NodeSession& session,
                      Result<std::optional<StoreEntry>> owner);
   void reject(const ClaimPtr& claim, Error error) GOAKT_REQUIRES(mutex_);
-  // Removes the record of a claim whose outcome is unknown, if it exists or appears later.
+  // Undo a write whose outcome is unknown, if its record exists or appears later.
   void withdraw(const std::string& name) GOAKT_REQUIRES(mutex_);
+  void withdraw(const Claim& claim) GOAKT_REQUIRES(mutex_);
+  // Returns null unless that record is left of a move that has failed (Search::restored).
+  const std::string* find_restored(const std::string& name, const std::string& left) const
+      GOAKT_REQUIRES(mutex_);
   void on_search_result(const std::string& name, Result<std::optional<StoreEntry>> entry);
 
   // Looks for the identity of the store, which shows that names can be claimed. If there is none,
@@ -378,7 +391,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // The sessions of other nodes that had not ended when they were last read, as text, and when that
   // was.
   std::unordered_map<std::string, TimePoint> live_ GOAKT_GUARDED_BY(mutex_);
-  // Sessions of other nodes that have ended, as text. They never come back.
+  // Sessions of other nodes that have ended, as text. They never come back, except when the sides
+  // of a distributed map merge. With a store that cannot report changes, this is therefore kept for
+  // one tick only.
   std::unordered_set<std::string> ended_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -68,7 +68,9 @@ const NameCache::Entry* Registry::find_cached(const std::string& name) {
 void Registry::on_found(const std::string& name, Result<std::optional<StoreEntry>> entry) {
   const StateChange change(mutex_, calls_);
   if (!entry) return finish_lookup(name, unexpected(std::move(entry).error()));
-  auto record = *entry ? ActorRecord::decode((*entry)->value) : std::nullopt;
+  if (!*entry) return on_missing(name);
+  const std::string* const restored = find_restored(name, (*entry)->value);
+  auto record = ActorRecord::decode(restored != nullptr ? *restored : (*entry)->value);
   if (!record) return on_missing(name);
   const NodeSession owner = record->owner;
   // Left of a claim whose outcome was unknown.
@@ -135,6 +137,12 @@ void Registry::forget(const Address& address) {
   const std::string name(address.name());
   const auto* found = cache_.find(name);
   if (found && found->address.text() == address.text()) cache_.erase(name);
+}
+
+void Registry::forget_if_old(const std::string& name) {
+  MutexLock lock(mutex_);
+  const auto* found = cache_.find(name);
+  if (found && clock_.now() - found->resolved_at >= kMaxCacheAge) cache_.erase(name);
 }
 
 void Registry::forget_node(std::string_view host_port) {

@@ -57,6 +57,13 @@ void Registry::take_back(const MovingName& name, Callback<void> done) {
   begin_claim(name.record, name, ClaimMode::take_back, std::move(done));
 }
 
+void Registry::end_move(const std::string& name) {
+  MutexLock lock(mutex_);
+  // If a write of take_back() is still applied, its record must be removed now.
+  if (const auto search = searches_.find(name); search != searches_.end())
+    std::erase_if(search->second.restored, [](const auto& one) { return one.first == one.second; });
+}
+
 void Registry::forget_name(const std::string& name) {
   MutexLock lock(mutex_);
   cache_.erase(name);

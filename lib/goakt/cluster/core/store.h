@@ -33,7 +33,7 @@ struct Expected {
       : version(of_entry), value(std::move(known_value)) {}
 
   bool is_met_by(const StoreEntry& entry) const {
-    return entry.version == version && (value.empty() || version == 0 || entry.value == value);
+    return entry.version == version && (value.empty() || entry.value == value);
   }
 
   Version version;

@@ -25,6 +25,7 @@ void ask_new_owner(const UncertainMovePtr& move) {
       return settle_later(move);
     move->has_started(*owner, [move, address = *owner](bool is_running) {
       if (!is_running) return settle_later(move);
+      move->registry->end_move(std::string(address.name()));
       move->done(address);
     });
   });
