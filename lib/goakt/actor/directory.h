@@ -6,11 +6,15 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 
 namespace goakt {
+
+class Address;
+class RemoteRoute;
 
 // What the nodes of a cluster agree on: who has the name of an actor, and who sends the message of
 // a schedule. Implemented by cluster/. The names of children are local to their parents and are not
@@ -50,6 +54,13 @@ class Directory {
 
   // Forgets where the actor of that name was, because it has moved.
   virtual void forget_name(std::string_view /*name*/) {}
+
+  // Returns the route for the messages of an actor that was to move here from `source`, but has not
+  // started. Without one, they become dead letters.
+  virtual std::shared_ptr<RemoteRoute> route_to_source(const Pid& /*actor*/,
+                                                       const Address& /*source*/) {
+    return nullptr;
+  }
 
   // One run of a schedule that several nodes may have.
   struct Run {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
+#include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
@@ -28,6 +29,8 @@ struct Arrival {
   std::string record = {};
   std::string store = {};
   std::uint64_t version = 0;
+  // The address in that record.
+  Address source = {};
 };
 
 // Returns null unless the actor moves to this node. Call it while the actor starts.
@@ -57,7 +60,8 @@ GOAKT_API void cancel_move(const Pid& actor);
 GOAKT_API bool is_moving(const Pid& actor);
 
 // Stops an actor because this node may no longer run it. Unlike Pid::stop, this has no effect on
-// an actor that has moved to another node, or whose move turns out to have succeeded.
+// an actor that has moved to another node, or whose move turns out to have succeeded. An actor
+// that is starting stops after its pre_start.
 GOAKT_API void stop_on_this_node(const Pid& actor);
 
 // Returns true if an actor has moved away or a message was forwarded to one within `period`, or if

@@ -182,23 +182,38 @@ void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration tim
 
 namespace {
 
-// Runs a control task in all user actors.
-void post_to_user_actors(const ActorSystem& system, void (*task)(Cell&)) {
-  for (const Pid& actor : system.actors()) internal::post(actor, task);
+// Unlike ActorSystem::actors, includes those that are starting.
+std::vector<Pid> user_actors(const internal::System& system, bool includes_children) {
+  std::vector<Pid> actors;
+  system.names.scan(0, SIZE_MAX, [&](Cell& cell) {
+    const bool is_taken = !cell.has(internal::kSystemActor | internal::kInternal) &&
+                          (includes_children || cell.parent == system.user);
+    if (is_taken) actors.push_back(internal::pid_of(cell));
+    return is_taken;
+  });
+  return actors;
 }
 
 }  // namespace
 
+std::vector<Pid> RemoteAccess::top_level_actors() const {
+  return user_actors(system_, false);
+}
+
 void RemoteAccess::pause_actors() const {
-  post_to_user_actors(facade_, [](Cell& cell) {
-    if (!cell.has(internal::kMoved)) cell.masked |= internal::kMaskPaused;
-  });
+  system_.is_paused = true;
+  for (const Pid& actor : user_actors(system_, true))
+    internal::post(actor, [](Cell& cell) {
+      if (!cell.has(internal::kMoved)) cell.masked |= internal::kMaskPaused;
+    });
 }
 
 void RemoteAccess::resume_actors() const {
-  post_to_user_actors(facade_, [](Cell& cell) {
-    cell.masked &= static_cast<std::uint8_t>(~internal::kMaskPaused);
-  });
+  system_.is_paused = false;
+  for (const Pid& actor : user_actors(system_, true))
+    internal::post(actor, [](Cell& cell) {
+      cell.masked &= static_cast<std::uint8_t>(~internal::kMaskPaused);
+    });
 }
 
 void RemoteAccess::at(TimePoint time, std::function<void()> task) const {

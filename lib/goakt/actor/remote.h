@@ -17,6 +17,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 // The interface between the runtime and remoting.
 namespace goakt {
@@ -102,6 +103,8 @@ class GOAKT_API RemoteAccess {
   // Returns the top-level actor of that name if it is starting, or an empty handle. Other nodes can
   // find it as soon as it has claimed its name, so tell_if_room() and ask() accept messages for it.
   Pid find_starting(std::string_view name) const;
+  // Returns all user actors at the top level, including those that are starting.
+  std::vector<Pid> top_level_actors() const;
   // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
   // empty one.
   Pid find_moved(std::string_view name) const;
@@ -133,7 +136,8 @@ class GOAKT_API RemoteAccess {
                std::function<void(Status)> done) const;
 
   // Hold back the messages of all user actors of this node, and end that. Actors finish the message
-  // that they are handling. Actors that start meanwhile are not paused.
+  // that they are handling. Actors that start meanwhile run pre_start, and are paused then.
+  // Calls must not overlap.
   void pause_actors() const;
   void resume_actors() const;
 

@@ -65,6 +65,10 @@ class ActorDirectory::Names {
     return found == offers_.end() ? nullptr : std::move(offers_.extract(found).mapped());
   }
 
+  void cancel_offer(std::string_view name) {
+    if (const auto offered = take_offer(name)) offered(std::nullopt);
+  }
+
   Result<Pid> handle_of(std::string_view name) {
     MutexLock lock(mutex_);
     if (const auto known = handles_.find(name); known != handles_.end())
@@ -86,6 +90,11 @@ class ActorDirectory::Names {
     }
     return NamedRoute::after_move(resolver_, actor,
                                   resolver_->client().pid_of(address).value_or(Pid()));
+  }
+
+  std::shared_ptr<NamedRoute> route_to_source(const Pid& actor, const Address& source) const {
+    return NamedRoute::after_failed_arrival(resolver_, actor,
+                                            resolver_->client().pid_of(source).value_or(Pid()));
   }
 
  private:
@@ -176,6 +185,7 @@ std::shared_ptr<Store> ActorDirectory::store() const {
 void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
+  names->cancel_offer(actor.name());  // of an earlier actor that has failed to start
   if (!names->options.has_quorum())
     return done(fail(ErrorCode::cluster_quorum,
                      "fewer members are present than cluster.minimum-peers-quorum"));
@@ -201,10 +211,10 @@ void ActorDirectory::release(std::string_view name) {
   const auto names = this->names();
   if (!names) return;
   const NameResolver& resolver = names->resolver();
-  if (auto offered = names->take_offer(name))
-    resolver.registry().offer(std::string(name), std::move(offered));
-  else if (resolver.runtime().find_starting(name))
+  if (resolver.runtime().find_starting(name))
     resolver.registry().give_back(std::string(name));
+  else if (auto offered = names->take_offer(name))
+    resolver.registry().offer(std::string(name), std::move(offered));
   else if (resolver.runtime().system().is_running())
     resolver.registry().release(std::string(name));
   else
@@ -246,9 +256,14 @@ std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,
                                                               const Address& address) {
   const auto names = this->names();
   if (!names) return nullptr;
-  // The offer must not apply to a later actor of that name.
-  if (const auto offered = names->take_offer(actor.name())) offered(std::nullopt);
+  names->cancel_offer(actor.name());
   return names->route_after_move(actor, address);
+}
+
+std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& actor,
+                                                             const Address& source) {
+  const auto names = this->names();
+  return names ? names->route_to_source(actor, source) : nullptr;
 }
 
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {

@@ -60,6 +60,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
   void forget_node(std::string_view node) override;
   void forget_name(std::string_view name) override;
+  std::shared_ptr<RemoteRoute> route_to_source(const Pid& actor, const Address& source) override;
   void claim_run(Run run, std::function<void(bool)> done) override;
 
   // Gets the record of an actor with which other nodes can start it; nothing if they must not.

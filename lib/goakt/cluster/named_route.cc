@@ -146,6 +146,13 @@ std::shared_ptr<NamedRoute> NamedRoute::after_move(std::shared_ptr<NameResolver>
   return route;
 }
 
+std::shared_ptr<NamedRoute> NamedRoute::after_failed_arrival(std::shared_ptr<NameResolver> resolver,
+                                                             const Pid& actor, const Pid& source) {
+  auto route = after_move(std::move(resolver), actor, source);
+  route->is_of_failed_arrival_ = true;
+  return route;
+}
+
 void NamedRoute::follow(const Pid& actor) {
   MutexLock lock(mutex_);
   // Otherwise the flush through the earlier node reaches this actor, too.
@@ -199,12 +206,15 @@ void NamedRoute::find(std::function<void(Result<Pid>)> done) const {
 }
 
 Pid NamedRoute::cached() const {
-  return fallback_ ? resolver_->cached(name_) : resolver_->cached_anywhere(name_);
+  if (!fallback_) return resolver_->cached_anywhere(name_);
+  resolver_->registry().forget_if_old(name_);
+  return resolver_->cached(name_);
 }
 
 void NamedRoute::resolve() {
   find([self = shared_from_this()](const Result<Pid>& actor) {
-    if (!actor && self->fallback_) return self->on_resolved(self->fallback_);
+    const bool falls_back = is_not_found(actor) ? !self->is_of_failed_arrival_ : !actor;
+    if (falls_back && self->fallback_) return self->on_resolved(self->fallback_);
     self->on_resolved(actor);
   });
 }
@@ -254,8 +264,12 @@ void NamedRoute::send_waiting(const Result<Pid>& actor) {
 void NamedRoute::flush(Duration timeout, std::function<void(Status)> done) {
   MutexLock lock(mutex_);
   if (is_resolving_) return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
-  const Pid receiver = last_receiver_ ? last_receiver_ : fallback_;
+  const Pid receiver = last_receiver_ || is_of_failed_arrival_ ? last_receiver_ : fallback_;
   lock.unlock();
+  if (is_of_failed_arrival_)
+    done = [flushed = std::move(done), name = name_](const Status&) {
+      flushed(unexpected(errors::actor_not_found(name)));
+    };
   if (!receiver) return done({});
   resolver_->runtime().command(receiver, RemoteCommand::flush, timeout, std::move(done));
 }

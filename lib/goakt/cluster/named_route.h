@@ -89,6 +89,12 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   static std::shared_ptr<NamedRoute> after_move(std::shared_ptr<NameResolver> resolver,
                                                 const Pid& actor, const Pid& moved_to);
 
+  // The same for an actor that has failed to move here. Its messages do not go to `source` if
+  // the name is free: that node may forward to this one, and they would go in a circle. Its flushes
+  // end with actor_not_found, because the source takes a successful one for the start of the actor.
+  static std::shared_ptr<NamedRoute> after_failed_arrival(std::shared_ptr<NameResolver> resolver,
+                                                          const Pid& actor, const Pid& source);
+
   NamedRoute(std::shared_ptr<NameResolver> resolver, std::string name)
       : resolver_(std::move(resolver)), name_(std::move(name)) {}
 
@@ -123,6 +129,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   // Constant after the creation.
   Pid handle_;
   Pid fallback_;
+  bool is_of_failed_arrival_ = false;
   // The number of threads that have chosen a receiver and not sent their message yet.
   std::atomic<int> sending_{0};
   Mutex mutex_;

@@ -3,6 +3,7 @@
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/move.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/core/memory_store.h"
@@ -477,6 +478,69 @@ TEST_CASE_FIXTURE(Trio, "an actor that does not start on the target continues wi
   CHECK(count() == 4);
   CHECK(c.system->actor_of("x")->path() == x.path());
   CHECK(a.move(c));
+}
+
+TEST_CASE_FIXTURE(Trio, "messages that reach a target on which the actor does not start go back") {
+  b.script.fails_to_restore = true;
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  const Pid on_target = *c.system->actor_of("x");
+  c.send(5);
+  auto asked = AskFuture::ask(on_target, Message::make<Empty>(), kLong);
+  REQUIRE(c.client->lookup("127.0.0.1", 4102, "agent-4102"));  // follows them on the cable
+  b.script.before_start.open();
+  REQUIRE_FALSE(moved.get());
+  CHECK(asked->get());
+  c.send(5);
+  REQUIRE(on_target.tell(entry(0, 0)));
+  await_handled(11);
+  CHECK(count() == 11);
+  CHECK_FALSE(b.runs("x"));
+  CHECK(b.script.stops == 0);
+  // This is how a source asks whether the actor has started.
+  std::promise<Status> flushed;
+  RemoteAccess(*c.system).command(on_target, RemoteCommand::flush, kLong,
+                                  [&](Status status) { flushed.set_value(std::move(status)); });
+  CHECK_FALSE(flushed.get_future().get());
+
+  SUBCASE("a later move succeeds") {
+    b.script.fails_to_restore = false;
+    REQUIRE(a.move(b));
+    CHECK(on_target.ask<Int64Value>(Empty(), kLong)->value() == 11);
+  }
+  SUBCASE("the actor stops") {
+    REQUIRE(x.stop_blocking());
+    CHECK(eventually([&] { return !on_target.ask<Int64Value>(Empty(), kLong); }));
+  }
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {
+  const RemoteAccess target(*b.system);
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  target.pause_actors();
+  bool is_given_up = false;
+  SUBCASE("the node continues") {}
+  SUBCASE("the node gives up its actors") {
+    is_given_up = true;
+    for (const Pid& actor : target.top_level_actors()) stop_on_this_node(actor);
+  }
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  if (is_given_up) {
+    CHECK(eventually([&] { return b.script.stops == 1; }));
+    return;
+  }
+  const Pid later = b.spawn("later");
+  for (const Pid& actor : {*b.system->actor_of("x"), later}) {
+    REQUIRE(actor.tell(entry(0, 0)));
+    CHECK_FALSE(actor.ask<Int64Value>(Empty(), 50ms));
+  }
+  CHECK(b.script.handled == 0);
+  target.resume_actors();
+  await_handled(2);
 }
 
 TEST_CASE_FIXTURE(Trio, "a request that arrives after the move has failed starts no second actor") {

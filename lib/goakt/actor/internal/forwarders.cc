@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/turn.h"
 #include "goakt/actor/messages.h"
 
 #include <algorithm>
@@ -94,10 +95,8 @@ CompletionPtr stop_forwarder(const Pid& forwarder) {
 
 }  // namespace
 
-void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route) {
-  CellExtension& x = extension_of(cell);
-  const auto departure = std::exchange(x.departure, nullptr);
-  departure->snapshot.reset();
+void Forwarders::convert(Cell& cell, const std::string& address,
+                         std::shared_ptr<RemoteRoute> route) {
   delete_object(cell);
   cell.actor = new Forwarder(cell, address, std::move(route));
   cell.behaviour = &behaviour_of<Forwarder>();
@@ -120,6 +119,25 @@ void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<Rem
     }
   }
   if (oldest) stop_forwarder(oldest);
+}
+
+void Forwarders::add_unstarted(Cell& cell, const Address& source,
+                               std::shared_ptr<RemoteRoute> route) {
+  system_.topics.forget(cell);
+  end_life(cell);
+  extension_of(cell).arrival.reset();
+  cell.flags.fetch_or(kDeparting | kStoppedForMove | kRunning, std::memory_order_release);
+  convert(cell, source.text(), std::move(route));
+  system_.names.erase(cell);
+  cell.flags.fetch_and(~std::uint32_t{kStarting}, std::memory_order_release);
+  release_turn(cell);
+}
+
+void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route) {
+  CellExtension& x = extension_of(cell);
+  const auto departure = std::exchange(x.departure, nullptr);
+  departure->snapshot.reset();
+  convert(cell, address, std::move(route));
   leave_after_move(cell);
   if (!departure->forwards_stop) return;
   if (x.completions.empty()) x.completions.emplace_back();

@@ -32,6 +32,10 @@ class Forwarders {
   // Makes a forwarder of an actor that has been stopped for its move. Call it in the actor's turn.
   void add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route);
 
+  // The same for an actor that was to move here from `source`, but has not started. Other nodes may
+  // have looked up its name meanwhile. Ends the turn.
+  void add_unstarted(Cell& cell, const Address& source, std::shared_ptr<RemoteRoute> route);
+
   // Returns the forwarder for the address with that name, or an empty handle.
   Pid find(std::string_view name) const;
   // An actor of that name has started on this node, and the address is its own. Earlier handles
@@ -49,6 +53,8 @@ class Forwarders {
   std::vector<Pid> running() const;
 
  private:
+  void convert(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route);
+
   System& system_;
   mutable Mutex mutex_;
   std::deque<Pid> all_ GOAKT_GUARDED_BY(mutex_);  // oldest first

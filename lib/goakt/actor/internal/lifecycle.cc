@@ -75,23 +75,6 @@ void child_stopped(Cell& child) {
   });
 }
 
-// Ends what the actor has begun and what would outlive its object: its timers and watches.
-void end_life(Cell& cell) {
-  CellExtension* x = extension_or_null(cell);
-  if (x == nullptr) return;
-  if (x->timers) x->timers->cancel_all(cell);
-  for (const Pid& target : x->watched.take()) {
-    if (const RemoteActor* remote = remote_actor(target)) {
-      cell.system->remote_watches.remove(pid_of(cell));
-      remote->unwatch(pid_of(cell));
-      continue;
-    }
-    post(target, [self = pid_of(cell)](Cell& watched) {
-      if (CellExtension* w = extension_or_null(watched)) w->watchers.erase(self);
-    });
-  }
-}
-
 // Returns the actors to notify of the end of this one.
 std::vector<Pid> take_watchers(Cell& cell) {
   CellExtension* const x = extension_or_null(cell);
@@ -228,6 +211,22 @@ std::uint32_t flags_of(StopMode mode) {
 }
 
 }  // namespace
+
+void end_life(Cell& cell) {
+  CellExtension* x = extension_or_null(cell);
+  if (x == nullptr) return;
+  if (x->timers) x->timers->cancel_all(cell);
+  for (const Pid& target : x->watched.take()) {
+    if (const RemoteActor* remote = remote_actor(target)) {
+      cell.system->remote_watches.remove(pid_of(cell));
+      remote->unwatch(pid_of(cell));
+      continue;
+    }
+    post(target, [self = pid_of(cell)](Cell& watched) {
+      if (CellExtension* w = extension_or_null(watched)) w->watchers.erase(self);
+    });
+  }
+}
 
 void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const std::string& path,
                        WallTime at, const std::string& moved_to) {

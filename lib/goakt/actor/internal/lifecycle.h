@@ -31,6 +31,9 @@ void end_stopped(Cell& cell);
 void leave_after_move(Cell& cell);
 void end_forwarder(Cell& cell);
 
+// Ends what the actor has begun and what would outlive its object: its timers and watches.
+void end_life(Cell& cell);
+
 // Holds back the messages of an actor that has failed until its supervisor restarts it.
 void await_restart(Cell& cell, std::string_view reason);
 // Restarts an actor by decision of its supervisor.

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/move.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -276,19 +277,35 @@ void take_address(Cell& cell) {
   });
 }
 
+// Frees the name of an actor that has not started. If it was to move here, its messages go back.
+void abandon_cell(Cell& cell, const Arrival* arrival) {
+  System& system = *cell.system;
+  // An earlier forwarder has got the messages instead of this cell.
+  const bool forwards = arrival != nullptr && has_cluster_name(cell) && system.running() &&
+                        !system.forwarders.find(cell.name());
+  if (auto route = forwards
+                       ? system.options.directory->route_to_source(pid_of(cell), arrival->source)
+                       : nullptr)
+    return system.forwarders.add_unstarted(cell, arrival->source, std::move(route));
+  system.names.erase(cell);
+  discard_cell(cell);
+}
+
 // Starts an actor whose name is reserved, or releases the name.
 Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserved) {
   if (reserved.existing) return reserved.existing;
   Cell* const cell = reserved.cell;
+  const CellExtension* const extension = extension_or_null(*cell);
+  const auto arrival = extension != nullptr ? extension->arrival : nullptr;
   if (Status in_cluster = await_claim(system, reserved); !in_cluster) {
-    system.names.erase(*cell);
-    discard_cell(*cell);
+    // If the claim was refused, no other node has seen the name here.
+    const bool is_refused = in_cluster.error().is(ErrorCode::actor_already_exists);
+    abandon_cell(*cell, is_refused ? nullptr : arrival.get());
     return unexpected(std::move(in_cluster).error());
   }
   const auto discard = [&](Error error) {
     if (has_cluster_name(*cell)) system.options.directory->release(cell->name());
-    system.names.erase(*cell);
-    discard_cell(*cell);
+    abandon_cell(*cell, arrival.get());
     return unexpected(std::move(error));
   };
   if (Status started = start_blocking(*cell); !started) return discard(std::move(started).error());
@@ -303,8 +320,11 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   cell->started_ms.store(now, std::memory_order_relaxed);
   cell->last_activity_ms.store(now, std::memory_order_relaxed);
   cell->kind->actors.fetch_add(1, std::memory_order_relaxed);
-  if (!cell->has(kSystemActor | kInternal))
+  if (!cell->has(kSystemActor | kInternal)) {
     system.user_actors.fetch_add(1, std::memory_order_relaxed);
+    // The table of names has the actor, so a change that is not seen here reaches it as a task.
+    if (system.is_paused.load(std::memory_order_relaxed)) cell->masked |= kMaskPaused;
+  }
   announce_start(*cell);
   if (!parent.has(kSystemActor))
     system.publish([&] {

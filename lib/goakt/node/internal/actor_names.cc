@@ -103,7 +103,10 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
   };
   options.on_lost = [&system, log](const std::string& name) {
     log.error("another node has taken over the name of an actor; it is stopped", {{"actor", name}});
-    if (const Pid actor = RemoteAccess(system).find({}, name)) stop_on_this_node(actor);
+    const RemoteAccess runtime(system);
+    // In the order in which an actor passes these states.
+    const Pid starting = runtime.find_starting(name);
+    if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
   };
   return options;
 }

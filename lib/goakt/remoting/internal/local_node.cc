@@ -69,7 +69,8 @@ LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
   const std::string_view name = address.substr(prefix_.size());
   if (const Pid moved = runtime.find_moved(name)) return {moved};
   if (const Pid starting = runtime.find_starting(name)) return {starting, true};
-  return {find(address)};
+  const Pid started = find(address);
+  return {started ? started : runtime.find_moved(name)};
 }
 
 Pid LocalNode::sender(std::string_view address) {

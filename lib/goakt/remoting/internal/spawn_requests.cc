@@ -192,7 +192,8 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
   for (const MovingActor& moving : query.moving()) {
     Arrival arrival{.record = moving.record().SerializeAsString(),
                     .store = moving.store(),
-                    .version = moving.version()};
+                    .version = moving.version(),
+                    .source = Address::parse(moving.record().address()).value_or(Address())};
     if (moving.has_snapshot()) arrival.snapshot = moving.snapshot();
     add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
