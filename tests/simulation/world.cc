@@ -98,6 +98,14 @@ Duration World::delay() {
   return conditions.min_delay + Duration(static_cast<Duration::rep>(random_.below(spread + 1)));
 }
 
+Duration World::up_to(Duration most) {
+  return Duration(random_.below(static_cast<std::uint64_t>(most.count())));
+}
+
+std::string World::time_text() const {
+  return std::to_string((now_ - kEpoch) / 1ms) + " ms";
+}
+
 void World::at(TimePoint when, std::function<void()> action) {
   events_.push({std::max(when, now_), ++order_, std::move(action)});
 }
@@ -121,6 +129,29 @@ void World::input(MachineId id, std::uint32_t generation, Action action) {
     host.waiting.push_back(std::move(action));
   else
     action();
+}
+
+void World::post(MachineId id, Duration delay, std::function<void()> task) {
+  after(delay, [this, process = end(id, 0), task = std::move(task)] { run_task(process, task); });
+}
+
+void World::run_task(const End& process, const std::function<void()>& task) {
+  input(process.machine, process.generation, [this, id = process.machine, task] {
+    machines_[id].core->run(local_now(id), task);
+    stepped(id, "job", 0);
+  });
+}
+
+void World::transmit(MachineId from, MachineId to, std::function<void()> task) {
+  after(delay(), [this, from, process = end(to, 0), task = std::move(task)] {
+    transmit_now(from, process, task);
+  });
+}
+
+void World::transmit_now(MachineId from, const End& process, const std::function<void()>& task) {
+  if (!is_alive(process) || cut_between(from, process.machine) != Cut::all)
+    return run_task(process, task);
+  after(kRetransmit, [=, this] { transmit_now(from, process, task); });
 }
 
 void World::stepped(MachineId id, std::string_view kind, std::size_t size) {

@@ -58,6 +58,9 @@ class Machine {
   virtual void stream_closed(TimePoint now, StreamId stream, const std::string& why) = 0;
   virtual std::optional<TimePoint> wakeup() const = 0;
   virtual void advance(TimePoint now) = 0;
+
+  // Runs a task of World::post or World::transmit.
+  virtual void run(TimePoint, const std::function<void()>& task) { task(); }
 };
 
 // Faults and delays of the whole network.
@@ -107,15 +110,23 @@ class World {
   void close_stream(MachineId from, StreamId stream);
   // Closes the stream, and discards what has not arrived yet.
   void reset_stream(MachineId from, StreamId stream);
+  // Runs the task in the current process of `to`, as a request in a connection: a cut delays it.
+  void transmit(MachineId from, MachineId to, std::function<void()> task);
 
   // -- time
   TimePoint now() const { return now_; }
+
+  // Returns the time since the beginning of the run, for people.
+  std::string time_text() const;
 
   TimePoint local_now(MachineId id) const { return local(machines_[id], now_); }
 
   void at(TimePoint when, std::function<void()> action);
 
   void after(Duration delay, std::function<void()> action) { at(now_ + delay, std::move(action)); }
+
+  // Runs the task in the current process of the machine: after its pause, and not after its end.
+  void post(MachineId id, Duration delay, std::function<void()> task);
 
   void run_until(TimePoint end);
 
@@ -132,6 +143,9 @@ class World {
   std::function<void(MachineId, std::string_view kind)> on_step;
 
   Rng& random() { return random_; }
+
+  // Returns a random duration that is shorter than `most`.
+  Duration up_to(Duration most);
 
   std::uint64_t steps() const { return steps_; }
 
@@ -211,6 +225,8 @@ class World {
   // Runs the input now or at the end of a pause, unless the machine was restarted.
   template <class Action>
   void input(MachineId id, std::uint32_t generation, Action action);
+  void run_task(const End& process, const std::function<void()>& task);
+  void transmit_now(MachineId from, const End& process, const std::function<void()>& task);
   void stepped(MachineId id, std::string_view kind, std::size_t size);
   void schedule_wakeup(MachineId id);
   void connect(const End& from, MachineId to, Port port);

@@ -88,16 +88,12 @@ goakt::datacenter::Snapshot Deployment::snapshot(MachineId id) {
   return node(id).controller.snapshot();
 }
 
-Duration Deployment::up_to(Duration limit) {
-  return Duration(world.random().below(static_cast<std::uint64_t>(limit.count())));
-}
-
 std::string Deployment::endpoint_of(MachineId id) {
   return "node" + std::to_string(id) + ":1";
 }
 
 MachineId Deployment::start_node(const goakt::controlplane::Datacenter& datacenter) {
-  const Duration offset = has_skew_ ? up_to(20min) - 10min : 0s;
+  const Duration offset = has_skew_ ? world.up_to(20min) - 10min : 0s;
   const double rate = has_skew_ ? 0.99 + world.random().uniform() / 50 : 1;
   const MachineId id = world.add(
       [this, datacenter](MachineId own) { return std::make_unique<Node>(*this, own, datacenter); },
@@ -120,7 +116,7 @@ void Deployment::announce(const Site& site, Duration delay) {
     goakt::datacenter::Members members{{endpoint_of(id)}, id == site.nodes.front()};
     for (const MachineId other : site.nodes)
       if (other != id) members.endpoints.push_back(endpoint_of(other));
-    node(id).last_members = std::max(node(id).last_members, world.now() + up_to(delay));
+    node(id).last_members = std::max(node(id).last_members, world.now() + world.up_to(delay));
     world.at(node(id).last_members, [this, id, members] {
       if (!world.is_up(id)) return;
       node(id).is_leader = members.is_leader;
@@ -150,7 +146,7 @@ void Deployment::lose_data() {
 
 void Deployment::send(MachineId from, const Request& request) {
   const TimePoint timeout = world.now() + kRequestTimeout;
-  world.after(up_to(max_delay), [this, from, request, timeout] {
+  world.after(world.up_to(max_delay), [this, from, request, timeout] {
     const auto response =
         std::make_shared<Response>(goakt::fail(goakt::ErrorCode::request_timeout));
     TimePoint arrival = timeout;
@@ -160,7 +156,7 @@ void Deployment::send(MachineId from, const Request& request) {
       Response result = execute(request, plane);
       if (!world.random().chance(loss)) {
         *response = std::move(result);
-        arrival = world.now() + up_to(max_delay);
+        arrival = world.now() + world.up_to(max_delay);
       }
     }
     world.at(arrival, [this, from, response] {
@@ -190,7 +186,7 @@ void Deployment::on_change(const Event& event, bool renews_lease) {
   const auto shared = std::make_shared<const Event>(event);
   for (MachineId id = 0; id < world.size(); ++id) {
     if (!world.is_up(id) || is_down || world.random().chance(loss)) continue;
-    node(id).last_event = std::max(node(id).last_event, world.now() + up_to(2 * max_delay));
+    node(id).last_event = std::max(node(id).last_event, world.now() + world.up_to(2 * max_delay));
     world.at(node(id).last_event, [this, id, shared] {
       if (world.is_up(id))
         world.call(id, [&](TimePoint) { node(id).controller.on_event(*shared); });

@@ -57,7 +57,6 @@ class Deployment {
   void lose_data();
 
   goakt::datacenter::Snapshot snapshot(MachineId id);
-  Duration up_to(Duration limit);
   static std::string endpoint_of(MachineId id);
 
  private:

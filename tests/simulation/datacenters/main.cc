@@ -26,11 +26,11 @@ class Episodes {
         &Episodes::partition,     &Episodes::same_id,   &Episodes::chaos};
     all_.is_down = chance(0.2);
     for (Site& site : sites_) start(site);
-    if (all_.is_down) world_.run_for(all_.up_to(2min));
+    if (all_.is_down) world_.run_for(all_.world.up_to(2min));
     settle(std::exchange(all_.is_down, false) ? 60s : 3s);
     for (int i = 0; i < 4; ++i) {
       Site& site = sites_[world_.random().below(sites_.size())];
-      world_.run_for(all_.up_to(10s));
+      world_.run_for(all_.world.up_to(10s));
       if (chance(0.4)) {
         all_.set_drained(site.datacenter.id(), site.is_drained = !site.is_drained);
         settle(1s);
@@ -78,7 +78,7 @@ class Episodes {
   void outage(Site& site) {
     all_.steady.clear();
     all_.is_down = true;
-    const Duration length = 1s + all_.up_to(2min);
+    const Duration length = 1s + all_.world.up_to(2min);
     world_.run_for(length);
     if (length < 15s || length > 31s)
       require(all_.snapshot(site.nodes.back()).is_stale == (length > 31s), "staleness", "wrong");
@@ -127,7 +127,7 @@ class Episodes {
         remove_leader(site, chance(0.5));
       else
         grow(site);
-      world_.run_for(all_.up_to(12s));
+      world_.run_for(all_.world.up_to(12s));
     }
     all_.loss = 0;
     all_.max_delay = usual_delay;

@@ -1,9 +1,12 @@
 # The test runs a short sweep. To run a longer one:
-#   build/release/tests/test_sim_failover --sweep 5000
+#   build/release/tests/test_sim_failover --sweep 5000 [--moves]
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
+     ../moves/ledger.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
 goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 14)
+add_test(NAME sim.failover.moves COMMAND test_sim_failover --moves --sweep 12)
+goakt_test_properties(sim.failover.moves "" FALSE 300)
 
 goakt_planted_fault(both-halves-win cluster/core/split_brain_strategy.cc 6
   "2 * side.members > side.total" "2 * side.members >= side.total")
@@ -13,13 +16,13 @@ goakt_planted_fault(loser-never-pauses cluster/core/split_brain_resolver.cc 2
   "state_ == ResolverState::active && !has_support()" "false")
 goakt_planted_fault(loser-never-stops cluster/core/split_brain_resolver.cc 2
   "now_ - state_since_ >= options_.stable_after" "false")
-goakt_planted_fault(fenced-too-early cluster/core/split_brain_resolver.cc 53
+goakt_planted_fault(fenced-too-early cluster/core/split_brain_resolver.cc 57
   "now_ - voter->answered >= options_.timeout + interval_" "true")
 goakt_planted_fault(fenced-without-votes cluster/core/split_brain_resolver.cc 2
   "voters_.wins(options_.strategy, has_lease_, confirms)" "true")
 goakt_planted_fault(crash-taken-for-split cluster/core/split_brain_resolver.cc 10
   "on_refused(key)" "void()")
-goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 11
+goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 26
   "message.name_use == NameUse::none" "true")
 goakt_planted_fault(failed-relocation-removes-record cluster/core/registry.cc 14
   "state.phase == Phase::claiming && state.is_relocated" "false")
@@ -27,5 +30,11 @@ goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
   "able.front()" "able.back()")
 goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
+goakt_planted_fault(failed-move-removes-record cluster/core/registry.cc 29
+  "claim.mode == ClaimMode::claim" "true" --moves)
+goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 354
+  "ended_.clear()" "void()" --moves)
+goakt_planted_fault(moving-singleton-not-admitted cluster/core/registry_admission.cc 105
+  "!options_.admit" "!options_.admit || claim->mode != ClaimMode::claim" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

@@ -1,13 +1,16 @@
 #include "tests/simulation/failover/cluster.h"
 
+#include "tests/simulation/moves/actor_names.h"
+
 #include <algorithm>
 #include <chrono>
-#include <ostream>
+#include <iterator>
 #include <utility>
 
 namespace sim::failover {
 
 using namespace std::chrono_literals;
+using moves::is_singleton;
 using Strategy = cluster::SplitBrainStrategy::Kind;
 
 namespace {
@@ -20,7 +23,7 @@ constexpr Duration kRecoveryTime = 180s;
 constexpr Duration kRestTime = 10s;
 
 std::vector<MachineId> able_to_run(const std::string& name, std::vector<MachineId> ids) {
-  std::erase_if(ids, [&](MachineId id) { return needs_role(name) && !has_role(id); });
+  std::erase_if(ids, [&](MachineId id) { return moves::needs_role(name) && !moves::has_role(id); });
   return ids;
 }
 
@@ -32,7 +35,10 @@ std::string text_of(const std::vector<MachineId>& ids) {
 
 }  // namespace
 
-Cluster::Cluster(std::uint64_t seed) : world(seed) {
+Cluster::Cluster(std::uint64_t seed, bool has_moves)
+    : world(seed),
+      workload(world, {std::begin(kActors), std::end(kActors)}),
+      has_moves_(has_moves) {
   auto& random = world.random();
   world.cuts_hide_refusals = true;
   world.add(
@@ -62,12 +68,16 @@ void Cluster::run() {
     options_.split_brain.strategy.quorum = size / 2 + 1;
   for (std::uint64_t i = 0; i < size; ++i) {
     world.start(add_machine());
-    world.run_for(1ms + up_to(1s));
+    world.run_for(1ms + world.up_to(1s));
   }
   recover();
   for (int round = 0; round < 2; ++round) {
     may_lose_ = false;
     may_double_ = has_skew_ && !options_.uses_etcd;
+    if (has_moves_) {
+      workload.begin();
+      world.run_for(world.up_to(5s));
+    }
     const auto dice = world.random().below(10);
     if (dice < 3)
       end_one_node();
@@ -89,18 +99,14 @@ void Cluster::end_one_node() {
   Ids others = running();
   std::erase(others, id);
   const bool leaves = world.random().chance(0.4);
-  if (leaves) {
-    log(std::to_string(id) + " leaves");
-    world.call(id, [&](TimePoint) { node(id).leave(); });
-  } else {
-    kill(id);
-  }
+  begin_moves();
+  leaves ? drain_and_leave(id) : kill(id);
   const bool is_restarted = !leaves && world.random().chance(0.3);
   if (is_restarted) {
-    world.run_for(up_to(1s));
+    world.run_for(world.up_to(1s));
     return world.start(id);
   }
-  wait_until("relocation", may_double_ || leaves ? 40s : 3s, [&] {
+  wait_until("relocation", may_double_ || leaves || has_moves_ ? 40s : 3s, [&] {
     for (const MachineId other : others)
       if (!options_.uses_etcd && !node(other).resolver().check())
         throw Violation("relocation", std::to_string(other) + " has paused");
@@ -109,7 +115,7 @@ void Cluster::end_one_node() {
   for (const std::string& name : moved) {
     Ids expected = able_to_run(name, others);
     expected.resize(std::min<std::size_t>(expected.size(), 1));
-    if (is_singleton(name) && hosts_of(name, others) != expected)
+    if (!has_moves_ && is_singleton(name) && hosts_of(name, others) != expected)
       throw Violation("placement", name + " does not run on " + text_of(expected));
   }
   if (!leaves) return;
@@ -133,6 +139,7 @@ void Cluster::split() {
   // Until the lease of an earlier split has expired, all sides may lose.
   if (has_lease) world.run_for(3 * options_.split_brain.timeout);
   auto [winners, losers] = choose_sides();
+  begin_moves();
   separate(winners, losers);
   spawns_singletons_ = world.random().chance(0.5);
   if (has_lease && world.random().chance(0.5)) separate(losers, {kEtcd});
@@ -152,18 +159,19 @@ void Cluster::split() {
         throw Violation("split", std::to_string(id) + " has stopped its actors");
     return check_working(won) + check_actors(won);
   });
-  run_for(up_to(15s));
+  run_for(world.up_to(15s));
 }
 
 // Machines are lost for good. If those that are left do not win, an operator intervenes.
 void Cluster::lose_majority() {
   const auto sides = choose_sides();
   const Ids& left = sides.first;
+  begin_moves();
   separate(left, sides.second);
   for (const MachineId id : sides.second) kill(id);
   if (!options_.uses_etcd) {
     if (sides.second.size() >= options_.map.replicas) may_lose_ = may_double_ = true;
-    run_for(options_.split_brain.timeout + 1s + up_to(30s));
+    run_for(options_.split_brain.timeout + 1s + world.up_to(30s));
     const MachineId id = any(left);
     log("the operator lets " + std::to_string(id) + " continue");
     world.call(id, [&](TimePoint) { node(id).resolver().down_unreachable(); });
@@ -179,6 +187,7 @@ void Cluster::disturb() {
   // Two new processes that find only each other would be a cluster of their own.
   bool may_start = true;
   for (auto faults = 2 + random.below(4); faults > 0; --faults) {
+    begin_moves();
     const MachineId id = any(running());
     const auto dice = random.below(8);
     if (dice < 3 && running().size() > 1) {
@@ -194,14 +203,14 @@ void Cluster::disturb() {
     } else if (dice == 5) {
       log(std::to_string(id) + " is frozen");
       frozen_.insert(id);
-      world.pause(id, up_to(30s));
+      world.pause(id, world.up_to(30s));
     } else if (std::exchange(may_start, false)) {
       const bool is_new = world.size() <= 6 && random.chance(0.4);
       if (!is_new) kill(id);
-      run_for(up_to(2s));
+      run_for(world.up_to(2s));
       world.start(is_new ? add_machine() : id);
     }
-    run_for(up_to(random.chance(0.5) ? 6s : 20s));
+    run_for(world.up_to(random.chance(0.5) ? 6s : 20s));
   }
 }
 
@@ -221,6 +230,7 @@ void Cluster::recover() {
   wait_until("recovery", kRecoveryTime, check);
   spawns_singletons_ = false;
   run_for(kRestTime);
+  if (has_moves_) workload.finish(kRecoveryTime);
   wait_until("recovery", kRecoveryTime, [&] {
     const std::string problem = check();
     return problem.empty() ? check_lookups() : problem;
@@ -234,12 +244,31 @@ MachineId Cluster::add_machine() {
     Node::Options options = options_;
     for (MachineId other = 1; other < world.size(); ++other)
       if (other != id) options.seeds.push_back(other);
-    options.log = [this, id](const std::string& text) { log(std::to_string(id) + " " + text); };
-    options.log("is started");
-    return std::make_unique<Node>(world, id, *disk_, std::move(options));
+    log(std::to_string(id) + " is started");
+    return std::make_unique<Node>(workload, id, *disk_, std::move(options));
   };
   const Duration offset = has_skew_ ? 1h * static_cast<int>(world.random().below(3)) : 0h;
   return world.add(factory, offset, 0.9999 + 0.0002 * world.random().uniform());
+}
+
+void Cluster::begin_moves() {
+  if (!has_moves_) return;
+  workload.begin_operations();
+  world.run_for(world.up_to(30ms));
+}
+
+void Cluster::drain_and_leave(MachineId id) {
+  moves::Runtime& runtime = node(id).runtime();
+  const auto check_idle = [&] { return runtime.is_idle() ? "" : "the drain does not end"; };
+  runtime.cordon();
+  if (has_moves_) {
+    wait_until("operations end", kRecoveryTime, check_idle);
+    workload.drain(id, true);
+    world.run_for(1ms);
+    wait_until("operations end", kRecoveryTime, check_idle);
+  }
+  log(std::to_string(id) + " leaves");
+  world.call(id, [&](TimePoint) { node(id).leave(); });
 }
 
 void Cluster::kill(MachineId id) {
@@ -273,7 +302,7 @@ void Cluster::run_for(Duration how_long) {
     const MachineId id = any(running());
     if (spawns_singletons_ && !frozen_.contains(id))
       world.call(id, [&](TimePoint) { node(id).spawn(kActors[world.random().below(2)]); });
-    world.run_until(std::min(end, world.now() + up_to(1s)));
+    world.run_until(std::min(end, world.now() + world.up_to(1s)));
   }
 }
 
@@ -282,10 +311,10 @@ void Cluster::run_for(Duration how_long) {
 void Cluster::check_once(MachineId id) {
   frozen_.erase(id);
   if (id == kEtcd || !node(id).is_working()) return;
-  for (const std::string& name : node(id).actors()) {
-    if (may_double_ && !is_singleton(name)) continue;
+  for (const auto& [name, actor] : node(id).runtime().actors()) {
+    if (!node(id).runtime().runs(name) || (may_double_ && !is_singleton(name))) continue;
     for (MachineId other = 1; other < world.size(); ++other)
-      if (other != id && world.is_up(other) && node(other).actors().contains(name) &&
+      if (other != id && world.is_up(other) && node(other).runtime().runs(name) &&
           node(other).is_working() && !frozen_.contains(other))
         throw Violation("once", name + " runs on " + text_of({id, other}));
   }
@@ -330,8 +359,10 @@ std::string Cluster::check_lookups() {
   for (const std::string& name : kActors)
     for (const MachineId id : ids) {
       wrong->insert(name);
+      // If the announcement of a move is lost, the source forwards for up to 10 minutes.
+      if (has_moves_ && options_.uses_etcd) node(id).registry().forget_name(name);
       node(id).registry().resolve(
-          name, [=, host = map::address_of(hosts_of(name, ids).front())](const auto& address) {
+          name, [=, host = address_of(hosts_of(name, ids).front())](const auto& address) {
             if (address && address->host_port() == host) wrong->erase(wrong->find(name));
           });
     }
@@ -352,24 +383,12 @@ Cluster::Ids Cluster::running() {
 }
 
 Cluster::Ids Cluster::hosts_of(const std::string& name, Ids ids) {
-  std::erase_if(ids, [&](MachineId id) { return !node(id).actors().contains(name); });
+  std::erase_if(ids, [&](MachineId id) { return !node(id).runtime().runs(name); });
   return ids;
 }
 
 MachineId Cluster::any(const Ids& ids) {
   return ids[world.random().below(ids.size())];
-}
-
-Duration Cluster::up_to(Duration most) {
-  return std::chrono::duration_cast<Duration>(most * world.random().uniform());
-}
-
-void Cluster::log(const std::string& text) {
-  log_.push_back(std::to_string((world.now().time_since_epoch() - 1h) / 1ms) + " ms  " + text);
-}
-
-void Cluster::print_history(std::ostream& out) const {
-  for (const std::string& line : log_) out << "  " << line << "\n";
 }
 
 }  // namespace sim::failover

@@ -1,12 +1,12 @@
 #pragma once
 
 #include "tests/simulation/failover/node.h"
+#include "tests/simulation/moves/workload.h"
 #include "tests/simulation/names/store.h"
 #include "tests/simulation/world.h"
 
 #include <cstdint>
 #include <functional>
-#include <iosfwd>
 #include <memory>
 #include <set>
 #include <string>
@@ -27,6 +27,10 @@ namespace sim::failover {
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find
 //   each actor on the one node that runs it.
 //
+// With `has_moves`, the actors also get messages, and are drained, rebalanced and moved during the
+// faults. A node drains before it leaves. The invariants of moves::Ledger and moves::Workload then
+// apply in addition, and "placement" does not.
+//
 // What is not guaranteed:
 // - The map loses records if all of their copies are cut off, and lets sessions expire early if the
 //   clocks differ. An actor that is no singleton may then run twice for some seconds.
@@ -34,13 +38,13 @@ namespace sim::failover {
 //   to be spawned again.
 class Cluster {
  public:
-  explicit Cluster(std::uint64_t seed);
+  Cluster(std::uint64_t seed, bool has_moves);
   ~Cluster();
 
   void run();
-  void print_history(std::ostream& out) const;
 
   World world;
+  moves::Workload workload;
 
  private:
   using Ids = std::vector<MachineId>;
@@ -56,6 +60,9 @@ class Cluster {
 
   // -- faults
   MachineId add_machine();
+  // Lets the fault that follows meet moves in all of their steps.
+  void begin_moves();
+  void drain_and_leave(MachineId id);
   void kill(MachineId id);
   void separate(const Ids& one, const Ids& other);
   // Returns two random sides, each with its oldest node first.
@@ -76,20 +83,20 @@ class Cluster {
   Ids running();
   Ids hosts_of(const std::string& name, Ids ids);
   MachineId any(const Ids& ids);
-  Duration up_to(Duration most);
-  void log(const std::string& text);
+
+  void log(const std::string& text) { workload.log(text); }
 
   Node& node(MachineId id) { return static_cast<Node&>(world.machine(id)); }
 
   std::unique_ptr<names::Disk> disk_;
   Node::Options options_;
+  const bool has_moves_;
   bool has_skew_ = false;
   bool spawns_singletons_ = false;
   // The exceptions above apply to this round.
-  bool may_double_ = false;
+  bool& may_double_ = workload.ledger.may_double;
   bool may_lose_ = true;
   std::set<MachineId> frozen_;
-  std::vector<std::string> log_;
 };
 
 }  // namespace sim::failover

@@ -1,5 +1,7 @@
 #include "tests/simulation/failover/node.h"
 
+#include "tests/simulation/moves/actor_names.h"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -13,8 +15,6 @@ namespace {
 
 // Begins the request to start an actor, which replaces RelocateBatch.
 constexpr std::string_view kStartRequest = "start ";
-// An internalpb.Actor with an empty field `singleton`.
-constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
 
 bool is_to_etcd(StreamId stream) {
   return names::StoreClient::owns(stream) && !map::Connections::owns(stream);
@@ -26,29 +26,29 @@ goakt::WallTime wall_time(std::int64_t nanoseconds) {
 
 }  // namespace
 
-Node::Node(World& world, MachineId id, names::Disk& disk, Options options)
-    : world_(world),
+Node::Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options options)
+    : workload_(workload),
       id_(id),
       options_(std::move(options)),
-      clock_(world, id),
-      member_(world, id,
+      clock_(workload.world, id),
+      member_(workload.world, id,
               {.map = options_.map,
                .seeds = options_.seeds,
-               .random_seed = world.random()(),
-               .on_lost = [this](const auto& record) { registry_->forget_node(record.name); },
+               .random_seed = workload.world.random()(),
+               .on_lost = [this](const auto& record) { registry().forget_node(record.name); },
                .on_event = [this](const auto& event) { on_event(event); },
                .on_data = [this](const auto& bytes) { on_data(bytes); }}),
-      etcd_(std::make_shared<names::StoreClient>(world, id, kEtcd, disk, true)),
+      etcd_(std::make_shared<names::StoreClient>(workload.world, id, kEtcd, disk, true)),
       resolver_(clock_, options_.split_brain, etcd_),
       map_(std::bind_front(&Node::call_map, this),
            {.partitions = options_.map.partitions, .check = [this] { return resolver_.check(); }}),
       store_(options_.uses_etcd ? static_cast<cluster::Store&>(*etcd_) : map_),
-      registry_(cluster::Registry::create(store_, clock_, registry_options())) {
+      runtime_(workload, id, store_, clock_, registry_options()) {
   if (!options_.uses_etcd) open_resolver();
 }
 
 Node::~Node() {
-  registry_->close();
+  runtime_.close();
   resolver_.close();
   etcd_->close();
   for (auto& [number, call] : std::exchange(map_calls_, {}))
@@ -56,39 +56,27 @@ Node::~Node() {
 }
 
 cluster::RegistryOptions Node::registry_options() {
-  cluster::RegistryOptions result{.node = map::address_of(id_),
+  cluster::RegistryOptions result{.node = address_of(id_),
                                   .birthdate = wall_time(birthdate()),
                                   .ttl = options_.uses_etcd ? 10s : 20s};
   result.members = [this] { return present_nodes(); };
   if (!options_.uses_etcd)
     result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
-  result.on_suspended = [this] {
-    options_.log("has lost its session");
-    is_suspended_ = true;
-  };
-  result.on_resumed = [this] {
-    options_.log("has a session again");
-    is_suspended_ = false;
-  };
-  result.on_lost = [this](const std::string& name) {
-    options_.log("has lost " + name);
-    actors_.erase(name);
-  };
   return result;
 }
 
 void Node::open_resolver() {
   cluster::SplitBrainResolver::Transport transport;
   transport.send_packet = [this](const std::string& to, const std::string& bytes) {
-    member_.gossip().send_packet(clock_.now(), map::machine_at(to), bytes);
+    member_.gossip().send_packet(clock_.now(), machine_at(to), bytes);
   };
   transport.send_reliably = [this](const std::string& to, std::string bytes, auto on_refused) {
-    member_.gossip().send_reliably(clock_.now(), map::machine_at(to), std::move(bytes), on_refused);
+    member_.gossip().send_reliably(clock_.now(), machine_at(to), std::move(bytes), on_refused);
   };
   transport.join = [this](const std::string& to) {
-    member_.gossip().join(clock_.now(), {map::machine_at(to)});
+    member_.gossip().join(clock_.now(), {machine_at(to)});
   };
-  resolver_.open({birthdate(), map::address_of(id_), map::address_of(id_)}, std::move(transport));
+  resolver_.open({birthdate(), address_of(id_), address_of(id_)}, std::move(transport));
 }
 
 void Node::call_map(std::string request, Duration timeout, ReplyCallback done) {
@@ -105,25 +93,20 @@ void Node::call_map(std::string request, Duration timeout, ReplyCallback done) {
 // -- actors
 
 void Node::spawn(const std::string& name) {
-  if (!has_started_) return;
-  cluster::ActorRecord record{
-      .address = *goakt::Address::parse("goakt://sys@" + map::address_of(id_) + "/" + name,
-                                        goakt::Uuid(1, world_.random()())),
-      .kind = "kind",
-      .relocatable = true};
-  if (needs_role(name)) record.role = "role";
-  if (is_singleton(name)) record.options = kSingletonOptions;
-  registry_->claim(std::move(record), [this, name](const Status& claimed) {
-    if (!claimed) return;
-    options_.log("starts " + name);
-    actors_.insert(name);
-  });
+  if (has_started_) runtime_.spawn(name);
+}
+
+std::set<std::string> Node::actors() const {
+  std::set<std::string> names;
+  for (const auto& [name, actor] : runtime_.actors())
+    if (runtime_.runs(name)) names.insert(name);
+  return names;
 }
 
 void Node::leave() {
   is_stopping_ = true;
-  for (const std::string& name : std::exchange(actors_, {})) registry_->hand_over(name);
-  registry_->stop([this](const Status&) {
+  runtime_.hand_over_actors();
+  registry().stop([this](const Status&) {
     posted_.push_back([this] {
       resolver_.leave();
       member_.leave();
@@ -132,11 +115,9 @@ void Node::leave() {
 }
 
 void Node::on_resolver_state(const cluster::SplitBrainStatus& status) {
-  options_.log("is " + std::string(to_string(status.state)));
-  is_split_off_ = !status.runs_actors();
-  if (status.state != cluster::ResolverState::down) return;
-  for (const std::string& name : std::exchange(actors_, {}))
-    registry_->offer(name, [](const auto&) {});
+  log("is " + std::string(to_string(status.state)));
+  if (status.state == cluster::ResolverState::down) runtime_.give_up_actors();
+  runtime_.set_split_off(!status.runs_actors());
 }
 
 // -- members
@@ -148,11 +129,11 @@ void Node::connection_lost(MachineId other) {
 void Node::on_event(const goakt::gossip::MemberEvent& event) {
   using cluster::Presence;
   const auto record = *goakt::dmap::MemberRecord::decode(event.member.meta.bytes);
-  const MachineId other = map::machine_at(record.name);
+  const MachineId other = machine_at(record.name);
   known_[other] = {record.name, wall_time(record.birthdate), event.member.is_gone()};
   next_look_ = {};
   if (other == id_) return;
-  options_.log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
+  log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
   const Presence absence =
       event.member.state == goakt::gossip::State::left ? Presence::left : Presence::failed;
   resolver_.on_member({record.birthdate, record.name, record.name},
@@ -176,7 +157,7 @@ std::vector<MachineId> Node::members() const {
 
 std::vector<std::string> Node::present_nodes() const {
   std::vector<std::string> nodes;
-  for (const MachineId id : members()) nodes.push_back(map::address_of(id));
+  for (const MachineId id : members()) nodes.push_back(address_of(id));
   return nodes;
 }
 
@@ -218,7 +199,7 @@ void Node::end_sessions(const Entries& sessions) {
   for (const auto& session : ended.certain) remove(session);
   for (const auto& session : ended.probable) {
     if (options_.uses_etcd)
-      member_.gossip().send_reliably(clock_.now(), map::machine_at(session.value), {},
+      member_.gossip().send_reliably(clock_.now(), machine_at(session.value), {},
                                      [=] { remove(session); });
     else
       remove(session);
@@ -230,11 +211,11 @@ void Node::relocate(const Entries& records, const Entries& sessions) {
   std::vector<cluster::Host> targets;
   for (const MachineId id : members())
     targets.push_back(
-        {{.remoting = map::address_of(id)}, {has_role(id) ? "role" : "other"}, {"kind"}});
+        {{.remoting = address_of(id)}, {moves::has_role(id) ? "role" : "other"}, {"kind"}});
   relocation_.update(records, sessions, present_nodes(), now);
   for (const auto& batch : relocation_.next(std::move(targets), {}, now)) {
     for (const std::string& name : batch.names)
-      member_.gossip().send_reliably(now, map::machine_at(batch.target),
+      member_.gossip().send_reliably(now, machine_at(batch.target),
                                      std::string(kStartRequest) + name, [] {});
     // The next look finds the actors that have not started.
     relocation_.finish(batch, {}, now);
@@ -248,12 +229,12 @@ void Node::continue_start() {
   if (!has_searched_ && (options_.seeds.empty() || known_.size() > 1)) {
     has_searched_ = true;
     resolver_.start({.on_state = [this](const auto& status) { on_resolver_state(status); },
-                     .use_of = [this](const auto& name) { return registry_->use_of(name); }});
+                     .use_of = [this](const auto& name) { return registry().use_of(name); }});
   }
   if (!has_searched_ || is_starting_ || (!options_.uses_etcd && !resolver_.check())) return;
   is_starting_ = true;
-  registry_->start([this](const Status& started) {
-    options_.log(started ? "has started" : "cannot start: " + started.error().message());
+  registry().start([this](const Status& started) {
+    log(started ? "has started" : "cannot start: " + started.error().message());
     has_started_ = started.has_value();
     is_starting_ = false;
   });
@@ -269,8 +250,8 @@ void Node::run_timers(TimePoint now) {
         .mapped()
         .done(goakt::fail(goakt::ErrorCode::request_timeout));
   if (now >= next_registry_tick_) {
-    next_registry_tick_ = now + registry_->tick_interval();
-    registry_->tick();
+    next_registry_tick_ = now + registry().tick_interval();
+    registry().tick();
   }
   if (!has_started_) continue_start();
   look();
@@ -316,6 +297,16 @@ void Node::advance(TimePoint now) {
   run_timers(now);
   member_.advance(now);
   run_posted();
+}
+
+void Node::run(TimePoint now, const std::function<void()>& task) {
+  run_timers(now);
+  task();
+  run_posted();
+}
+
+void Node::log(const std::string& text) {
+  workload_.log(std::to_string(id_) + " " + text);
 }
 
 }  // namespace sim::failover

@@ -6,6 +6,8 @@
 #include "goakt/cluster/core/split_brain_resolver.h"
 #include "goakt/cluster/map_store.h"
 #include "tests/simulation/map/node.h"
+#include "tests/simulation/moves/runtime.h"
+#include "tests/simulation/moves/workload.h"
 #include "tests/simulation/names/store.h"
 
 #include <cstdint>
@@ -25,20 +27,7 @@ namespace cluster = goakt::cluster;
 // The machine of etcd. All others run nodes.
 inline constexpr MachineId kEtcd = 0;
 
-// The name of an actor says what it is.
-inline bool is_singleton(std::string_view name) {
-  return name.starts_with("singleton");
-}
-
-inline bool needs_role(std::string_view name) {
-  return name.ends_with("-with-role");
-}
-
-inline bool has_role(MachineId id) {
-  return id % 2 == 0;
-}
-
-// A node with the real cores of gossip, the map, the split-brain resolver, the registry and
+// A node with the real cores of gossip, the map, the split-brain resolver, the registry, moves and
 // relocation. It connects them as node::ActorNames and cluster::Relocator do.
 class Node final : public Machine {
  public:
@@ -48,26 +37,28 @@ class Node final : public Machine {
     cluster::SplitBrainOptions split_brain = {};
     goakt::dmap::Config map = {};
     std::vector<MachineId> seeds = {};
-    std::function<void(const std::string&)> log = {};
   };
 
-  Node(World& world, MachineId id, names::Disk& disk, Options options);
+  Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options options);
   ~Node() override;
 
   void spawn(const std::string& name);
   void leave();
   void connection_lost(MachineId other);
 
-  cluster::Registry& registry() { return *registry_; }
+  moves::Runtime& runtime() { return runtime_; }
+
+  cluster::Registry& registry() { return runtime_.registry(); }
 
   cluster::SplitBrainResolver& resolver() { return resolver_; }
 
   bool has_left() const { return member_.has_left(); }
 
   // Returns true if its actors handle messages.
-  bool is_working() const { return has_started_ && !is_suspended_ && !is_split_off_; }
+  bool is_working() const { return has_started_ && !runtime_.is_paused(); }
 
-  const std::set<std::string>& actors() const { return actors_; }
+  // Returns the names of its actors, except those that start or move.
+  std::set<std::string> actors() const;
 
   std::int64_t birthdate() const { return member_.record().birthdate; }
 
@@ -84,6 +75,7 @@ class Node final : public Machine {
   std::optional<TimePoint> wakeup() const override { return member_.wakeup(); }
 
   void advance(TimePoint now) override;
+  void run(TimePoint now, const std::function<void()>& task) override;
 
  private:
   using Entries = std::vector<cluster::StoreEntry>;
@@ -115,7 +107,9 @@ class Node final : public Machine {
   void relocate(const Entries& records, const Entries& sessions);
   std::vector<std::string> present_nodes() const;
 
-  World& world_;
+  void log(const std::string& text);
+
+  moves::Workload& workload_;
   const MachineId id_;
   const Options options_;
   MachineClock clock_;
@@ -124,11 +118,10 @@ class Node final : public Machine {
   cluster::SplitBrainResolver resolver_;
   cluster::MapStore map_;
   cluster::Store& store_;
-  std::shared_ptr<cluster::Registry> registry_;
+  moves::Runtime runtime_;
   cluster::Relocation relocation_;
 
   std::map<MachineId, cluster::KnownNode> known_;
-  std::set<std::string> actors_;
   std::vector<std::function<void()>> posted_;
   std::map<std::uint64_t, MapCall> map_calls_;
   std::uint64_t last_map_call_ = 0;
@@ -138,8 +131,6 @@ class Node final : public Machine {
   bool has_searched_ = false;
   bool is_starting_ = false;
   bool has_started_ = false;
-  bool is_suspended_ = false;
-  bool is_split_off_ = false;
   bool is_looking_ = false;
   bool is_stopping_ = false;
 };

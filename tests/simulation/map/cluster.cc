@@ -19,11 +19,6 @@ constexpr Duration kGossipTime = 200s;
 // The longest time after that until everything is in its place.
 constexpr Duration kPlacementTime = 15s;
 
-Duration up_to(World& world, Duration most) {
-  return Duration(
-      static_cast<Duration::rep>(world.random().below(static_cast<std::uint64_t>(most.count()))));
-}
-
 bool is_ok(const dmap::Reply& reply) {
   return !reply.is_error();
 }
@@ -52,7 +47,7 @@ void Cluster::run() {
   const auto count = random.chance(0.05) ? 8 + random.below(20) : 2 + random.below(4);
   for (std::uint64_t i = 0; i < count; ++i) {
     start_new();
-    run_for(up_to(world, random.chance(0.5) ? 100ms : 3s));
+    run_for(world.up_to(random.chance(0.5) ? 100ms : 3s));
   }
   settle();
   for (int i = 0; i < 3; ++i) {
@@ -104,7 +99,7 @@ void Cluster::start_new() {
     for (int i = 0; i < 2 && !others.empty(); ++i) options.seeds.push_back(any(others));
     return std::make_unique<Node>(world, id, std::move(options));
   };
-  const auto offset = random.chance(0.5) ? up_to(world, 20s) : Duration();
+  const auto offset = random.chance(0.5) ? world.up_to(20s) : Duration();
   world.start(world.add(factory, offset, 0.9999 + 0.0002 * random.uniform()));
 }
 
@@ -152,7 +147,7 @@ void Cluster::run_for(Duration how_long) {
     end_left();
     use_map();
     check_requests();
-    world.run_for(up_to(world, 100ms));
+    world.run_for(world.up_to(100ms));
   }
 }
 
@@ -171,7 +166,7 @@ void Cluster::run_round(Round round) {
 
 void Cluster::change_members() {
   auto& random = world.random();
-  if (random.chance(0.3)) world.conditions.max_delay = up_to(world, 100ms) + 1ms;
+  if (random.chance(0.3)) world.conditions.max_delay = world.up_to(100ms) + 1ms;
   if (random.chance(0.3)) world.conditions.loss = 0.05;
   for (auto changes = 1 + random.below(3); changes > 0; --changes) {
     const auto members = usable();
@@ -179,7 +174,7 @@ void Cluster::change_members() {
       leave(any(members));
     else
       start_new();
-    run_for(up_to(world, random.chance(0.5) ? 1s : 10s));
+    run_for(world.up_to(random.chance(0.5) ? 1s : 10s));
   }
 }
 
@@ -192,10 +187,10 @@ void Cluster::crash_members() {
     crashed.push_back(any(members));
     crash(crashed.back());
   }
-  run_for(up_to(world, random.chance(0.5) ? 500ms : 20s));
+  run_for(world.up_to(random.chance(0.5) ? 500ms : 20s));
   for (const MachineId id : crashed)
     if (random.chance(0.6)) world.start(id);
-  run_for(up_to(world, 10s));
+  run_for(world.up_to(10s));
 }
 
 void Cluster::split() {
@@ -203,7 +198,7 @@ void Cluster::split() {
   const auto members = running();
   const MachineId id = any(members);
   if (random.chance(0.5)) {
-    const Duration time = up_to(world, 30s);
+    const Duration time = world.up_to(30s);
     log("machine " + std::to_string(id) + " is paused");
     paused_.insert(id);
     world.pause(id, time);
@@ -218,7 +213,7 @@ void Cluster::split() {
       world.cut(one, other, Cut::all);
       if (random.chance(0.7)) world.cut(other, one, Cut::all);
     }
-    run_for(up_to(world, 30s));
+    run_for(world.up_to(30s));
     world.heal();
   }
 }

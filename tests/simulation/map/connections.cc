@@ -6,14 +6,6 @@ namespace sim::map {
 
 using goakt::ErrorCode;
 
-std::string address_of(MachineId id) {
-  return "10.0.0." + std::to_string(id) + ":3320";
-}
-
-MachineId machine_at(const std::string& address) {
-  return static_cast<MachineId>(std::stoul(address.substr(sizeof "10.0.0." - 1)));
-}
-
 void Connections::call(const std::string& address, std::string request, Duration timeout,
                        Done done) {
   Call call{std::move(request), world_.local_now(self_) + timeout, std::move(done)};

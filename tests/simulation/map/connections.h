@@ -2,6 +2,7 @@
 
 #include "goakt/dmap/member.h"
 #include "goakt/dmap/peers.h"
+#include "tests/simulation/addresses.h"
 #include "tests/simulation/world.h"
 
 #include <cstddef>
@@ -18,10 +19,6 @@ namespace dmap = goakt::dmap;
 
 // The port of the map. Gossip has port 0.
 inline constexpr Port kMapPort = 1;
-
-// The address at which the map of a machine listens.
-std::string address_of(MachineId id);
-MachineId machine_at(const std::string& address);
 
 // The connections of one member of the map to others, and theirs to it. Each connection carries one
 // request at a time, as those of Olric do, so requests can overtake each other.

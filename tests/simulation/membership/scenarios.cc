@@ -27,11 +27,6 @@ MachineId any_of(World& world, const std::vector<MachineId>& ids) {
   return ids[world.random().below(ids.size())];
 }
 
-Duration up_to(World& world, Duration most) {
-  return Duration(
-      static_cast<Duration::rep>(world.random().below(static_cast<std::uint64_t>(most.count()))));
-}
-
 double seconds(Duration duration) {
   return std::chrono::duration<double>(duration).count();
 }
@@ -43,7 +38,7 @@ void crash(Cluster& cluster) {
   const auto loss = world.random().chance(0.5) ? 0.05 : 0.0;
   cluster.form(members(cluster, 5, 14));
   world.conditions.loss = loss;
-  world.run_for(up_to(world, 5s));
+  world.run_for(world.up_to(5s));
   const auto n = cluster.running().size();
   const auto start = world.now();
   const auto victims = world.random().chance(0.4) ? 1 : between(world, 2, std::min(n / 2, n - 3));
@@ -111,7 +106,7 @@ void connections_lost(Cluster& cluster) {
     case 2:
       cluster.crash(subject);
       cluster.start(subject, {any_of(world, others)});
-      world.run_for(up_to(world, 1s));
+      world.run_for(world.up_to(1s));
       break;
     default:
       break;
@@ -187,7 +182,7 @@ void short_partition(Cluster& cluster) {
   const std::vector<MachineId> others(ids.begin() + half, ids.end());
   cluster.cut(some, others, Cut::all);
   if (world.random().chance(0.7)) cluster.cut(others, some, Cut::all);
-  world.run_for(up_to(world, cluster.shortest_suspicion(ids.size())));
+  world.run_for(world.up_to(cluster.shortest_suspicion(ids.size())));
   world.heal();
   cluster.settle(cluster.longest_suspicion(ids.size()) + 2 * cluster.full_exchange());
 }
@@ -226,7 +221,7 @@ void long_partition(Cluster& cluster) {
   if (world.random().chance(0.3))
     for (const auto seed : cluster.seeds)
       if (cluster.is_up(seed)) cluster.crash(seed);
-  world.run_for(up_to(world, 60s));
+  world.run_for(world.up_to(60s));
   world.heal();
   cluster.settle(reunion(cluster) + cluster.quiet());
 }
@@ -237,7 +232,7 @@ void late_seed(Cluster& cluster) {
   const auto count = members(cluster, 3, 10);
   cluster.seeds = {static_cast<MachineId>(count)};
   cluster.form(count);
-  world.run_for(up_to(world, 120s));
+  world.run_for(world.up_to(120s));
   cluster.start(cluster.add(), {});
   cluster.settle(reunion(cluster));
 }
@@ -332,7 +327,7 @@ void invalid_data(Cluster& cluster) {
       throw Violation("invalid_data", "an invalid packet has changed the state");
     if (drops(memberlist) == dropped)
       throw Violation("invalid_data", "an invalid packet was not counted");
-    world.run_for(up_to(world, 100ms));
+    world.run_for(world.up_to(100ms));
   }
   world.run_for(3 * cluster.config.tcp_timeout);
   cluster.check_agreement();
@@ -397,7 +392,7 @@ void operations(Cluster& cluster) {
       world.run_for(2s);
       if (world.random().chance(0.7)) cluster.crash(id);
     }
-    world.run_for(up_to(world, 10s));
+    world.run_for(world.up_to(10s));
   }
   cluster.settle();
 }
@@ -409,7 +404,7 @@ void chaos(Cluster& cluster) {
   cluster.form(members(cluster, 4, 12), true);
   world.conditions.loss = 0.2 * world.random().uniform();
   world.conditions.duplication = 0.1;
-  world.conditions.max_delay = 1ms + up_to(world, 60ms);
+  world.conditions.max_delay = 1ms + world.up_to(60ms);
   for (int i = 0; i < 12; ++i) {
     const auto id = static_cast<MachineId>(world.random().below(world.size()));
     switch (world.random().below(6)) {
@@ -420,7 +415,7 @@ void chaos(Cluster& cluster) {
         if (!cluster.is_up(id)) cluster.start(id, {any_of(world, cluster.running())});
         break;
       case 2:
-        if (cluster.is_up(id)) cluster.pause(id, up_to(world, 20s));
+        if (cluster.is_up(id)) cluster.pause(id, world.up_to(20s));
         break;
       case 3:
       case 4: {
@@ -437,7 +432,7 @@ void chaos(Cluster& cluster) {
         world.heal();
         break;
     }
-    world.run_for(up_to(world, 15s));
+    world.run_for(world.up_to(15s));
   }
 
   world.heal();
@@ -483,7 +478,7 @@ void storm(std::uint64_t seed, std::size_t members) {
   for (std::size_t i = 0; i < members; ++i) cluster.add();
   cluster.start(0, {});
   for (MachineId id = 1; id < members; ++id)
-    world.after(up_to(world, 1s), [&cluster, id] { cluster.start(id, {0}); });
+    world.after(world.up_to(1s), [&cluster, id] { cluster.start(id, {0}); });
 
   const auto known = [&](std::size_t of) {
     std::size_t full = 0;

@@ -6,7 +6,7 @@ goakt_simulation(moves LINK gossip cluster/core base ARGS --sweep 60)
 
 goakt_planted_fault(late-request-accepted cluster/core/registry.cc 1
   "reject(claim, outdated_move())" "write(claim, written->entry.version)")
-goakt_planted_fault(record-not-given-back cluster/core/registry_moves.cc 285
+goakt_planted_fault(record-not-given-back cluster/core/registry_moves.cc 302
   "found->second.previous" "std::string()")
 goakt_planted_fault(resumed-without-the-name cluster/core/uncertain_move.cc 1
   "taken.has_value()" "true")

@@ -16,6 +16,7 @@ int main(int argc, char** argv) {
       cluster.run();
       return cluster.world.digest();
     } catch (const sim::Violation& violation) {
+      cluster.workload.print_history(std::cout);
       std::cout << "--seed " << seed << ": invariant \"" << violation.invariant
                 << "\" is violated: " << violation.what() << std::endl;
       return std::nullopt;

@@ -23,11 +23,6 @@ constexpr Duration kRecovery = 30s;
 constexpr Duration kCacheAge = 5s;
 constexpr Duration kReport = 500ms;
 
-Duration up_to(World& world, Duration most) {
-  return Duration(
-      static_cast<Duration::rep>(world.random().below(static_cast<std::uint64_t>(most.count()))));
-}
-
 }  // namespace
 
 Cluster::Cluster(std::uint64_t seed, bool has_relocation)
@@ -88,7 +83,7 @@ void Cluster::run_for(Duration how_long, Mode mode) {
     relocate(mode);
     check_records();
     if (mode == Mode::faults && world.random().chance(0.02)) cause_fault();
-    world.run_for(up_to(world, 200ms));
+    world.run_for(world.up_to(200ms));
   }
 }
 
@@ -119,12 +114,12 @@ void Cluster::cause_fault() {
     case 0:  // The machine fails, and may start again.
       if (world.is_up(id)) world.crash(id);
       if (random.chance(0.7))
-        world.after(up_to(world, 20s), [this, id] {
+        world.after(world.up_to(20s), [this, id] {
           if (!world.is_up(id)) start(id);
         });
       break;
     case 1:
-      pause(id, up_to(world, 20s));
+      pause(id, world.up_to(20s));
       break;
     case 2:
     case 3: {  // A partition in one or both directions.
@@ -143,7 +138,7 @@ void Cluster::cause_fault() {
       disk_.slow = random.chance(0.8) ? 0.4 : 0;
       break;
     case 6:
-      world.conditions.max_delay = 1ms + up_to(world, 300ms);
+      world.conditions.max_delay = 1ms + world.up_to(300ms);
       world.conditions.loss = 0.2 * random.uniform();
       break;
     case 7:
@@ -165,7 +160,7 @@ void Cluster::lose_data() {
     gone_.emplace(record.address.incarnation(), world.now());
   records_.clear();
   sessions_.clear();
-  world.after(up_to(world, 10s), [this] {
+  world.after(world.up_to(10s), [this] {
     if (!world.is_up(kStore)) start(kStore);
   });
 }
@@ -197,7 +192,7 @@ void Cluster::relocate(Mode mode) {
   world.call(leader, [&](TimePoint) {
     node(leader).relocate([this, is_calm](MachineId target, const std::string& name) {
       if (!is_calm && world.random().chance(0.1)) return;
-      world.after(up_to(world, is_calm ? 100ms : 5s), [this, target, name] {
+      world.after(world.up_to(is_calm ? 100ms : 5s), [this, target, name] {
         if (!world.is_up(target) || is_asleep_[target]) return;
         world.call(target, [&](TimePoint) { node(target).spawn(name); });
       });

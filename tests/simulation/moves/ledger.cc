@@ -1,0 +1,105 @@
+#include "tests/simulation/moves/ledger.h"
+
+#include "tests/simulation/moves/actor_names.h"
+
+namespace sim::moves {
+
+// -- Actors
+
+Ledger::Life Ledger::on_spawn(const std::string& name) {
+  lives_.push_back({name});
+  // The store may have lost the record of an earlier actor. Only one of the two will remain.
+  if (may_double)
+    for (History& life : lives_) life.is_excused = life.is_excused || life.name == name;
+  return lives_.size() - 1;
+}
+
+void Ledger::on_move(Life life, MachineId source, MachineId target) {
+  lives_[life].forwarders.insert({source, target});
+  lives_[life].target = target;
+}
+
+void Ledger::on_return(Life life, std::uint64_t count) {
+  History& history = lives_[life];
+  if (count == history.count) return history.target.reset();
+  history.violation = Violation("state travels", history.name + " returns to an outdated state");
+  history.is_excused = history.is_excused || may_double;
+  history.count = count;
+}
+
+void Ledger::on_name_lost(Life life) {
+  if (may_double && !is_singleton(lives_[life].name)) lives_[life].is_excused = true;
+}
+
+// -- Messages
+
+Ledger::Message Ledger::on_send(const std::string& name, MachineId node) {
+  open_[++last_message_] = {name, node};
+  return last_message_;
+}
+
+void Ledger::on_transmit(Message message, MachineId to) {
+  open_.at(message).node = to;
+}
+
+void Ledger::on_accept(Message message, Life life) {
+  if (auto& accepted_by = open_.at(message).accepted_by; !accepted_by) accepted_by = life;
+}
+
+void Ledger::on_handle(Message message, Life life, std::uint64_t count) {
+  History& history = lives_[life];
+  if (open_.erase(message) == 0) report("no message lost", history.name + " has got one twice");
+  if (count != history.count && !(may_double && !is_singleton(history.name)))
+    report("state travels", history.name + " continues with an outdated state");
+  history.count = count + 1;
+}
+
+void Ledger::on_refuse(Message message) {
+  const OpenMessage refused = open_.extract(message).mapped();
+  const std::string what = "a message to " + refused.name + " was refused on node " +
+                           std::to_string(refused.node) + " at " + world_.time_text();
+  if (must_accept) report("no message lost", what);
+  if (!refused.accepted_by) return;
+  History& life = lives_[*refused.accepted_by];
+  if (!life.ended_forwarders.contains(refused.node))
+    life.violation = Violation("no message lost", what);
+}
+
+// -- Nodes
+
+void Ledger::on_failure(MachineId node) {
+  for (History& life : lives_)
+    if (life.target == node) life.is_excused = true;
+}
+
+void Ledger::on_exit(MachineId node) {
+  for (History& life : lives_)
+    if (life.forwarders.contains(node)) life.ended_forwarders.insert(node);
+  std::erase_if(open_, [&](const auto& message) { return message.second.node == node; });
+}
+
+// -- Invariants
+
+std::string Ledger::open_message() const {
+  return open_.empty() ? ""
+                       : open_.begin()->second.name + " on node " +
+                             std::to_string(open_.begin()->second.node);
+}
+
+void Ledger::check(const std::set<Life>& running) {
+  for (Life life = 0; life < lives_.size(); ++life) {
+    History& history = lives_[life];
+    if (!history.is_excused && history.violation) throw *history.violation;
+    if (!history.is_excused && !running.contains(life))
+      throw Violation("state travels", history.name + " has lost its state");
+    if (!running.contains(life)) continue;
+    history.is_excused = false;
+    history.violation.reset();
+  }
+}
+
+void Ledger::report(const std::string& invariant, const std::string& what) {
+  world_.after({}, [=] { throw Violation(invariant, what); });
+}
+
+}  // namespace sim::moves

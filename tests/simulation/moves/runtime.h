@@ -1,0 +1,131 @@
+#pragma once
+
+#include "goakt/cluster/core/move_progress.h"
+#include "goakt/cluster/core/registry.h"
+#include "tests/simulation/moves/ledger.h"
+#include "tests/simulation/world.h"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace sim::moves {
+
+class Workload;
+
+// The actors of one node, which count their messages and can move. The registry, the settling of
+// uncertain moves, the plans and their course are those of goaktd. Mailboxes and forwarding are a
+// model of the runtime and of cluster::ActorMover, whose own code is tested in tests/unit/cluster.
+// The model has no flushes, and does not keep the order of messages.
+class Runtime {
+ public:
+  enum class Phase : std::uint8_t { starting, running, moving };
+
+  struct Actor {
+    Phase phase = Phase::starting;
+    // Not set until a spawn has got its name.
+    std::optional<Ledger::Life> life = {};
+    std::uint64_t count = 0;  // its state
+    std::vector<Ledger::Message> mailbox = {};
+    // It stops instead of running on this node.
+    bool must_stop = false;
+  };
+
+  using Planner = std::function<goakt::cluster::MovePlan(const goakt::cluster::MoveProgress&)>;
+
+  // Creates the registry, and sets the callbacks of its options.
+  Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store, goakt::Clock& clock,
+          goakt::cluster::RegistryOptions options);
+  // Call it before the store is closed.
+  void close();
+
+  goakt::cluster::Registry& registry() { return *registry_; }
+
+  // Starts an actor without state, if the name is free.
+  void spawn(const std::string& name);
+  void tell(const std::string& name);
+  // Runs a drain, a rebalance or a move, unless one is running.
+  void operate(Planner planner);
+
+  // As node::obey_resolver does.
+  void set_split_off(bool is_split_off);
+  void give_up_actors();
+
+  // Refuses further actors.
+  void cordon() { is_cordoned_ = true; }
+
+  // Stops the actors because the node leaves. Requires is_idle().
+  void hand_over_actors();
+
+  const std::map<std::string, Actor>& actors() const { return actors_; }
+
+  bool runs(const std::string& name) const;
+
+  bool is_paused() const { return is_suspended_ || is_split_off_; }
+
+  bool is_cordoned() const { return is_cordoned_; }
+
+  // Returns true if there is no operation, and no actor starts or moves.
+  bool is_idle() const;
+
+ private:
+  using Done = std::function<void(bool)>;
+  using MovingName = goakt::cluster::MovingName;
+
+  // Where an actor has gone whose messages this node forwards.
+  struct Forwarder {
+    Ledger::Life life = 0;
+    MachineId to = 0;
+    // `to` is the source of a move to this node that has failed.
+    bool is_source = false;
+  };
+
+  goakt::cluster::RegistryOptions with_callbacks(goakt::cluster::RegistryOptions options);
+  goakt::cluster::ActorRecord new_record(const std::string& name);
+  void report_failure();
+  void run(const std::string& name);
+  void stop(const std::string& name);
+  // Removes the actor, and refuses the messages in its mailbox.
+  void discard(const std::string& name);
+
+  void route(const std::string& name, Ledger::Message message);
+  void receive(const std::string& name, Ledger::Message message);
+  void handle_mailbox(const std::string& name);
+  void handle_mailboxes();
+
+  void continue_operation();
+  void move(const std::string& name, MachineId target, const Done& done);
+  void take_over(const std::string& name, const MovingName& moving, const Actor& snapshot,
+                 const Done& done);
+  void abandon_arrival(const std::string& name, const MovingName& moving);
+  void settle(const std::string& name, const MovingName& moving, const Done& done);
+  void finish_move(const std::string& name, MachineId target);
+  void announce(const std::string& name);
+
+  void after(Duration delay, std::function<void()> task);
+  void send(MachineId to, std::function<void(Runtime&)> task);
+  // A request that may be handled late and whose response may be lost. False after the timeout.
+  void call(MachineId to, Duration timeout, std::function<void(Runtime&, Done)> handler, Done done);
+  void log(const std::string& text);
+
+  Workload& workload_;
+  World& world_;
+  Ledger& ledger_;
+  const MachineId id_;
+  std::shared_ptr<goakt::cluster::Registry> registry_;
+  bool is_suspended_ = false;
+  bool is_split_off_ = false;
+  bool is_cordoned_ = false;
+  bool is_closed_ = false;
+  std::map<std::string, Actor> actors_;
+  std::map<std::string, Forwarder> forwarders_;
+  std::optional<goakt::cluster::MoveProgress> progress_;
+  Planner planner_;
+};
+
+}  // namespace sim::moves
