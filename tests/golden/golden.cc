@@ -60,6 +60,13 @@ std::string name_of(const Json& vector) {
   return description.empty() ? name : name + " (" + description + ")";
 }
 
+bool has_vectors(const std::filesystem::path& folder) {
+  std::error_code missing;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, missing))
+    if (entry.path().extension() == ".jsonl") return true;
+  return false;
+}
+
 }  // namespace
 
 bool is_own_copy() {
@@ -68,7 +75,7 @@ bool is_own_copy() {
 
 std::vector<Json> load(const std::string& protocol, const std::string& file) {
   const auto folder = root() / protocol;
-  if (!is_own_copy() && !std::filesystem::exists(folder)) {
+  if (!is_own_copy() && !has_vectors(folder)) {
     std::cout << "golden " << protocol << ": absent from the named folder, skipped" << std::endl;
     std::_Exit(77);
   }
