@@ -16,10 +16,10 @@ from run import Node, contains, equal, eventually, free_ports
 class GoMember(Peer):
     """A member that runs GoAkt. The methods are about actors that it finds by name in the cluster."""
 
-    def __init__(self, seed, gossip):
+    def __init__(self, seed, gossip, *flags):
         self.seed = seed
         remoting, peers = free_ports(2)
-        super().__init__("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}")
+        super().__init__("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}", *flags)
 
     def asks(self, command, name, text="", event="done"):
         return self.does(command, "cluster:0", name, *([text] if text else []), event=event)

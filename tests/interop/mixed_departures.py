@@ -10,6 +10,7 @@ import contextlib
 import functools
 import itertools
 import json
+import os
 import pathlib
 import signal
 import subprocess
@@ -21,6 +22,7 @@ from run import Failed, Node, contains, equal, eventually, free_ports
 
 # GoAkt can hold back the departure of a member for 30 seconds, and goaktd leaves a Go leader another minute.
 RELOCATION = 120
+SYNC_INTERVAL = os.environ.get("GOAKT_SYNC_INTERVAL", "15s")
 
 
 class Go(GoMember):
@@ -28,7 +30,8 @@ class Go(GoMember):
 
     def __init__(self, _, seed, gossip):
         self.heard = []
-        super().__init__(seed, gossip)
+        # With the default of a minute, GoAkt sometimes gives up when its leader is killed (docs/interop.md).
+        super().__init__(seed, gossip, "-sync-interval", SYNC_INTERVAL)
 
     def read(self):
         for event in map(json.loads, self.process.stdout):

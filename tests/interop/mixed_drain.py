@@ -18,11 +18,13 @@ from run import Failed, Node, contains, equal, eventually, free_ports
 
 def ask_during(work, go, names):
     """The Go node asks the actors by name while work() runs. Returns the errors, and the longest time between two replies."""
-    errors, longest = [], 0
+    errors, longest, ended = [], 0, []
     replied = dict.fromkeys(names, time.monotonic())
     with concurrent.futures.ThreadPoolExecutor() as pool:
         working = pool.submit(work)
-        while not working.done():
+        working.add_done_callback(lambda _: ended.append(time.monotonic()))
+        # An actor may still be unavailable when the work has ended.
+        while not ended or (min(replied.values()) < ended[0] and time.monotonic() < ended[0] + daemon.DEADLINE):
             for name in names:
                 try:
                     go.asks("ask", name, "hi", event="answer")

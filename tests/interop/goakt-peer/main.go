@@ -289,6 +289,9 @@ func (r recorder) DiscoverPeers() ([]string, error) {
 	return peers, err
 }
 
+var syncInterval = flag.Duration("sync-interval", actor.DefaultClusterStateSyncInterval,
+	"how often the leader sends the routing table of the distributed map")
+
 // Parses GOSSIP-PORT,PEERS-PORT,PLACE,... with the URL of etcd, Consul, NATS or Kubernetes, or the addresses of other members.
 func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
@@ -296,7 +299,7 @@ func clusterOf(system, text string) actor.Option {
 	peers, _ := strconv.Atoi(words[1])
 	return actor.WithCluster(newClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}).
 		// GoAkt panics at its start if a busy machine exceeds the default of one second.
-		WithReadTimeout(patience / 3).
+		WithReadTimeout(patience / 3).WithClusterStateSyncInterval(*syncInterval).
 		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(recorder{providerOf(system, gossip, words[2:])}))
 }
 
