@@ -5,6 +5,9 @@
 #include <doctest/doctest.h>
 
 #include <atomic>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -53,6 +56,26 @@ TEST_CASE("the default list ends with the loopback port and names only sockets t
   const Endpoints list = default_endpoints();
   REQUIRE(!list.addresses.empty());
   CHECK(list.addresses.back().to_string() == "http://127.0.0.1:4258");
+}
+
+TEST_CASE("the socket of another user is used if only root can have created its directory" *
+          doctest::skip(::geteuid() != 0)) {
+  std::string run = "/tmp/goakt-run-XXXXXX";
+  REQUIRE(::mkdtemp(run.data()) != nullptr);
+  const std::string socket = run + "/goaktd/admin.sock";
+  std::filesystem::create_directory(run + "/goaktd");
+  std::ofstream(socket).flush();
+  REQUIRE(::chown((run + "/goaktd").c_str(), 12345, 12345) == 0);
+  ::setenv("XDG_RUNTIME_DIR", run.c_str(), 1);
+
+  CHECK(default_endpoints().addresses.front().unix_path == socket);
+  REQUIRE(::chmod(run.c_str(), 01777) == 0);
+  const Endpoints in_public = default_endpoints();
+  CHECK(in_public.addresses.front().unix_path != socket);
+  CHECK(in_public.warnings.size() == 1);
+
+  ::unsetenv("XDG_RUNTIME_DIR");
+  std::filesystem::remove_all(run);
 }
 
 TEST_CASE("an unreachable endpoint is skipped, and the first one that responds stays in use") {

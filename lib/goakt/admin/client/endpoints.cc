@@ -11,15 +11,24 @@ namespace goakt::admin {
 
 namespace {
 
+bool is_writable_by_root_only(const std::filesystem::path& directory) {
+  struct stat info {};
+
+  return ::stat(directory.c_str(), &info) == 0 && info.st_uid == 0 &&
+         (info.st_mode & (S_IWGRP | S_IWOTH)) == 0;
+}
+
 // Returns the reason why the socket must not be used, or nothing if it is safe.
 std::optional<std::string> distrust(const std::string& socket) {
-  const std::string directory = std::filesystem::path(socket).parent_path();
+  const std::filesystem::path directory = std::filesystem::path(socket).parent_path();
 
   struct stat info {};
 
   if (::lstat(directory.c_str(), &info) != 0) return "its directory cannot be read";
   if (!S_ISDIR(info.st_mode)) return "its directory is a link or not a directory";
-  if (info.st_uid != ::geteuid() && info.st_uid != 0)
+  // Root gives /run/goaktd to the user of the service.
+  if (info.st_uid != ::geteuid() && info.st_uid != 0 &&
+      !is_writable_by_root_only(directory.parent_path()))
     return "its directory belongs to another user";
   return std::nullopt;
 }
