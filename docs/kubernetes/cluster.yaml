@@ -124,6 +124,7 @@ spec:
           startupProbe:
             exec: {command: [goaktctl, health, --startup]}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 60
           livenessProbe:
             exec: {command: [goaktctl, health, --live]}

@@ -53,6 +53,7 @@ spec:
           startupProbe:
             exec: {command: [goaktctl, health, --startup]}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 30
           livenessProbe:
             exec: {command: [goaktctl, health, --live]}

@@ -280,10 +280,7 @@ void Runtime::take_over(const std::string& name, const MovingName& moving, const
     if (is_closed_) return;
     if (taken) return after(workload_.has_trouble() ? world_.up_to(8s) : 0s, finish_start);
     log("cannot take over " + name + ": " + taken.error().message());
-    if (taken.error().is(goakt::ErrorCode::actor_already_exists))
-      discard(name);
-    else
-      abandon_arrival(name, moving);
+    abandon_arrival(name, moving);
     done(false);
   });
 }

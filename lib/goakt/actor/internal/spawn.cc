@@ -298,9 +298,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   const CellExtension* const extension = extension_or_null(*cell);
   const auto arrival = extension != nullptr ? extension->arrival : nullptr;
   if (Status in_cluster = await_claim(system, reserved); !in_cluster) {
-    // If the claim was refused, no other node has seen the name here.
-    const bool is_refused = in_cluster.error().is(ErrorCode::actor_already_exists);
-    abandon_cell(*cell, is_refused ? nullptr : arrival.get());
+    abandon_cell(*cell, arrival.get());
     return unexpected(std::move(in_cluster).error());
   }
   const auto discard = [&](Error error) {
