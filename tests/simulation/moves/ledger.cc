@@ -2,6 +2,8 @@
 
 #include "tests/simulation/moves/actor_names.h"
 
+#include <utility>
+
 namespace sim::moves {
 
 // -- Actors
@@ -22,7 +24,7 @@ void Ledger::on_move(Life life, MachineId source, MachineId target) {
 void Ledger::on_return(Life life, std::uint64_t count) {
   History& history = lives_[life];
   if (count == history.count) return history.target.reset();
-  history.violation = Violation("state travels", history.name + " returns to an outdated state");
+  history.was_outdated = true;
   history.is_excused = history.is_excused || may_double;
   history.count = count;
 }
@@ -59,10 +61,8 @@ void Ledger::on_refuse(Message message) {
   const std::string what = "a message to " + refused.name + " was refused on node " +
                            std::to_string(refused.node) + " at " + world_.time_text();
   if (must_accept) report("no message lost", what);
-  if (!refused.accepted_by) return;
-  History& life = lives_[*refused.accepted_by];
-  if (!life.ended_forwarders.contains(refused.node))
-    life.violation = Violation("no message lost", what);
+  if (refused.accepted_by && !lives_[*refused.accepted_by].ended_forwarders.contains(refused.node))
+    losses_.emplace(refused.name, what);
 }
 
 // -- Nodes
@@ -87,14 +87,14 @@ std::string Ledger::open_message() const {
 }
 
 void Ledger::check(const std::set<Life>& running) {
+  for (const auto& [name, what] : std::exchange(losses_, {}))
+    if (!ended_.contains(name)) throw Violation("no message lost", what);
+  ended_.clear();
   for (Life life = 0; life < lives_.size(); ++life) {
     History& history = lives_[life];
-    if (!history.is_excused && history.violation) throw *history.violation;
-    if (!history.is_excused && !running.contains(life))
-      throw Violation("state travels", history.name + " has lost its state");
-    if (!running.contains(life)) continue;
-    history.is_excused = false;
-    history.violation.reset();
+    if (!history.is_excused && (history.was_outdated || !running.contains(life)))
+      throw Violation("state travels", history.name + " has lost its state, or a part of it");
+    if (running.contains(life)) history.is_excused = history.was_outdated = false;
   }
 }
 

@@ -19,9 +19,11 @@ namespace sim::moves {
 //   no message lost    Each message that an actor or its forwarder has accepted is handled once.
 //
 // The exceptions are those of docs/actors/moving.md:
-// - An actor may lose state and messages if its node or the target of its move fails: the process
-//   ends, loses its session, or is on the losing side of a split. A pause is no such failure.
-// - So it may while the distributed map loses records (`may_double`).
+// - An actor may lose its state if its node or the target of its move fails: the process ends,
+//   loses its session, or is on the losing side of a split. A pause is no such failure. So it may
+//   while the distributed map loses records (`may_double`).
+// - Messages may be lost if the actor itself ends, with its process or because its node stops it.
+//   The failure of a target on which it has not started is no such case.
 // - Messages are lost with the process that has them or to which they are sent. This includes the
 //   forwarder on a former node of the actor.
 // An exception applies until the next check(). Connections do not break here; a cut delays them.
@@ -48,6 +50,9 @@ class Ledger {
 
   // A node has failed on which the actor starts, runs or waits for its move.
   void excuse(Life life) { lives_[life].is_excused = true; }
+
+  // An actor has ended that has run, or has waited for its move.
+  void on_end(const std::string& name) { ended_.insert(name); }
 
   // -- Messages
   Message on_send(const std::string& name, MachineId node);
@@ -76,9 +81,9 @@ class Ledger {
     // The nodes that may forward its messages, and those of them that have ended since.
     std::set<MachineId> forwarders = {};
     std::set<MachineId> ended_forwarders = {};
-    // An exception applies. That may become known after its effects.
+    // It may lose its state. That may become known after its effects.
     bool is_excused = false;
-    std::optional<Violation> violation = {};
+    bool was_outdated = false;
   };
 
   struct OpenMessage {
@@ -94,6 +99,9 @@ class Ledger {
   std::vector<History> lives_;
   std::map<Message, OpenMessage> open_;
   Message last_message_ = 0;
+  // Since the last check(): the names whose actors have ended, and those that have lost a message.
+  std::set<std::string> ended_;
+  std::map<std::string, std::string> losses_;
 };
 
 }  // namespace sim::moves

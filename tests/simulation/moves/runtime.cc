@@ -40,6 +40,8 @@ void Runtime::close() {
   registry_->close();
   workload_.runtimes.erase(id_);
   report_failure();
+  for (const auto& [name, actor] : actors_)
+    if (actor.phase != Phase::starting) ledger_.on_end(name);
   ledger_.on_exit(id_);
 }
 
@@ -113,6 +115,7 @@ void Runtime::stop(const std::string& name) {
 
 void Runtime::discard(const std::string& name) {
   const auto actor = actors_.extract(name);
+  if (actor.mapped().phase != Phase::starting) ledger_.on_end(name);
   for (const Ledger::Message message : actor.mapped().mailbox) ledger_.on_refuse(message);
 }
 
