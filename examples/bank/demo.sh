@@ -22,9 +22,10 @@ say() { printf '\n\033[1m== %s\033[0m\n' "$*"; }
 show() { printf '$ goaktctl %s\n' "$*"; ctl "$@"; }
 die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
 
+# The default ports of remoting are among those that the kernel gives to outgoing connections, so they may be in use.
 start() {
   TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --shutdown.drain=false --admin.socket="$work/$1.sock" \
-    --plugins.load="$build/plugins/bank.so" --log.level=warn >>"$work/node-$1.log" 2>&1 &
+    --remoting.port=$((5052 + 100 * $1)) --plugins.load="$build/plugins/bank.so" --log.level=warn >>"$work/node-$1.log" 2>&1 &
   nodes[$1]=$!
 }
 
@@ -72,7 +73,7 @@ look() {
     -o jq='.message | "\(.transfers // 0) \(.balances) \(.onTheWay // 0)"')
   [ $((balances + on_the_way)) -eq $money ] || die "the accounts have $((balances + on_the_way)) instead of $money"
   read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): .actors}] | add
-    | "\(."50152" // "-") \(."50252" // "-") \(."50352" // "-")"')
+    | "\(."5152" // "-") \(."5252" // "-") \(."5352" // "-")"')
   running=$((${actors[0]/-/0} + ${actors[1]/-/0} + ${actors[2]/-/0}))
 }
 row() {
