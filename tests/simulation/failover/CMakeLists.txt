@@ -30,6 +30,8 @@ goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
   "able.front()" "able.back()")
 goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
+goakt_planted_fault(only-versions-compared cluster/core/registry_recovery.cc 317
+  "(*entry)->value == state.value" "true")
 goakt_planted_fault(failed-move-removes-record cluster/core/registry.cc 29
   "claim.mode == ClaimMode::claim" "true" --moves)
 goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 354

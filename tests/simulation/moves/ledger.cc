@@ -16,6 +16,11 @@ Ledger::Life Ledger::on_spawn(const std::string& name) {
   return lives_.size() - 1;
 }
 
+void Ledger::on_failed_spawn(const std::string& name, MachineId node) {
+  for (History& life : lives_)
+    if (life.name == name && life.is_excused) life.refusing_nodes.insert(node);
+}
+
 void Ledger::on_move(Life life, MachineId source, MachineId target) {
   lives_[life].forwarders.insert({source, target});
   lives_[life].target = target;
@@ -61,7 +66,7 @@ void Ledger::on_refuse(Message message) {
   const std::string what = "a message to " + refused.name + " was refused on node " +
                            std::to_string(refused.node) + " at " + world_.time_text();
   if (must_accept) report("no message lost", what);
-  if (refused.accepted_by && !lives_[*refused.accepted_by].ended_forwarders.contains(refused.node))
+  if (refused.accepted_by && !lives_[*refused.accepted_by].refusing_nodes.contains(refused.node))
     losses_.emplace(refused.name, what);
 }
 
@@ -74,7 +79,7 @@ void Ledger::on_failure(MachineId node) {
 
 void Ledger::on_exit(MachineId node) {
   for (History& life : lives_)
-    if (life.forwarders.contains(node)) life.ended_forwarders.insert(node);
+    if (life.forwarders.contains(node)) life.refusing_nodes.insert(node);
   std::erase_if(open_, [&](const auto& message) { return message.second.node == node; });
 }
 

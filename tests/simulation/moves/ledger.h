@@ -25,7 +25,7 @@ namespace sim::moves {
 // - Messages may be lost if the actor itself ends, with its process or because its node stops it.
 //   The failure of a target on which it has not started is no such case.
 // - Messages are lost with the process that has them or to which they are sent. This includes the
-//   forwarder on a former node of the actor.
+//   forwarder on a former node of the actor, and a node that fails to relocate it.
 // An exception applies until the next check(). Connections do not break here; a cut delays them.
 class Ledger {
  public:
@@ -42,6 +42,8 @@ class Ledger {
 
   // -- Actors. `count` is the state: the number of messages that the actor has handled.
   Life on_spawn(const std::string& name);
+  // The record may have been written, so that other nodes send to this one.
+  void on_failed_spawn(const std::string& name, MachineId node);
   void on_move(Life life, MachineId source, MachineId target);
   // The move has failed, and the actor continues on its source.
   void on_return(Life life, std::uint64_t count);
@@ -78,9 +80,9 @@ class Ledger {
     // Of its latest move, unless that has failed.
     std::optional<MachineId> target = {};
     std::uint64_t count = 0;
-    // The nodes that may forward its messages, and those of them that have ended since.
+    // The nodes that may forward its messages, and those that may have to refuse them.
     std::set<MachineId> forwarders = {};
-    std::set<MachineId> ended_forwarders = {};
+    std::set<MachineId> refusing_nodes = {};
     // It may lose its state. That may become known after its effects.
     bool is_excused = false;
     bool was_outdated = false;

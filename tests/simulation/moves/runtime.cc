@@ -88,6 +88,8 @@ void Runtime::spawn(const std::string& name) {
   if (is_cordoned_ || !actors_.try_emplace(name).second) return;
   registry_->claim(new_record(name), [this, name](const Status& claimed) {
     if (is_closed_) return;
+    if (!claimed && !claimed.error().is(goakt::ErrorCode::actor_already_exists))
+      ledger_.on_failed_spawn(name, id_);
     if (!claimed) return discard(name);
     log("starts " + name);
     actors_.at(name).life = ledger_.on_spawn(name);

@@ -287,9 +287,11 @@ void Registry::on_record_read(const std::string& name, Version version,
   const auto found = names_.find(name);
   // Later results count if the name has changed since.
   if (!entry || !is_active_ || found == names_.end() || found->second.phase != Phase::held ||
-      found->second.version != version || (*entry && (*entry)->version == version))
+      found->second.version != version)
     return;
   Name& state = found->second;
+  // If clocks differ, both sides of a split can give the same version to different records.
+  if (*entry && (*entry)->version == version && (*entry)->value == state.value) return;
   state.phase = Phase::confirming;
   ++unconfirmed_;
   const auto other = *entry ? ActorRecord::decode((*entry)->value) : std::nullopt;
