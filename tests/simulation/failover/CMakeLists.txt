@@ -34,6 +34,8 @@ goakt_planted_fault(only-versions-compared cluster/core/registry_recovery.cc 317
   "(*entry)->value == state.value" "true")
 goakt_planted_fault(failed-move-removes-record cluster/core/registry.cc 29
   "claim.mode == ClaimMode::claim" "true" --moves)
+goakt_planted_fault(outdated-record-blocks cluster/core/registry_moves.cc 102019
+  "clock_.now() - obstacle.since >= kPatience" "false" --moves)
 goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 354
   "ended_.clear()" "void()" --moves)
 goakt_planted_fault(moving-singleton-not-admitted cluster/core/registry_admission.cc 105

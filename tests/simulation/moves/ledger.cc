@@ -18,7 +18,7 @@ Ledger::Life Ledger::on_spawn(const std::string& name) {
 
 void Ledger::on_failed_spawn(const std::string& name, MachineId node) {
   for (History& life : lives_)
-    if (life.name == name && life.is_excused) life.refusing_nodes.insert(node);
+    if (life.name == name) life.refusing_nodes.insert(node);
 }
 
 void Ledger::on_move(Life life, MachineId source, MachineId target) {
@@ -36,6 +36,10 @@ void Ledger::on_return(Life life, std::uint64_t count) {
 
 void Ledger::on_name_lost(Life life) {
   if (may_double && !is_singleton(lives_[life].name)) lives_[life].is_excused = true;
+}
+
+void Ledger::on_missing_record(const std::string& name) {
+  if (may_double) ended_.insert(name);
 }
 
 // -- Messages

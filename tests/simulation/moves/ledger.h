@@ -23,7 +23,8 @@ namespace sim::moves {
 //   loses its session, or is on the losing side of a split. A pause is no such failure. So it may
 //   while the distributed map loses records (`may_double`).
 // - Messages may be lost if the actor itself ends, with its process or because its node stops it.
-//   The failure of a target on which it has not started is no such case.
+//   The failure of a target on which it has not started is no such case, unless the map has also
+//   lost the record of the actor.
 // - Messages are lost with the process that has them or to which they are sent. This includes the
 //   forwarder on a former node of the actor, and a node that fails to relocate it.
 // An exception applies until the next check(). Connections do not break here; a cut delays them.
@@ -52,6 +53,9 @@ class Ledger {
 
   // A node has failed on which the actor starts, runs or waits for its move.
   void excuse(Life life) { lives_[life].is_excused = true; }
+
+  // The forwarder on a failed target does not find the name.
+  void on_missing_record(const std::string& name);
 
   // An actor has ended that has run, or has waited for its move.
   void on_end(const std::string& name) { ended_.insert(name); }

@@ -88,7 +88,8 @@ void Runtime::spawn(const std::string& name) {
   if (is_cordoned_ || !actors_.try_emplace(name).second) return;
   registry_->claim(new_record(name), [this, name](const Status& claimed) {
     if (is_closed_) return;
-    if (!claimed && !claimed.error().is(goakt::ErrorCode::actor_already_exists))
+    if (!claimed && !claimed.error().is(goakt::ErrorCode::actor_already_exists) &&
+        !claimed.error().is(goakt::ErrorCode::cluster_quorum))
       ledger_.on_failed_spawn(name, id_);
     if (!claimed) return discard(name);
     log("starts " + name);
@@ -168,8 +169,9 @@ void Runtime::route(const std::string& name, Ledger::Message message) {
   registry_->resolve(name, [=, this](const goakt::Result<Address>& address) {
     if (is_closed_) return;
     const bool is_missing = !address && address.error().is(goakt::ErrorCode::actor_not_found);
-    if (!address && (!fallback || (is_missing && fallback->is_source)))
-      return ledger_.on_refuse(message);
+    const bool gives_up = is_missing && fallback && fallback->is_source;
+    if (gives_up) ledger_.on_missing_record(name);
+    if (gives_up || (!address && !fallback)) return ledger_.on_refuse(message);
     const MachineId to = address ? machine_at(address->host_port()) : fallback->to;
     if (to == id_) {
       registry_->forget(*address);

@@ -216,7 +216,7 @@ void Registry::begin_claim(ActorRecord record, const MovingName& former, ClaimMo
                  Name{.previous = mode == ClaimMode::take_over ? former.record.encode() : ""});
   cache_.erase(name);
   admit(std::make_shared<Claim>(Claim{name, record.encode(), session_, mode, std::move(done)}),
-        replaced);
+        replaced, false);
 }
 
 void Registry::write(const ClaimPtr& claim, Version replaced) {
@@ -280,6 +280,7 @@ void Registry::on_claim_checked(const ClaimPtr& claim, Version version,
   state.value = claim->value;
   if (const auto search = searches_.find(claim->name); search != searches_.end())
     search->second.restored.clear();
+  obstacles_.erase(claim->name);
   calls_.complete<void>(claim->done, {});
   if (state.is_released) remove(claim->name);
 }
@@ -300,6 +301,8 @@ void Registry::on_owner_read(const ClaimPtr& claim, Version version, const NodeS
                              Result<std::optional<StoreEntry>> owner) {
   const StateChange change(mutex_, calls_);
   if (!owner) return reject(claim, std::move(owner).error());
+  if (owner->has_value() && claim->mode == ClaimMode::take_back && options_.admit)
+    return take_back_if_unused(claim, version);
   if (*owner) return reject(claim, errors::actor_already_exists(claim->name));
   ended_.insert(session.to_string());
   write(claim, version);

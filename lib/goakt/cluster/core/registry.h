@@ -228,6 +228,12 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     std::unordered_map<std::string, std::string> restored = {};
   };
 
+  // A record of another node that keeps take_back() from succeeding.
+  struct Obstacle {
+    Version version = 0;
+    TimePoint since{};
+  };
+
   // A request for a name, and the calls of resolve() that wait for it.
   struct Lookup {
     std::vector<Callback<Address>> waiting;
@@ -253,7 +259,7 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   void begin_claim(ActorRecord record, const MovingName& former, ClaimMode mode,
                    Callback<void> done);
   // Writes the record as soon as the name is admitted.
-  void admit(const ClaimPtr& claim, Version replaced) GOAKT_REQUIRES(mutex_);
+  void admit(const ClaimPtr& claim, Version replaced, bool asks_all) GOAKT_REQUIRES(mutex_);
   // Creates the record, or replaces the one of that version.
   void write(const ClaimPtr& claim, Version replaced) GOAKT_REQUIRES(mutex_);
   void on_written(const ClaimPtr& claim, Result<StoreWrite> written);
@@ -268,6 +274,9 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // the way of the claim.
   void on_owner_read(const ClaimPtr& claim, Version version, const NodeSession& session,
                      Result<std::optional<StoreEntry>> owner);
+  // The record with that version names a session that lasts. After a split, it may be outdated, and
+  // would block a moving actor for ever. Replaces it if it remains and no member uses the name.
+  void take_back_if_unused(const ClaimPtr& claim, Version version) GOAKT_REQUIRES(mutex_);
   void reject(const ClaimPtr& claim, Error error) GOAKT_REQUIRES(mutex_);
   // Undo a write whose outcome is unknown, if its record exists or appears later.
   void withdraw(const std::string& name) GOAKT_REQUIRES(mutex_);
@@ -384,6 +393,7 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // Names whose last request has failed.
   std::vector<std::string> failed_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<std::string, Search> searches_ GOAKT_GUARDED_BY(mutex_);
+  std::unordered_map<std::string, Obstacle> obstacles_ GOAKT_GUARDED_BY(mutex_);
   NameCache cache_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<std::string, Lookup> lookups_ GOAKT_GUARDED_BY(mutex_);
   // Names to look up again, because their nodes may register them.

@@ -13,10 +13,10 @@ NameUse Registry::use_of(const std::string& name) {
   return found->second.phase == Phase::claiming ? NameUse::claiming : NameUse::held;
 }
 
-void Registry::admit(const ClaimPtr& claim, Version replaced) {
+void Registry::admit(const ClaimPtr& claim, Version replaced, bool asks_all) {
   if (!options_.admit) return write(claim, replaced);
-  calls_.add([self = shared_from_this(), claim, replaced] {
-    self->options_.admit(claim->name, ActorRecord::is_of_singleton(claim->value),
+  calls_.add([self = shared_from_this(), claim, replaced, asks_all] {
+    self->options_.admit(claim->name, asks_all || ActorRecord::is_of_singleton(claim->value),
                          [self, claim, replaced](Status admitted) {
                            const StateChange change(self->mutex_, self->calls_);
                            if (!admitted) return self->reject(claim, std::move(admitted).error());

@@ -2,6 +2,7 @@
 #include "goakt/cluster/core/registry.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 // The part of the registry that passes the name of a running actor to another node. The record is
@@ -57,8 +58,18 @@ void Registry::take_back(const MovingName& name, Callback<void> done) {
   begin_claim(name.record, name, ClaimMode::take_back, std::move(done));
 }
 
+void Registry::take_back_if_unused(const ClaimPtr& claim, Version version) {
+  // An owner that is moving the actor on does not use the name either, but changes the record soon.
+  constexpr Duration kPatience = std::chrono::seconds(30);
+  Obstacle& obstacle = obstacles_[claim->name];
+  if (obstacle.version != version) obstacle = {version, clock_.now()};
+  if (clock_.now() - obstacle.since >= kPatience) return admit(claim, version, true);
+  reject(claim, errors::actor_already_exists(claim->name));
+}
+
 void Registry::end_move(const std::string& name) {
   MutexLock lock(mutex_);
+  obstacles_.erase(name);
   // If a write of take_back() is still applied, its record must be removed now.
   if (const auto search = searches_.find(name); search != searches_.end())
     std::erase_if(search->second.restored, [](const auto& one) { return one.first == one.second; });
