@@ -46,6 +46,10 @@ class Ledger {
   // The record may have been written, so that other nodes send to this one.
   void on_failed_spawn(const std::string& name, MachineId node);
   void on_move(Life life, MachineId source, MachineId target);
+
+  // The move has ended. `to` is not its target if the actor has been started elsewhere meanwhile.
+  void on_forward(Life life, MachineId to) { lives_[life].forwarders.insert(to); }
+
   // The move has failed, and the actor continues on its source.
   void on_return(Life life, std::uint64_t count);
   // Another node has taken over the name.

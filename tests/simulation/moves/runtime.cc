@@ -331,6 +331,7 @@ void Runtime::finish_move(const std::string& name, MachineId target) {
   registry_->forget_name(name);
   const Actor actor = std::move(actors_.extract(name).mapped());
   forwarders_[name] = {*actor.life, target};
+  ledger_.on_forward(*actor.life, target);
   for (const Ledger::Message message : actor.mailbox) route(name, message);
   announce(name);
 }
