@@ -100,9 +100,9 @@ void NodeLease::on_checked(Result<std::vector<StoreEntry>> earlier) {
   if (state_ != State::starting) return;
   if (!earlier) return on_error(std::move(earlier).error());
   // An attempt of this process may have succeeded although its response was lost.
-  std::erase_if(*earlier, [this](const StoreEntry& entry) {
+  std::erase_if(*earlier, [own = session_](const StoreEntry& entry) {
     const auto other = NodeSession::parse(entry.key.substr(kSessionPrefix.size()));
-    return other && other->birthdate == session_.birthdate && other->number < session_.number;
+    return other && other->birthdate == own.birthdate && other->number < own.number;
   });
   if (earlier->empty()) return create_entry();
   on_error(Error(ErrorCode::address_in_use, "another node of this cluster uses the address " +
