@@ -3,7 +3,6 @@
 #include "tests/simulation/moves/node.h"
 
 #include <chrono>
-#include <iterator>
 #include <memory>
 
 namespace sim::moves {
@@ -49,7 +48,7 @@ void Cluster::run() {
 
 void Cluster::spawn_missing() {
   for (const std::string& name : workload.names) {
-    const MachineId id = any_node();
+    const MachineId id = workload.any_node();
     world.call(id, [&](TimePoint) { workload.runtimes.at(id)->spawn(name); });
   }
   world.run_for(1s);
@@ -59,8 +58,8 @@ void Cluster::run_with_failures(Duration how_long) {
   Rng& random = world.random();
   for (const TimePoint end = world.now() + how_long; world.now() < end;) {
     // As a leader that relocates actors does.
-    const MachineId id = any_node();
-    const std::string& name = workload.names[random.below(workload.names.size())];
+    const MachineId id = workload.any_node();
+    const std::string& name = workload.any_name();
     world.call(id, [&](TimePoint) { workload.runtimes.at(id)->spawn(name); });
     if (random.chance(0.2)) {
       workload.begin_operations();
@@ -72,7 +71,7 @@ void Cluster::run_with_failures(Duration how_long) {
 }
 
 void Cluster::cause_failure() {
-  const MachineId id = any_node();
+  const MachineId id = workload.any_node();
   const std::string node = std::to_string(id);
   switch (world.random().below(6)) {
     case 0:
@@ -120,7 +119,7 @@ void Cluster::check_owners(MachineId id) {
 }
 
 void Cluster::check_drain() {
-  const MachineId drained = any_node();
+  const MachineId drained = workload.any_node();
   workload.drain(drained, false);
   workload.finish({});
   std::size_t elsewhere = 0;
@@ -129,11 +128,6 @@ void Cluster::check_drain() {
   if (elsewhere != workload.names.size())
     throw Violation("drained",
                     "actors remain on node " + std::to_string(drained) + ", or are gone");
-}
-
-MachineId Cluster::any_node() {
-  const auto index = static_cast<std::ptrdiff_t>(world.random().below(workload.runtimes.size()));
-  return std::next(workload.runtimes.begin(), index)->first;
 }
 
 }  // namespace sim::moves

@@ -36,8 +36,6 @@ class Cluster {
   void check_owners(MachineId id);
   void check_drain();
 
-  MachineId any_node();
-
   names::Disk disk_;
 };
 

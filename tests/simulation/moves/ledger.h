@@ -27,7 +27,8 @@ namespace sim::moves {
 //   lost the record of the actor.
 // - Messages are lost with the process that has them or to which they are sent. This includes the
 //   forwarder on a former node of the actor, and a node that fails to relocate it.
-// An exception applies until the next check(). Connections do not break here; a cut delays them.
+// The last exception lasts as long as the actor, the others until the next check(). Connections do
+// not break here; a cut delays them.
 class Ledger {
  public:
   // An actor from its spawn on, through all of its moves.

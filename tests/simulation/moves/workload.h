@@ -35,6 +35,10 @@ class Workload {
   // Returns true now and then between begin() and finish().
   bool has_trouble();
 
+  const std::string& any_name();
+  // Returns one that is up.
+  MachineId any_node();
+
   void log(const std::string& text);
   void print_history(std::ostream& out) const;
 
@@ -50,8 +54,6 @@ class Workload {
   // Returns what has not ended yet.
   std::optional<Violation> find_unfinished() const;
 
-  const std::string& any_name();
-  MachineId any_node();
   std::vector<goakt::cluster::PlacedActor> placed_actors() const;
   std::vector<goakt::cluster::Host> hosts() const;
 
