@@ -5,8 +5,10 @@ codes, and reloads.
 Every wait has a deadline; no test depends on the speed of the machine.
 """
 import contextlib
+import errno
 import fcntl
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -25,6 +27,7 @@ import time
 
 DEADLINE = 60
 GOAKTD, GOAKTCTL, PLUGIN = (os.path.abspath(path) for path in sys.argv[1:4])
+RESERVATIONS = contextlib.ExitStack()
 
 
 class Failed(Exception):
@@ -62,20 +65,28 @@ def contains(what, text, part):
         raise Failed(f"{what}: no {part!r} in {text!r}")
 
 
+def reserve_port(port):
+    """Returns whether the port is free for UDP and TCP, and no running test has reserved it.
+
+    A node may bind its port long after this call, or again after a restart. So a socket in the abstract namespace, which all
+    test processes share, reserves the number until the test ends.
+    """
+    try:
+        RESERVATIONS.enter_context(socket.socket(socket.AF_UNIX)).bind(f"\0goakt-test-port-{port}")
+        for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
+            with socket.socket(socket.AF_INET, kind) as probe:
+                probe.bind(("127.0.0.1", port))
+    except OSError as error:
+        if error.errno != errno.EADDRINUSE:
+            raise
+        return False
+    return True
+
+
 def free_ports(count):
-    """Returns ports that are free for UDP and TCP, below the range from which the kernel chooses ports."""
-    found = []
-    while len(found) < count:
-        port = random.randrange(20000, 32000)
-        with contextlib.ExitStack() as stack:
-            try:
-                for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
-                    stack.enter_context(socket.socket(socket.AF_INET, kind)).bind(("127.0.0.1", port))
-            except OSError:
-                continue
-        if port not in found:
-            found.append(port)
-    return found
+    """Reserves ports below the range from which the kernel chooses ports."""
+    ports = range(20000, 32000)
+    return list(itertools.islice(filter(reserve_port, random.sample(ports, len(ports))), count))
 
 
 class Node:
@@ -906,6 +917,14 @@ def test_a_node_stops_even_if_nothing_reads_its_log(folder):
     os.close(reader)
 
 
+def ends_of_logs(folder):
+    """Yields the last lines of what the nodes of a failed test have written."""
+    for path in sorted(pathlib.Path(folder).rglob("*")):
+        if path.name in ("stderr", "node.log") and path.is_file():
+            for line in path.read_text(encoding="utf-8", errors="replace").splitlines()[-8:]:
+                yield f"     {path.relative_to(folder)}: {line[:300]}"
+
+
 def run_tests(named, folder_prefix):
     """Runs each test_... function with a folder of its own. Further arguments select tests by name."""
     failed = 0
@@ -914,7 +933,7 @@ def run_tests(named, folder_prefix):
     for name, test in tests:
         if chosen and not any(word in name for word in chosen):
             continue
-        with tempfile.TemporaryDirectory(prefix=folder_prefix) as folder:
+        with tempfile.TemporaryDirectory(prefix=folder_prefix) as folder, RESERVATIONS:
             begin = time.monotonic()
             try:
                 test(folder)
@@ -923,7 +942,7 @@ def run_tests(named, folder_prefix):
                 print(f"SKIPPED {name}: {reason}", flush=True)
             except (Failed, subprocess.TimeoutExpired, OSError) as error:
                 failed += 1
-                print(f"FAIL {name}: {error}", flush=True)
+                print(f"FAIL {name}: {error}", *ends_of_logs(folder), sep="\n", flush=True)
     print(f"{failed} failed")
     sys.exit(1 if failed else 0)
 
