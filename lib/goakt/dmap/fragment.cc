@@ -54,8 +54,9 @@ void Fragment::put(std::uint64_t hash, const Entry& entry) {
 }
 
 bool Fragment::merge(std::uint64_t hash, const Entry& entry) {
-  if (const auto existing = find(hash); existing && existing->timestamp > entry.timestamp)
-    return false;
+  // A renewal keeps the timestamp, because that is the version of the entry.
+  const auto order = [](const Entry& one) { return std::pair(one.timestamp, one.expiry); };
+  if (const auto existing = find(hash); existing && order(*existing) > order(entry)) return false;
   put(hash, entry);
   return true;
 }

@@ -32,7 +32,8 @@ class GOAKT_API Fragment {
   std::optional<Entry> find(std::uint64_t hash) const;
   // Stores the entry, whose views may refer to this fragment.
   void put(std::uint64_t hash, const Entry& entry);
-  // Stores the entry unless a later one exists. Returns true if it was stored.
+  // Stores the entry unless a later one exists, or a later renewal of the same one. Returns true if
+  // it was stored.
   bool merge(std::uint64_t hash, const Entry& entry);
   // Returns true if the entry existed.
   bool erase(std::uint64_t hash);

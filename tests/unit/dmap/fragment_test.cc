@@ -128,6 +128,18 @@ TEST_CASE("of two versions of an entry, the later one is kept") {
   CHECK(fragment.size() == 1);
 }
 
+TEST_CASE("an older copy does not undo the renewal of an entry") {
+  Entry first = entry_of("k", "v");
+  first.expiry = 100;
+  Entry renewed = first;
+  renewed.expiry = 200;
+  Fragment fragment;
+  CHECK(fragment.merge(1, first));
+  CHECK(fragment.merge(1, renewed));
+  CHECK(!fragment.merge(1, first));
+  CHECK(fragment.find(1)->expiry == 200);
+}
+
 TEST_CASE("the space of replaced entries is reclaimed") {
   Fragment fragment;
   std::size_t most = 0;

@@ -108,6 +108,22 @@ TEST_CASE("entries remain readable while members join, leave and crash") {
   CHECK(missing(cluster, kThird, 300) == 0);
 }
 
+TEST_CASE("a former process loses its partitions, also if its successor has seemed dead") {
+  MapCluster cluster;
+  cluster.add(kFirst);
+  cluster.add(kSecond);
+  put_keys(cluster, 20);
+  cluster.advance(3s);
+  const auto successor =
+      MemberRecord::make(kSecond, cluster.clock().wall().time_since_epoch().count(), "{}");
+  // A member that has been frozen learns all of this at once.
+  cluster.member(kFirst).set_members({successor});
+  cluster.member(kFirst).set_members({});
+  cluster.add(successor);
+  cluster.advance(3s);
+  CHECK(missing(cluster, kSecond, 20) == 0);
+}
+
 TEST_CASE("a removed entry does not return") {
   MapCluster cluster;
   cluster.add(kFirst);

@@ -37,7 +37,11 @@ const MemberRecord* Core::find(std::uint64_t id) const noexcept {
 bool Core::is_alive(const MemberRecord& member) const noexcept {
   if (find(member.id) != nullptr) return true;
   const auto last = departed.find(member.name);
-  return last == departed.end() || last->second != member.id;
+  if (last != departed.end() && last->second == member.id) return false;
+  // A later process at its address would respond in its place, and keep it in the table for ever.
+  return std::none_of(members.begin(), members.end(), [&](const MemberRecord& present) {
+    return present.name == member.name && present.birthdate > member.birthdate;
+  });
 }
 
 bool Core::is_holder(std::size_t partition, CopyKind kind) const {
