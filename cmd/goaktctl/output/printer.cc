@@ -100,10 +100,11 @@ std::string Printer::table(const Schema& schema, std::span<const Document> objec
     columns.push_back(
         {field.header, is_right_aligned(field.type), field.weight, field.type == FieldType::state});
   Table table(std::move(columns));
+  const Now now = options_.now.value_or(std::chrono::system_clock::now());
   for (const Document& object : objects) {
     std::vector<std::string> cells;
     for (const Field& field : shown) {
-      cells.push_back(cell_of(field, object, options_.now));
+      cells.push_back(cell_of(field, object, now));
       // Scripts read numbers without thousands separators.
       if (!options_.width && field.type == FieldType::number) std::erase(cells.back(), ' ');
     }

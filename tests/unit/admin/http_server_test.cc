@@ -7,6 +7,7 @@
 #include <arpa/inet.h>
 #include <atomic>
 #include <list>
+#include <optional>
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -275,6 +276,16 @@ TEST_CASE("stopping waits for running requests, whose responses arrive") {
   go_on.notify_all();
   CHECK(client.read_until("GET /slow").find("GET /slow") != std::string::npos);
   stopper.join();
+}
+
+TEST_CASE("a listener does not remove the socket of its successor") {
+  const ScratchFolder folder;
+  const std::string path = folder / "admin.sock";
+  std::optional<Listener> first = must(Listener::unix_socket(path));
+  REQUIRE(::unlink(path.c_str()) == 0);
+  const Listener second = must(Listener::unix_socket(path));
+  first.reset();
+  CHECK(::access(path.c_str(), F_OK) == 0);
 }
 
 TEST_CASE("an address in use is rejected, and the socket of a program that has ended is replaced") {

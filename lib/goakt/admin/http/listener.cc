@@ -49,8 +49,17 @@ Status prepare_directory(const std::filesystem::path& directory) {
   return {};
 }
 
-bool is_served(const sockaddr_un& address) {
-  const int probe = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+// Requires check_socket_path().
+sockaddr_un unix_address(const std::string& path) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  std::memcpy(address.sun_path, path.data(), path.size());
+  return address;
+}
+
+bool is_served(const std::string& path) {
+  const sockaddr_un address = unix_address(path);
+  const int probe = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (probe < 0) return false;
   const bool served =
       ::connect(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
@@ -96,7 +105,8 @@ Listener& Listener::operator=(Listener&& other) noexcept {
 Listener::~Listener() {
   if (descriptor_ < 0) return;
   ::close(descriptor_);
-  if (!path_.empty()) ::unlink(path_.c_str());
+  // The file may have been removed, and another process may have created its own.
+  if (is_unix() && !is_served(path_)) ::unlink(path_.c_str());
 }
 
 Result<Listener> Listener::tcp(const std::string& ip, std::uint16_t port) {
@@ -136,9 +146,7 @@ Result<Listener> Listener::tcp(const std::string& ip, std::uint16_t port) {
 
 Result<Listener> Listener::unix_socket(const std::string& path) {
   GOAKT_CHECK(check_socket_path(path));
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  std::memcpy(address.sun_path, path.data(), path.size());
+  sockaddr_un address = unix_address(path);
   GOAKT_CHECK(prepare_directory(std::filesystem::path(path).parent_path()));
 
   struct stat info {};
@@ -147,7 +155,7 @@ Result<Listener> Listener::unix_socket(const std::string& path) {
   if (::lstat(path.c_str(), &info) == 0) {
     if (!S_ISSOCK(info.st_mode))
       return fail(ErrorCode::address_in_use, what + ": the file exists and is not a socket");
-    if (is_served(address)) return unexpected(os_error(what, EADDRINUSE));
+    if (is_served(path)) return unexpected(os_error(what, EADDRINUSE));
     ::unlink(path.c_str());
   }
   const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
