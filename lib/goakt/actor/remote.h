@@ -61,6 +61,9 @@ class RemoteRoute {
   // errors are logged.
   virtual void command(const Address& actor, RemoteCommand command, Duration timeout,
                        std::function<void(Status)> done) = 0;
+
+  // For the route of a forwarder: an actor of its name is moving to this node from `source`.
+  virtual void on_arrival(const Address& /*source*/) {}
 };
 
 // Receives the reply to an ask that another node has sent. Handles one ask at a time.

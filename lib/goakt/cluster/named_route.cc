@@ -212,18 +212,37 @@ Pid NamedRoute::cached() const {
 }
 
 void NamedRoute::resolve() {
-  find([self = shared_from_this()](const Result<Pid>& actor) {
-    const bool falls_back = is_not_found(actor) ? !self->is_of_failed_arrival_ : !actor;
-    if (falls_back && self->fallback_) return self->on_resolved(self->fallback_);
+  const auto is_starting = [this] { return bool(resolver_->runtime().find_starting(name_)); };
+  // The start may fail just before the lookup gives up.
+  find([self = shared_from_this(), is_starting,
+        was_starting = is_starting()](const Result<Pid>& actor) {
+    if (actor) return self->on_resolved(actor);
+    if (was_starting || is_starting()) return self->resolve_later(kRetryInterval / 10);
+    if (const Pid fallback = self->fallback_after(actor.error())) return self->on_resolved(fallback);
     self->on_resolved(actor);
   });
 }
 
+void NamedRoute::resolve_later(Duration delay) {
+  const RemoteAccess& runtime = resolver_->runtime();
+  runtime.at(runtime.clock().now() + delay, [self = shared_from_this()] { self->resolve(); });
+}
+
+Pid NamedRoute::fallback_after(const Error& error) {
+  if (error.is(ErrorCode::actor_not_found)) return is_of_failed_arrival_ ? Pid() : fallback_;
+  MutexLock lock(mutex_);
+  return last_source_ ? last_source_ : fallback_;
+}
+
+void NamedRoute::on_arrival(const Address& source) {
+  const Pid actor = resolver_->client().pid_of(source).value_or(Pid());
+  MutexLock lock(mutex_);
+  last_source_ = actor;
+}
+
 void NamedRoute::on_resolved(const Result<Pid>& actor) {
   // A flush must follow the messages that other threads are sending.
-  if (const RemoteAccess& runtime = resolver_->runtime(); sending_ != 0)
-    return runtime.at(runtime.clock().now() + kRetryInterval / 50,
-                      [self = shared_from_this()] { self->resolve(); });
+  if (sending_ != 0) return resolve_later(kRetryInterval / 50);
   Pid former;
   if (actor) {
     MutexLock lock(mutex_);

@@ -74,6 +74,7 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
 // The messages to one name. They go to the actor that has the name when they are sent. While the
 // name is being resolved, they wait; then they are sent in their order.
 // When the actor has moved, they also wait until its former node has forwarded the earlier ones.
+// For an actor that is starting on this node, they wait as long as that takes.
 class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this<NamedRoute> {
  public:
   // A full queue rejects further messages with mailbox_full.
@@ -109,6 +110,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) override;
+  void on_arrival(const Address& source) override;
 
  private:
   // Returns true if messages to `actor` could overtake those that went to its former node.
@@ -119,6 +121,9 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   Pid cached() const;
   Status send(Message message, bool was_held);
   void resolve();
+  void resolve_later(Duration delay);
+  // Returns where a forwarder sends messages after that error of a lookup, or an empty handle.
+  Pid fallback_after(const Error& error);
   void on_resolved(const Result<Pid>& actor);
   void flush(Duration timeout, std::function<void(Status)> done);
   // Sends the messages that wait, or makes dead letters of them if the name was not resolved.
@@ -138,6 +143,8 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   bool is_resolving_ GOAKT_GUARDED_BY(mutex_) = false;
   // Flushes that follow the messages that wait.
   std::vector<std::function<void()>> flushes_ GOAKT_GUARDED_BY(mutex_);
+  // The source of a later move to this node. The node of `fallback_` may have ended since.
+  Pid last_source_ GOAKT_GUARDED_BY(mutex_);
   // Where the last message went, and when (Clock::coarse_ms).
   Pid last_receiver_ GOAKT_GUARDED_BY(mutex_);
   std::int64_t last_sent_ms_ GOAKT_GUARDED_BY(mutex_) = 0;

@@ -515,6 +515,36 @@ TEST_CASE_FIXTURE(Trio, "messages that reach a target on which the actor does no
   }
 }
 
+TEST_CASE_FIXTURE(Trio, "senders on the target wait for a start that takes longer than a lookup") {
+  REQUIRE(a.move(b));
+  REQUIRE(b.move(c));
+  REQUIRE(b.system->stop());
+  a.script.before_start.is_closed = true;
+  auto moved = c.move_later(a);
+  a.script.before_start.await();
+  send(5);  // to the forwarder of the first move
+  a.send(5);
+  // This lookup gives up after those of the messages.
+  const auto found = a.system->actor_of("x");
+  CHECK((!found && found.error().is(ErrorCode::relocation_in_progress)));
+  a.script.before_start.open();
+  REQUIRE(moved.get());
+  await_handled(10);
+  CHECK(count() == 10);
+}
+
+TEST_CASE_FIXTURE(Trio, "without the store, a forwarder sends to the last node that it knows of") {
+  REQUIRE(a.move(b));
+  REQUIRE(b.move(c));
+  REQUIRE(b.system->stop());
+  a.script.fails_to_restore = true;
+  REQUIRE_FALSE(c.move(a));
+  a.registry->close();
+  a.directory->forget_name("x");
+  send(5);
+  CHECK(count() == 5);
+}
+
 TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {
   const RemoteAccess target(*b.system);
   b.script.before_start.is_closed = true;
