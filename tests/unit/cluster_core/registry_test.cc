@@ -28,6 +28,7 @@ class Link final : public Store {
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override {
     ++reads;
+    if (rival && rival->key == key) return done(rival);
     if (auto through = pass(std::move(done))) store_.get(std::move(key), through);
   }
 
@@ -72,6 +73,8 @@ class Link final : public Store {
   bool loses_replacements = false;
   bool can_watch = true;
   int reads = 0;
+  // What get() returns for its key.
+  std::optional<StoreEntry> rival;
   // Called before the next create().
   std::function<void()> on_create;
 
@@ -281,6 +284,22 @@ TEST_CASE("a node whose lease has expired loses the names that others have taken
   INFO("a name that was released in the meantime is released now");
   CHECK(b.claim("z") == "ok");
   CHECK(a.claim("x") == "actor_already_exists");
+}
+
+TEST_CASE("without a watch, a node notices another record with the version of its own") {
+  World world;
+  Node first(world, "10.0.0.1:1", false);
+  Node second(world, "10.0.0.2:1", false);
+  REQUIRE(first.claim("a") == "ok");
+  REQUIRE(second.claim("b") == "ok");
+  const auto entry = [&](const std::string& key) {
+    return **store_contract::wait<std::optional<StoreEntry>>(
+        [&](auto done) { world.store.get(key, done); });
+  };
+  first.link.rival = entry("actors::a");
+  first.link.rival->value = entry("actors::b").value;
+  pass(world, 10s, {&first, &second});
+  CHECK(first.events == Events{"lost a"});
 }
 
 TEST_CASE("without a watch, a node notices that its records have been lost or replaced") {

@@ -210,6 +210,20 @@ TEST_CASE("a member that changes sides does not make the losing side win") {
   CHECK(members.run_for(40s) == "ddaad");
 }
 
+TEST_CASE("a member that has missed the return of another one does not continue without it") {
+  Members members(3, Kind::lease);
+  members.split({0}, {1, 2});
+  CHECK(members.run_for(30s) == "daa");
+  members.heal({0}, {1});
+  members.split({0, 1}, {2});
+  CHECK(members.run_for(30s) == "aad");
+  members.heal({1}, {2});
+  members.split({0}, {1, 2});
+  CHECK(members.run_for(40s) == "add");
+  members.heal({0}, {1, 2});
+  CHECK(members.run_for(12s) == "aaa");
+}
+
 TEST_CASE("an operator lets a minority continue through one of its members") {
   Members members(5);
   CHECK(members[3].down_unreachable().empty());

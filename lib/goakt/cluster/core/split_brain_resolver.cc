@@ -178,6 +178,7 @@ std::vector<std::string> SplitBrainResolver::down_unreachable() {
   for (Voter& voter : voters_)
     if (std::find(ids.begin(), ids.end(), voter.process.id) != ids.end())
       voter.standing = Voter::Standing::fenced;
+  if (!ids.empty() && state_ != ResolverState::joining) has_operator_fence_ = true;
   decide();
   return ids;
 }
@@ -231,6 +232,7 @@ void SplitBrainResolver::decide() {
   if (std::exchange(view_, view) != view && voters_.all_members(&Voter::counts))
     is_round_due_ = true;
   const bool is_active = state_ == ResolverState::active;
+  if (is_active) has_operator_fence_ = false;
   if (is_active && voters_.view(responded_within(options_.timeout)) == view && has_common_view())
     voters_.agree();
   is_settled_ = is_active && now_ >= merging_until_ && voters_.all_members([](const Voter& voter) {
@@ -292,6 +294,8 @@ void SplitBrainResolver::try_to_activate() {
   const auto responds = responded_within(options_.timeout);
   const bool is_whole = voters_.all_members(
       [&](const Voter& voter) { return responds(voter) && voter.is_present(); });
+  // The others may count a member that this node has fenced, and that has returned and won since.
+  if (!has_common_view() && !(is_whole && has_operator_fence_)) return;
   if (state_ == ResolverState::paused) {
     if (is_whole) set_state(ResolverState::active);
     return;
@@ -301,7 +305,6 @@ void SplitBrainResolver::try_to_activate() {
     return !responds(voter) || voter.latest.state != ResolverState::active;
   });
   if (meets_active) {
-    if (!has_common_view()) return;
     for (Voter& voter : voters_) {
       if (responds(voter)) continue;
       voter.contact = Voter::kNever;
@@ -311,8 +314,7 @@ void SplitBrainResolver::try_to_activate() {
     return;
   } else if (state_ == ResolverState::joining) {
     const auto others = std::count_if(voters_.begin(), voters_.end(), std::mem_fn(&Voter::counts));
-    if (!has_common_view() || static_cast<std::size_t>(others) + 1 < options_.strategy.quorum)
-      return;
+    if (static_cast<std::size_t>(others) + 1 < options_.strategy.quorum) return;
   }
   set_state(ResolverState::active);
 }
@@ -346,7 +348,7 @@ Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
   Heartbeat message{.sender = voters_.self(),
                     .receiver = voter.key,
                     .sent = now_,
-                    .term = term_,
+                    .term = voters_.term(),
                     .state = state_,
                     .view = view_,
                     .options = digest_};
@@ -400,8 +402,8 @@ void SplitBrainResolver::take_state(Voter& voter, const Heartbeat& message) {
   if (message.state == ResolverState::left) voter.standing = Voter::Standing::gone;
   if (message.state == ResolverState::off) voter.has_resolver = false;
   for (const Heartbeat::Fence& fence : message.fences) {
-    if (fence.process == voters_.self_key() && fence.term >= term_) {
-      term_ = fence.term + 1;
+    if (fence.process == voters_.self_key() && fence.term >= voters_.term()) {
+      voters_.set_term(fence.term + 1);
       merging_until_ = now_ + kMergeTimeouts * options_.timeout;
       if (state_ != ResolverState::joining) set_state(ResolverState::down);
     } else if (voter.is_member() && message.state == ResolverState::active) {

@@ -189,7 +189,8 @@ class GOAKT_API SplitBrainResolver {
   // The time of the current input.
   TimePoint now_ GOAKT_GUARDED_BY(mutex_){};
   TimePoint state_since_ GOAKT_GUARDED_BY(mutex_){};
-  std::uint64_t term_ GOAKT_GUARDED_BY(mutex_) = 0;
+  // down_unreachable() has fenced members. The others adopt that only when this node is active.
+  bool has_operator_fence_ GOAKT_GUARDED_BY(mutex_) = false;
   std::uint64_t downs_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::uint64_t view_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool has_lease_ GOAKT_GUARDED_BY(mutex_) = false;

@@ -44,9 +44,10 @@ bool VoterTable::all_members(const Filter& condition) const {
 }
 
 std::uint64_t VoterTable::view(const Filter& is_included) const {
-  std::uint64_t digest = self_.key;
+  const auto digest_of = [](const Voter& voter) { return voter.key * (voter.latest.term + 1); };
+  std::uint64_t digest = digest_of(self_);
   for (const Voter& voter : voters_)
-    if (voter.counts() && is_included(voter)) digest += voter.key;
+    if (voter.counts() && is_included(voter)) digest += digest_of(voter);
   return digest;
 }
 

@@ -80,6 +80,11 @@ class GOAKT_API VoterTable {
 
   ProcessKey self_key() const { return self_.key; }
 
+  // That of this node (Heartbeat::term).
+  std::uint64_t term() const { return self_.latest.term; }
+
+  void set_term(std::uint64_t term) { self_.latest.term = term; }
+
   // Iterates over the other members, including those that are fenced or gone.
   auto begin() { return voters_.begin(); }
 
@@ -94,7 +99,8 @@ class GOAKT_API VoterTable {
 
   // Returns true if the condition holds for all that are neither fenced nor gone.
   bool all_members(const Filter& condition) const;
-  // Returns a digest of this node and those members that count and are included.
+  // Returns a digest of this node and those members that count and are included. It covers their
+  // terms, so that a view from before a fence does not pass for one after the member's return.
   std::uint64_t view(const Filter& is_included) const;
   // Returns true if this node wins together with the members that are on its side and vote for it.
   bool wins(const SplitBrainStrategy& strategy, bool has_lease, const Filter& is_on_side) const;
