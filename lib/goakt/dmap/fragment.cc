@@ -55,8 +55,15 @@ void Fragment::put(std::uint64_t hash, const Entry& entry) {
 
 bool Fragment::merge(std::uint64_t hash, const Entry& entry) {
   // A renewal keeps the timestamp, because that is the version of the entry.
-  const auto order = [](const Entry& one) { return std::pair(one.timestamp, one.expiry); };
-  if (const auto existing = find(hash); existing && order(*existing) > order(entry)) return false;
+  const auto existing = find(hash);
+  if (existing && existing->timestamp == entry.timestamp && existing->expiry > entry.expiry)
+    return false;
+  return replicate(hash, entry);
+}
+
+bool Fragment::replicate(std::uint64_t hash, const Entry& entry) {
+  if (const auto existing = find(hash); existing && existing->timestamp > entry.timestamp)
+    return false;
   put(hash, entry);
   return true;
 }

@@ -35,6 +35,9 @@ class GOAKT_API Fragment {
   // Stores the entry unless a later one exists, or a later renewal of the same one. Returns true if
   // it was stored.
   bool merge(std::uint64_t hash, const Entry& entry);
+  // The same for what the owner has just written. Its renewal counts even if it expires earlier,
+  // because the clock of the map may have gone back.
+  bool replicate(std::uint64_t hash, const Entry& entry);
   // Returns true if the entry existed.
   bool erase(std::uint64_t hash);
 

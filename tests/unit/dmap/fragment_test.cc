@@ -138,6 +138,9 @@ TEST_CASE("an older copy does not undo the renewal of an entry") {
   CHECK(fragment.merge(1, renewed));
   CHECK(!fragment.merge(1, first));
   CHECK(fragment.find(1)->expiry == 200);
+  // The owner can shorten it.
+  CHECK(fragment.replicate(1, first));
+  CHECK(fragment.find(1)->expiry == 100);
 }
 
 TEST_CASE("the space of replaced entries is reclaimed") {

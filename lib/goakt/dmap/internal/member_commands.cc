@@ -253,7 +253,7 @@ Status MemberCommands::put_entry(const Arguments& arguments, std::string& reply)
     return not_holder(index, CopyKind::backup);
   // The owner gets the entry from the previous one, which does not have the routing table yet.
   if (!core_.owns(index) || !partition.is_complete)
-    partition.backup[std::string(arguments[1])].merge(hash, *entry);
+    partition.backup[std::string(arguments[1])].replicate(hash, *entry);
   append_simple(reply, "OK");
   return {};
 }
