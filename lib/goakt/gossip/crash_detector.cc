@@ -16,29 +16,30 @@ constexpr std::size_t kReports = 8;
 }  // namespace
 
 void CrashDetector::on_connection_lost(std::string_view member) {
-  check(member, false);
+  check(member, std::nullopt);
 }
 
 void CrashDetector::on_report(const Suspect& message) {
   const auto* member = membership_.table().find(message.node);
-  if (member != nullptr && member->incarnation == message.incarnation &&
+  // This member may have missed the last refutation of that one.
+  if (member != nullptr && member->incarnation <= message.incarnation &&
       message.from != context_.config.name)
-    check(message.node, true);
+    check(message.node, message.incarnation);
 }
 
-void CrashDetector::check(std::string_view name, bool is_reported) {
+void CrashDetector::check(std::string_view name, std::optional<std::uint32_t> reported) {
   const auto* member = membership_.table().find(name);
   if (member == nullptr || member->is_gone() || name == context_.config.name) return;
   streams_.ping(member->endpoint, member->name, context_.next_seq(),
                 context_.now + context_.config.probe_timeout,
                 [this, name = member->name, incarnation = member->incarnation,
-                 is_reported](const std::string& error) {
-                  if (error == kConnectionRefused) on_refused(name, incarnation, is_reported);
+                 reported](const std::string& error) {
+                  if (error == kConnectionRefused) on_refused(name, incarnation, reported);
                 });
 }
 
 void CrashDetector::on_refused(const std::string& name, std::uint32_t incarnation,
-                               bool is_reported) {
+                               std::optional<std::uint32_t> reported) {
   const auto& self = context_.config.name;
   const auto* member = membership_.table().find(name);
   // With another incarnation, the member was restarted in the meantime.
@@ -47,8 +48,8 @@ void CrashDetector::on_refused(const std::string& name, std::uint32_t incarnatio
       membership_.table().choose(kReports, context_.random, [&](const Member& other) {
         return other.is_present() && other.name != self && other.name != name;
       });
-  if (is_reported || others.empty()) {
-    membership_.dead(Dead{incarnation, name, self});
+  if (reported || others.empty()) {
+    membership_.dead(Dead{reported.value_or(incarnation), name, self});
     packets_.gossip();
     return;
   }

@@ -7,6 +7,7 @@
 #include "goakt/gossip/stream_sessions.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,8 +39,10 @@ class GOAKT_API CrashDetector {
 
  private:
   // Connects to the member, and declares it dead if it refuses and another one has reported that.
-  void check(std::string_view name, bool is_reported);
-  void on_refused(const std::string& name, std::uint32_t incarnation, bool is_reported);
+  // `reported` is the incarnation in that report.
+  void check(std::string_view name, std::optional<std::uint32_t> reported);
+  void on_refused(const std::string& name, std::uint32_t incarnation,
+                  std::optional<std::uint32_t> reported);
 
   Context& context_;
   Membership& membership_;

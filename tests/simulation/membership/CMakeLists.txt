@@ -49,12 +49,12 @@ goakt_planted_fault(absent-seed-given-up cluster/core/join_policy.cc 8
 goakt_planted_fault(timeout-taken-for-crash gossip/crash_detector.cc 13
   "error == kConnectionRefused" "!error.empty()")
 goakt_planted_fault(crash-never-confirmed gossip/crash_detector.cc 12
-  "check(message.node, true)" "void()")
+  "check(message.node, message.incarnation)" "void()")
 goakt_planted_fault(last-member-needs-witness gossip/crash_detector.cc 40
   "others.empty()" "false")
 goakt_planted_fault(lost-connection-taken-for-crash gossip/crash_detector.cc 13
-  "check(member, false)"
-  "on_refused(std::string(member), membership_.table().find(member)->incarnation, true)")
+  "check(member, std::nullopt)"
+  "on_refused(std::string(member), membership_.table().find(member)->incarnation, membership_.table().find(member)->incarnation)")
 
 find_package(OpenSSL REQUIRED)
 goakt_fault_tests(membership LINK faulty_gossip faulty_cluster)
