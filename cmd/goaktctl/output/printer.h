@@ -37,7 +37,7 @@ class Printer {
     bool color = false;
     std::vector<std::string> columns;  // from --columns; if empty, those of the schema
     std::optional<std::size_t> width;  // of the terminal; nothing if stdout is not a terminal
-    std::optional<Now> now;  // for ages; by default the time of printing
+    std::optional<Now> now;            // for ages; by default the time of printing
   };
 
   // Returns null if the argument of the format is invalid.

@@ -218,7 +218,8 @@ void NamedRoute::resolve() {
         was_starting = is_starting()](const Result<Pid>& actor) {
     if (actor) return self->on_resolved(actor);
     if (was_starting || is_starting()) return self->resolve_later(kRetryInterval / 10);
-    if (const Pid fallback = self->fallback_after(actor.error())) return self->on_resolved(fallback);
+    if (const Pid fallback = self->fallback_after(actor.error()))
+      return self->on_resolved(fallback);
     self->on_resolved(actor);
   });
 }

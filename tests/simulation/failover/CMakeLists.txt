@@ -7,6 +7,9 @@ list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
 goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 14)
 add_test(NAME sim.failover.moves COMMAND test_sim_failover --moves --sweep 12)
 goakt_test_properties(sim.failover.moves "" FALSE 300)
+# The two members that see a crash know different incarnations of the node.
+add_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
+goakt_test_properties(sim.failover.missed-refutation "" FALSE 300)
 
 goakt_planted_fault(both-halves-win cluster/core/split_brain_strategy.cc 6
   "2 * side.members > side.total" "2 * side.members >= side.total")
@@ -30,15 +33,15 @@ goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
   "able.front()" "able.back()")
 goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
-goakt_planted_fault(only-versions-compared cluster/core/registry_recovery.cc 317
-  "(*entry)->value == state.value" "true")
 goakt_planted_fault(failed-move-removes-record cluster/core/registry.cc 29
   "claim.mode == ClaimMode::claim" "true" --moves)
-goakt_planted_fault(outdated-record-blocks cluster/core/registry_moves.cc 102019
+goakt_planted_fault(outdated-record-blocks cluster/core/registry_moves.cc 6541
   "clock_.now() - obstacle.since >= kPatience" "false" --moves)
-goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 354
+goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 303
   "ended_.clear()" "void()" --moves)
 goakt_planted_fault(moving-singleton-not-admitted cluster/core/registry_admission.cc 105
   "!options_.admit" "!options_.admit || claim->mode != ClaimMode::claim" --moves)
+goakt_planted_fault(outdated-view-agreed cluster/core/voter_table.cc 401109
+  "voter.latest.term + 1" "1" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

@@ -45,6 +45,7 @@ Cluster::Cluster(std::uint64_t seed, bool has_moves)
       [this](MachineId id) { return std::make_unique<names::StoreServer>(world, id, *disk_); });
   disk_ = std::make_unique<names::Disk>(world, kEtcd);
   options_.uses_etcd = seed % 4 == 0;
+  workload.ledger.uses_map = !options_.uses_etcd;
   options_.map.partitions = 3 + random.below(5);
   options_.split_brain.strategy.kind = static_cast<Strategy>(random.below(5) % 4);
   // With the longer timeout, gossip reports a failure before the failed member has paused.
@@ -143,6 +144,12 @@ void Cluster::split() {
   separate(winners, losers);
   spawns_singletons_ = world.random().chance(0.5);
   if (has_lease && world.random().chance(0.5)) separate(losers, {kEtcd});
+  // By then the losing side has paused, and the other one may begin to miss its records.
+  world.after(options_.split_brain.timeout, [this] {
+    const auto has_lost = [this](MachineId id) { return !node(id).resolver().check(); };
+    if (std::cmp_greater_equal(std::ranges::count_if(running(), has_lost), options_.map.replicas))
+      may_double_ = true;
+  });
   run_for(2 * options_.split_brain.timeout);
   if (has_lease ? node(losers.front()).resolver().check().has_value() : should_win(losers, winners))
     std::swap(winners, losers);

@@ -11,8 +11,7 @@ namespace sim::moves {
 Ledger::Life Ledger::on_spawn(const std::string& name) {
   lives_.push_back({name});
   // The store may have lost the record of an earlier actor. Only one of the two will remain.
-  if (may_double)
-    for (History& life : lives_) life.is_excused = life.is_excused || life.name == name;
+  for (History& life : lives_) life.has_rival = life.has_rival || life.name == name;
   return lives_.size() - 1;
 }
 
@@ -30,16 +29,18 @@ void Ledger::on_return(Life life, std::uint64_t count) {
   History& history = lives_[life];
   if (count == history.count) return history.target.reset();
   history.was_outdated = true;
-  history.is_excused = history.is_excused || may_double;
+  history.has_rival = true;
   history.count = count;
 }
 
 void Ledger::on_name_lost(Life life) {
-  if (may_double && !is_singleton(lives_[life].name)) lives_[life].is_excused = true;
+  if (!is_singleton(lives_[life].name)) lives_[life].has_rival = true;
 }
 
-void Ledger::on_missing_record(const std::string& name) {
-  if (may_double) ended_.insert(name);
+void Ledger::on_end(Life life, MachineId node) {
+  ended_.insert(lives_[life].name);
+  // If the source of its move continues with it, some forwarders still know only this node.
+  lives_[life].refusing_nodes.insert(node);
 }
 
 // -- Messages
@@ -60,8 +61,10 @@ void Ledger::on_accept(Message message, Life life) {
 void Ledger::on_handle(Message message, Life life, std::uint64_t count) {
   History& history = lives_[life];
   if (open_.erase(message) == 0) report("no message lost", history.name + " has got one twice");
-  if (count != history.count && !(may_double && !is_singleton(history.name)))
-    report("state travels", history.name + " continues with an outdated state");
+  if (count != history.count && !(may_double && !is_singleton(history.name))) {
+    history.was_outdated = true;
+    if (!uses_map) report("state travels", history.name + " continues with an outdated state");
+  }
   history.count = count + 1;
 }
 
@@ -71,12 +74,13 @@ void Ledger::on_refuse(Message message) {
                            std::to_string(refused.node) + " at " + world_.time_text();
   if (must_accept) report("no message lost", what);
   if (refused.accepted_by && !lives_[*refused.accepted_by].refusing_nodes.contains(refused.node))
-    losses_.emplace(refused.name, what);
+    losses_.emplace(*refused.accepted_by, what);
 }
 
 // -- Nodes
 
 void Ledger::on_failure(MachineId node) {
+  failed_.insert(node);
   for (History& life : lives_)
     if (life.target == node) life.is_excused = true;
 }
@@ -96,11 +100,17 @@ std::string Ledger::open_message() const {
 }
 
 void Ledger::check(const std::set<Life>& running) {
-  for (const auto& [name, what] : std::exchange(losses_, {}))
-    if (!ended_.contains(name)) throw Violation("no message lost", what);
+  // Only now is it known which side has lost a split, and whether the map has lost records.
+  for (const auto& [name, node] : std::exchange(missing_records_, {}))
+    if (may_double || failed_.contains(node)) ended_.insert(name);
+  for (const auto& [life, what] : std::exchange(losses_, {}))
+    if (running.contains(life) && !ended_.contains(lives_[life].name))
+      throw Violation("no message lost", what);
   ended_.clear();
+  failed_.clear();
   for (Life life = 0; life < lives_.size(); ++life) {
     History& history = lives_[life];
+    if (std::exchange(history.has_rival, false) && may_double) history.is_excused = true;
     if (!history.is_excused && (history.was_outdated || !running.contains(life)))
       throw Violation("state travels", history.name + " has lost its state, or a part of it");
     if (running.contains(life)) history.is_excused = history.was_outdated = false;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace sim::moves {
@@ -23,10 +24,11 @@ namespace sim::moves {
 //   loses its session, or is on the losing side of a split. A pause is no such failure. So it may
 //   while the distributed map loses records (`may_double`).
 // - Messages may be lost if the actor itself ends, with its process or because its node stops it.
-//   The failure of a target on which it has not started is no such case, unless the map has also
-//   lost the record of the actor.
+//   From then on, its forwarders guarantee nothing. The failure of a target on which it has not
+//   started is no such case, unless the map, or its part on a losing side, lacks the record.
 // - Messages are lost with the process that has them or to which they are sent. This includes the
-//   forwarder on a former node of the actor, and a node that fails to relocate it.
+//   forwarder on a former node of the actor, a node that has stopped it, and one that fails to
+//   relocate it.
 // The last exception lasts as long as the actor, the others until the next check(). Connections do
 // not break here; a cut delays them.
 class Ledger {
@@ -37,6 +39,9 @@ class Ledger {
 
   explicit Ledger(World& world) : world_(world) {}
 
+  // Both the source and the target of a move may get the name, each on its side of a split. The one
+  // that has paused may continue later, if the other one has failed.
+  bool uses_map = false;
   // The store may lose records, so that an actor runs twice until one of the two is stopped.
   bool may_double = false;
   // Nothing fails, so that a message must not be refused even before an actor has accepted it.
@@ -60,10 +65,12 @@ class Ledger {
   void excuse(Life life) { lives_[life].is_excused = true; }
 
   // The forwarder on a failed target does not find the name.
-  void on_missing_record(const std::string& name);
+  void on_missing_record(const std::string& name, MachineId node) {
+    missing_records_.emplace(name, node);
+  }
 
   // An actor has ended that has run, or has waited for its move.
-  void on_end(const std::string& name) { ended_.insert(name); }
+  void on_end(Life life, MachineId node);
 
   // -- Messages
   Message on_send(const std::string& name, MachineId node);
@@ -94,6 +101,8 @@ class Ledger {
     std::set<MachineId> refusing_nodes = {};
     // It may lose its state. That may become known after its effects.
     bool is_excused = false;
+    // The name has had another actor at the same time, which excuses this one if `may_double`.
+    bool has_rival = false;
     bool was_outdated = false;
   };
 
@@ -110,9 +119,12 @@ class Ledger {
   std::vector<History> lives_;
   std::map<Message, OpenMessage> open_;
   Message last_message_ = 0;
-  // Since the last check(): the names whose actors have ended, and those that have lost a message.
+  // Since the last check(): the names whose actors have ended, the actors that have lost a message,
+  // the nodes that have failed, and the calls of on_missing_record().
   std::set<std::string> ended_;
-  std::map<std::string, std::string> losses_;
+  std::map<Life, std::string> losses_;
+  std::set<MachineId> failed_;
+  std::set<std::pair<std::string, MachineId>> missing_records_;
 };
 
 }  // namespace sim::moves

@@ -20,6 +20,8 @@ namespace {
 
 // An internalpb.Actor with an empty field `singleton`.
 constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
+// cluster::NameResolver::kRelocationTimeout
+constexpr Duration kPatience = 3s;
 
 }  // namespace
 
@@ -41,7 +43,7 @@ void Runtime::close() {
   workload_.runtimes.erase(id_);
   report_failure();
   for (const auto& [name, actor] : actors_)
-    if (actor.phase != Phase::starting) ledger_.on_end(name);
+    if (actor.phase != Phase::starting) ledger_.on_end(*actor.life, id_);
   ledger_.on_exit(id_);
 }
 
@@ -86,10 +88,11 @@ goakt::cluster::ActorRecord Runtime::new_record(const std::string& name) {
 
 void Runtime::spawn(const std::string& name) {
   if (is_cordoned_ || !actors_.try_emplace(name).second) return;
-  registry_->claim(new_record(name), [this, name](const Status& claimed) {
+  registry_->claim(new_record(name), [this, name, begun = world_.now()](const Status& claimed) {
     if (is_closed_) return;
+    // A claim that is refused at once has written nothing.
     if (!claimed && !claimed.error().is(goakt::ErrorCode::actor_already_exists) &&
-        !claimed.error().is(goakt::ErrorCode::cluster_quorum))
+        world_.now() != begun)
       ledger_.on_failed_spawn(name, id_);
     if (!claimed) return discard(name);
     log("starts " + name);
@@ -118,7 +121,7 @@ void Runtime::stop(const std::string& name) {
 
 void Runtime::discard(const std::string& name) {
   const auto actor = actors_.extract(name);
-  if (actor.mapped().phase != Phase::starting) ledger_.on_end(name);
+  if (actor.mapped().phase != Phase::starting) ledger_.on_end(*actor.mapped().life, id_);
   for (const Ledger::Message message : actor.mapped().mailbox) ledger_.on_refuse(message);
 }
 
@@ -154,32 +157,51 @@ bool Runtime::is_idle() const {
 // -- Messages
 
 void Runtime::tell(const std::string& name) {
-  route(name, ledger_.on_send(name, id_));
+  const Ledger::Message message = ledger_.on_send(name, id_);
+  const bool uses_former_handle = forwarders_.contains(name) && world_.random().chance(0.5);
+  if (uses_former_handle) return receive(name, message);
+  route(name, message, std::nullopt, kPatience);
+}
+
+void Runtime::forward(const std::string& name, Ledger::Message message) {
+  registry_->forget_if_old(name);
+  const auto forwarder = forwarders_.find(name);
+  route(name, message,
+        forwarder == forwarders_.end() ? std::nullopt : std::optional(forwarder->second),
+        kPatience);
 }
 
 // As cluster::NamedRoute does.
-void Runtime::route(const std::string& name, Ledger::Message message) {
+void Runtime::route(const std::string& name, Ledger::Message message,
+                    std::optional<Forwarder> forwarder, Duration patience) {
   const auto local = actors_.find(name);
   if (local != actors_.end() && local->second.phase != Phase::starting)
     return receive(name, message);
-  const auto forwarder = forwarders_.find(name);
-  const auto fallback =
-      forwarder == forwarders_.end() ? std::nullopt : std::optional(forwarder->second);
-  if (fallback) registry_->forget_if_old(name);
-  registry_->resolve(name, [=, this](const goakt::Result<Address>& address) {
+  registry_->resolve(name, [=, this](const goakt::Result<Address>& address) mutable {
     if (is_closed_) return;
-    const bool is_missing = !address && address.error().is(goakt::ErrorCode::actor_not_found);
-    const bool gives_up = is_missing && fallback && fallback->is_source;
-    if (gives_up) ledger_.on_missing_record(name);
-    if (gives_up || (!address && !fallback)) return ledger_.on_refuse(message);
-    const MachineId to = address ? machine_at(address->host_port()) : fallback->to;
-    if (to == id_) {
-      registry_->forget(*address);
-      return after(100ms, [=, this] { receive(name, message); });
+    const bool is_here = address && machine_at(address->host_port()) == id_;
+    if (address && !is_here) return transmit(name, message, machine_at(address->host_port()));
+    if (is_here) registry_->forget(*address);
+    const bool is_relocated =
+        is_here || address.error().is(goakt::ErrorCode::relocation_in_progress);
+    if (actors_.contains(name) || (is_relocated && patience > 0s)) {
+      patience = actors_.contains(name) ? kPatience : patience - 100ms;
+      return after(100ms, [=, this] { route(name, message, forwarder, patience); });
     }
-    ledger_.on_transmit(message, to);
-    send(to, [=](Runtime& owner) { owner.receive(name, message); });
+    if (!forwarder) return ledger_.on_refuse(message);
+    log("cannot resolve " + name + (address ? "" : ": " + address.error().message()));
+    if (forwarders_.contains(name)) forwarder = forwarders_.at(name);
+    const bool is_missing = !address && address.error().is(goakt::ErrorCode::actor_not_found);
+    if (const auto to = is_missing ? forwarder->moved_to : forwarder->last_location)
+      return transmit(name, message, *to);
+    ledger_.on_missing_record(name, id_);
+    ledger_.on_refuse(message);
   });
+}
+
+void Runtime::transmit(const std::string& name, Ledger::Message message, MachineId to) {
+  ledger_.on_transmit(message, to);
+  send(to, [=](Runtime& owner) { owner.receive(name, message); });
 }
 
 // As remoting::internal::LocalNode::find_receiver does.
@@ -192,7 +214,7 @@ void Runtime::receive(const std::string& name, Ledger::Message message) {
   } else if (forwarders_.contains(name)) {
     ledger_.on_accept(message, forwarders_.at(name).life);
     // Without a delay, two forwarders with outdated routes would take most of the run time.
-    after(20ms, [=, this] { route(name, message); });
+    after(20ms, [=, this] { forward(name, message); });
   } else if (local != actors_.end()) {
     if (local->second.life) ledger_.on_accept(message, *local->second.life);
     local->second.mailbox.push_back(message);
@@ -272,6 +294,10 @@ void Runtime::take_over(const std::string& name, const MovingName& moving, const
                         const Done& done) {
   if (is_cordoned_ || workload_.has_trouble() || !actors_.try_emplace(name, snapshot).second)
     return done(false);
+  if (const auto earlier = forwarders_.find(name); earlier != forwarders_.end()) {
+    earlier->second.life = *snapshot.life;
+    earlier->second.last_location = machine_at(moving.record.address.host_port());
+  }
   const auto finish_start = [=, this] {
     const bool fails = may_fail_to_start(name) && workload_.has_trouble();
     log((fails ? "cannot start " : "continues ") + name);
@@ -295,7 +321,7 @@ void Runtime::take_over(const std::string& name, const MovingName& moving, const
 void Runtime::abandon_arrival(const std::string& name, const MovingName& moving) {
   const Actor actor = std::move(actors_.extract(name).mapped());
   const MachineId source = machine_at(moving.record.address.host_port());
-  forwarders_.try_emplace(name, Forwarder{*actor.life, source, true});
+  forwarders_.try_emplace(name, Forwarder{*actor.life, source});
   for (const Ledger::Message message : actor.mailbox) receive(name, message);
 }
 
@@ -330,9 +356,9 @@ void Runtime::finish_move(const std::string& name, MachineId target) {
   log("forwards " + name + " to " + std::to_string(target));
   registry_->forget_name(name);
   const Actor actor = std::move(actors_.extract(name).mapped());
-  forwarders_[name] = {*actor.life, target};
+  forwarders_[name] = {*actor.life, target, target};
   ledger_.on_forward(*actor.life, target);
-  for (const Ledger::Message message : actor.mailbox) route(name, message);
+  for (const Ledger::Message message : actor.mailbox) forward(name, message);
   announce(name);
 }
 

@@ -80,9 +80,10 @@ class Runtime {
   // Where an actor has gone whose messages this node forwards.
   struct Forwarder {
     Ledger::Life life = 0;
-    MachineId to = 0;
-    // `to` is the source of a move to this node that has failed.
-    bool is_source = false;
+    // Gets the messages while the name cannot be resolved.
+    std::optional<MachineId> last_location = {};
+    // Gets them while the name has no record. Not set if the actor has failed to move here.
+    std::optional<MachineId> moved_to = {};
   };
 
   goakt::cluster::RegistryOptions with_callbacks(goakt::cluster::RegistryOptions options);
@@ -93,7 +94,11 @@ class Runtime {
   // Removes the actor, and refuses the messages in its mailbox.
   void discard(const std::string& name);
 
-  void route(const std::string& name, Ledger::Message message);
+  void forward(const std::string& name, Ledger::Message message);
+  // Waits for `patience` if the actor is starting.
+  void route(const std::string& name, Ledger::Message message, std::optional<Forwarder> forwarder,
+             Duration patience);
+  void transmit(const std::string& name, Ledger::Message message, MachineId to);
   void receive(const std::string& name, Ledger::Message message);
   void handle_mailbox(const std::string& name);
   void handle_mailboxes();
