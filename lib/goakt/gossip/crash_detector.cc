@@ -32,24 +32,24 @@ void CrashDetector::check(std::string_view name, std::optional<std::uint32_t> re
   if (member == nullptr || member->is_gone() || name == context_.config.name) return;
   streams_.ping(member->endpoint, member->name, context_.next_seq(),
                 context_.now + context_.config.probe_timeout,
-                [this, name = member->name, incarnation = member->incarnation,
-                 reported](const std::string& error) {
-                  if (error == kConnectionRefused) on_refused(name, incarnation, reported);
+                [this, name = member->name, incarnation = reported.value_or(member->incarnation),
+                 is_reported = reported.has_value()](const std::string& error) {
+                  if (error == kConnectionRefused) on_refused(name, incarnation, is_reported);
                 });
 }
 
 void CrashDetector::on_refused(const std::string& name, std::uint32_t incarnation,
-                               std::optional<std::uint32_t> reported) {
+                               bool is_reported) {
   const auto& self = context_.config.name;
   const auto* member = membership_.table().find(name);
-  // With another incarnation, the member was restarted in the meantime.
-  if (member == nullptr || member->is_gone() || member->incarnation != incarnation) return;
+  // With a later incarnation, the member was restarted in the meantime.
+  if (member == nullptr || member->is_gone() || member->incarnation > incarnation) return;
   const auto others =
       membership_.table().choose(kReports, context_.random, [&](const Member& other) {
         return other.is_present() && other.name != self && other.name != name;
       });
-  if (reported || others.empty()) {
-    membership_.dead(Dead{reported.value_or(incarnation), name, self});
+  if (is_reported || others.empty()) {
+    membership_.dead(Dead{incarnation, name, self});
     packets_.gossip();
     return;
   }

@@ -41,8 +41,7 @@ class GOAKT_API CrashDetector {
   // Connects to the member, and declares it dead if it refuses and another one has reported that.
   // `reported` is the incarnation in that report.
   void check(std::string_view name, std::optional<std::uint32_t> reported);
-  void on_refused(const std::string& name, std::uint32_t incarnation,
-                  std::optional<std::uint32_t> reported);
+  void on_refused(const std::string& name, std::uint32_t incarnation, bool is_reported);
 
   Context& context_;
   Membership& membership_;

@@ -54,7 +54,7 @@ goakt_planted_fault(last-member-needs-witness gossip/crash_detector.cc 40
   "others.empty()" "false")
 goakt_planted_fault(lost-connection-taken-for-crash gossip/crash_detector.cc 13
   "check(member, std::nullopt)"
-  "on_refused(std::string(member), membership_.table().find(member)->incarnation, membership_.table().find(member)->incarnation)")
+  "on_refused(std::string(member), membership_.table().find(member)->incarnation, true)")
 
 find_package(OpenSSL REQUIRED)
 goakt_fault_tests(membership LINK faulty_gossip faulty_cluster)

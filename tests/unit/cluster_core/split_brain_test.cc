@@ -224,6 +224,32 @@ TEST_CASE("a member that has missed the return of another one does not continue 
   CHECK(members.run_for(12s) == "aaa");
 }
 
+TEST_CASE("a node that cannot join does not keep members from continuing") {
+  Members members(3);
+  members.split({0}, {1, 2});
+  members.split({1}, {2});
+  CHECK(members.run_for(30s) == "ddd");
+  members.cuts.insert({{0, 3}, {1, 3}});
+  members.add({}, {2});
+  members.run_for(1s);
+  members[2].close();
+  members.heal({0}, {1});
+  members.report({0, 1}, {3}, Presence::present);
+  members.split({0, 1, 3}, {2});
+  CHECK(members.run_for(30s) == "aala");
+}
+
+TEST_CASE("a member that has paused continues although others know a node that it does not reach") {
+  Members members(3);
+  members.cuts = {{1, 3}};
+  members.add({}, {0, 2});
+  members.run_for(2s);
+  members.cuts.insert({{0, 1}, {0, 2}, {0, 3}});
+  CHECK(members.run_for(5s).front() == 'p');
+  members.cuts = {{1, 3}};
+  CHECK(members.run_for(2s).front() == 'a');
+}
+
 TEST_CASE("an operator lets a minority continue through one of its members") {
   Members members(5);
   CHECK(members[3].down_unreachable().empty());

@@ -294,8 +294,6 @@ void SplitBrainResolver::try_to_activate() {
   const auto responds = responded_within(options_.timeout);
   const bool is_whole = voters_.all_members(
       [&](const Voter& voter) { return responds(voter) && voter.is_present(); });
-  // The others may count a member that this node has fenced, and that has returned and won since.
-  if (!has_common_view() && !(is_whole && has_operator_fence_)) return;
   if (state_ == ResolverState::paused) {
     if (is_whole) set_state(ResolverState::active);
     return;
@@ -305,6 +303,7 @@ void SplitBrainResolver::try_to_activate() {
     return !responds(voter) || voter.latest.state != ResolverState::active;
   });
   if (meets_active) {
+    if (!has_common_view()) return;
     for (Voter& voter : voters_) {
       if (responds(voter)) continue;
       voter.contact = Voter::kNever;
@@ -314,7 +313,16 @@ void SplitBrainResolver::try_to_activate() {
     return;
   } else if (state_ == ResolverState::joining) {
     const auto others = std::count_if(voters_.begin(), voters_.end(), std::mem_fn(&Voter::counts));
-    if (static_cast<std::size_t>(others) + 1 < options_.strategy.quorum) return;
+    if (!has_common_view() || static_cast<std::size_t>(others) + 1 < options_.strategy.quorum)
+      return;
+  } else if (!has_operator_fence_) {
+    // While this node was fenced, a member may have joined or returned that has won since.
+    const std::uint64_t view = voters_.view(responds);
+    if (!voters_.all_members([view](const Voter& voter) {
+          return !voter.has_resolver || voter.latest.state == ResolverState::joining ||
+                 voter.latest.view == view;
+        }))
+      return;
   }
   set_state(ResolverState::active);
 }
