@@ -129,7 +129,7 @@ TEST_CASE("of two versions of an entry, the later one is kept") {
 }
 
 TEST_CASE("an older copy does not undo the renewal of an entry") {
-  Entry first = entry_of("k", "v");
+  Entry first{.key = "k", .value = "v"};
   first.expiry = 100;
   Entry renewed = first;
   renewed.expiry = 200;
