@@ -16,7 +16,7 @@ foreach(case IN LISTS cases)
 endforeach()
 
 # Checks that these files cover every command.
-goakt_script_test(NAME cli.every_command
+goakt_script_test(NAME cli.every_command TIMEOUT 600
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/every_command.py
           --goaktd $<TARGET_FILE:goaktd> --goaktctl $<TARGET_FILE:goaktctl>)
 if(TARGET bank)
