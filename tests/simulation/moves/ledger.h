@@ -29,8 +29,8 @@ namespace sim::moves {
 // - Messages are lost with the process that has them or to which they are sent. This includes the
 //   forwarder on a former node of the actor, a node that has stopped it, and one that fails to
 //   relocate it.
-// The last exception lasts as long as the actor, the others until the next check(). Connections do
-// not break here; a cut delays them.
+// Such a node may refuse the messages of that actor for the rest of the actor's life. The other
+// exceptions end with the next check(). Connections do not break here; a cut delays them.
 class Ledger {
  public:
   // An actor from its spawn on, through all of its moves.

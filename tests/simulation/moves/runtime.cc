@@ -21,7 +21,7 @@ namespace {
 // An internalpb.Actor with an empty field `singleton`.
 constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
 // cluster::NameResolver::kRelocationTimeout
-constexpr Duration kPatience = 3s;
+constexpr Duration kLookupTimeout = 3s;
 
 }  // namespace
 
@@ -160,7 +160,7 @@ void Runtime::tell(const std::string& name) {
   const Ledger::Message message = ledger_.on_send(name, id_);
   const bool uses_former_handle = forwarders_.contains(name) && world_.random().chance(0.5);
   if (uses_former_handle) return receive(name, message);
-  route(name, message, std::nullopt, kPatience);
+  route(name, message, std::nullopt, kLookupTimeout);
 }
 
 void Runtime::forward(const std::string& name, Ledger::Message message) {
@@ -168,12 +168,12 @@ void Runtime::forward(const std::string& name, Ledger::Message message) {
   const auto forwarder = forwarders_.find(name);
   route(name, message,
         forwarder == forwarders_.end() ? std::nullopt : std::optional(forwarder->second),
-        kPatience);
+        kLookupTimeout);
 }
 
 // As cluster::NamedRoute does.
 void Runtime::route(const std::string& name, Ledger::Message message,
-                    std::optional<Forwarder> forwarder, Duration patience) {
+                    std::optional<Forwarder> forwarder, Duration time_left) {
   const auto local = actors_.find(name);
   if (local != actors_.end() && local->second.phase != Phase::starting)
     return receive(name, message);
@@ -184,9 +184,9 @@ void Runtime::route(const std::string& name, Ledger::Message message,
     if (is_here) registry_->forget(*address);
     const bool is_relocated =
         is_here || address.error().is(goakt::ErrorCode::relocation_in_progress);
-    if (actors_.contains(name) || (is_relocated && patience > 0s)) {
-      patience = actors_.contains(name) ? kPatience : patience - 100ms;
-      return after(100ms, [=, this] { route(name, message, forwarder, patience); });
+    if (actors_.contains(name) || (is_relocated && time_left > 0s)) {
+      time_left = actors_.contains(name) ? kLookupTimeout : time_left - 100ms;
+      return after(100ms, [=, this] { route(name, message, forwarder, time_left); });
     }
     if (!forwarder) return ledger_.on_refuse(message);
     log("cannot resolve " + name + (address ? "" : ": " + address.error().message()));

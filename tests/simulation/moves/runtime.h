@@ -95,9 +95,10 @@ class Runtime {
   void discard(const std::string& name);
 
   void forward(const std::string& name, Ledger::Message message);
-  // Waits for `patience` if the actor is starting.
+  // Repeats the lookup for `time_left` while the actor is being relocated, and without a limit
+  // while it starts on this node.
   void route(const std::string& name, Ledger::Message message, std::optional<Forwarder> forwarder,
-             Duration patience);
+             Duration time_left);
   void transmit(const std::string& name, Ledger::Message message, MachineId to);
   void receive(const std::string& name, Ledger::Message message);
   void handle_mailbox(const std::string& name);

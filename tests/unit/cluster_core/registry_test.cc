@@ -93,6 +93,12 @@ class Link final : public Store {
 };
 
 struct World {
+  // The key must exist.
+  StoreEntry entry(const std::string& key) {
+    return **store_contract::wait<std::optional<StoreEntry>>(
+        [&](auto done) { store.get(key, done); });
+  }
+
   FakeClock clock;
   MemoryStore store{clock};
 };
@@ -292,12 +298,8 @@ TEST_CASE("without a watch, a node notices another record with the version of it
   Node second(world, "10.0.0.2:1", false);
   REQUIRE(first.claim("a") == "ok");
   REQUIRE(second.claim("b") == "ok");
-  const auto entry = [&](const std::string& key) {
-    return **store_contract::wait<std::optional<StoreEntry>>(
-        [&](auto done) { world.store.get(key, done); });
-  };
-  first.link.rival = entry("actors::a");
-  first.link.rival->value = entry("actors::b").value;
+  first.link.rival = world.entry("actors::a");
+  first.link.rival->value = world.entry("actors::b").value;
   pass(world, 10s, {&first, &second});
   CHECK(first.events == Events{"lost a"});
 }
@@ -309,24 +311,20 @@ TEST_CASE("without a watch, a node notices that its records have been lost or re
   REQUIRE(first.claim("a") == "ok");
   REQUIRE(first.claim("b") == "ok");
   REQUIRE(second.claim("c") == "ok");
-  const auto entry = [&](const std::string& key) {
-    return **store_contract::wait<std::optional<StoreEntry>>(
-        [&](auto done) { world.store.get(key, done); });
-  };
   const auto remove = [&](const std::string& key) {
     CHECK(store_contract::wait<StoreWrite>([&](auto done) {
-            world.store.remove(key, entry(key).version, done);
+            world.store.remove(key, world.entry(key).version, done);
           })->applied);
   };
   remove("actors::a");
   // As if the second node had claimed the name in the other half of the cluster.
-  const std::string other = entry("actors::c").value;
+  const std::string other = world.entry("actors::c").value;
   remove("actors::b");
   CHECK(store_contract::wait<StoreWrite>([&](auto done) {
           world.store.create("actors::b", other, {}, done);
         })->applied);
   pass(world, 10s, {&first, &second});
-  CHECK(entry("actors::a").version != 0);
+  CHECK(world.entry("actors::a").version != 0);
   CHECK(first.events == Events{"lost b"});
   CHECK(second.events.empty());
 }
