@@ -69,6 +69,14 @@ Pid RemoteAccess::find_moved(std::string_view name) const {
   return system_.forwarders.find(name);
 }
 
+Result<bool> RemoteAccess::has_actor(std::string_view name) const {
+  // In the order in which an actor passes these states.
+  if (find_starting(name)) return fail(ErrorCode::relocation_in_progress);
+  if (!find({}, name)) return false;
+  if (system_.is_paused) return fail(ErrorCode::relocation_in_progress);
+  return true;
+}
+
 Result<Pid> RemoteAccess::make_pid(Address address, std::shared_ptr<RemoteRoute> route) const {
   const std::string_view name = address.name();
   if (name.empty() || name.size() > names::kMaxLength)

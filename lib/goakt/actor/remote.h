@@ -61,9 +61,6 @@ class RemoteRoute {
   // errors are logged.
   virtual void command(const Address& actor, RemoteCommand command, Duration timeout,
                        std::function<void(Status)> done) = 0;
-
-  // For the route of a forwarder: an actor of its name is moving to this node from `source`.
-  virtual void on_arrival(const Address& /*source*/) {}
 };
 
 // Receives the reply to an ask that another node has sent. Handles one ask at a time.
@@ -111,6 +108,10 @@ class GOAKT_API RemoteAccess {
   // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
   // empty one.
   Pid find_moved(std::string_view name) const;
+  // Returns true if the top-level actor of that name runs on this node, or waits here for the end
+  // of its move. Error: relocation_in_progress while it is starting or paused, because it may never
+  // handle a message here.
+  [[nodiscard]] Result<bool> has_actor(std::string_view name) const;
 
   // Creates a handle to an actor on another node. Its messages go to `route`. The handle is not
   // released before the end of the system, so keep one per address. Error: invalid_argument if no

@@ -88,13 +88,11 @@ class ActorDirectory::Names {
       if (const auto known = handles_.find(address.name()); known != handles_.end())
         known->second->follow(actor);
     }
-    return NamedRoute::after_move(resolver_, actor,
-                                  resolver_->client().pid_of(address).value_or(Pid()));
+    return NamedRoute::of_forwarder(resolver_, actor, address);
   }
 
   std::shared_ptr<NamedRoute> route_to_source(const Pid& actor, const Address& source) const {
-    return NamedRoute::after_failed_arrival(resolver_, actor,
-                                            resolver_->client().pid_of(source).value_or(Pid()));
+    return NamedRoute::of_forwarder(resolver_, actor, source);
   }
 
  private:
@@ -245,6 +243,17 @@ void ActorDirectory::forget_node(std::string_view node) {
 
 void ActorDirectory::forget_name(std::string_view name) {
   if (const auto names = this->names()) names->resolver().registry().forget_name(std::string(name));
+}
+
+void ActorDirectory::has_actor(const Address& actor, Registry::Callback<bool> done) const {
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  names->resolver().locator_environment()->has_actor(actor, std::move(done));
+}
+
+bool ActorDirectory::is_locating() const {
+  const auto names = this->names();
+  return names && names->resolver().is_locating();
 }
 
 std::shared_ptr<Registry> ActorDirectory::registry() const {

@@ -230,12 +230,7 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
     move.after = [runtime = runtime_](Duration delay, std::function<void()> task) {
       runtime.at(runtime.clock().now() + delay, std::move(task));
     };
-    move.has_started = [self](const Address& address, std::function<void(bool)> done) {
-      const auto actor = self->cluster_.client->pid_of(address);
-      if (!actor) return done(false);
-      self->runtime_.command(*actor, RemoteCommand::flush, kQuestionTime,
-                             [done](const Status& flushed) { done(flushed.has_value()); });
-    };
+    move.has_actor = std::bind_front(&ActorDirectory::has_actor, cluster_.directory);
     move.done = [self, one, why = std::make_shared<Error>(std::move(error))](
                     const std::optional<Address>& address) {
       self->announce({self->names_[one.index]});
@@ -328,13 +323,17 @@ std::vector<Status> ActorMover::move(const std::vector<std::string>& names, cons
   return outcomes;
 }
 
-void ActorMover::close(Duration timeout) {
+bool ActorMover::close(Duration timeout) {
   constexpr Duration kQuietPeriod = std::chrono::milliseconds(500);
   is_closed_ = true;
   Clock& clock = SystemClock::instance();
   const TimePoint limit = time_after(clock.now(), timeout);
-  while ((running_ != 0 || is_forwarding(system_, kQuietPeriod)) && clock.now() < limit)
+  while (running_ != 0 || cluster_.directory->is_locating() ||
+         is_forwarding(system_, kQuietPeriod)) {
+    if (clock.now() >= limit) return false;
     clock.sleep_for(kQuietPeriod / 20);
+  }
+  return true;
 }
 
 }  // namespace goakt::cluster

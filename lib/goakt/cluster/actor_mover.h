@@ -63,9 +63,9 @@ class GOAKT_API ActorMover {
   std::vector<Status> move(const std::vector<std::string>& names, const NodeMeta& target,
                            const MoveOptions& options = {});
 
-  // Refuses further moves. Blocks until running ones have ended and no more messages arrive for
-  // actors that have moved, at most for `timeout`. Call it before the node stops.
-  void close(Duration timeout);
+  // Refuses further moves. Blocks until running ones have ended and no more messages wait or arrive
+  // for actors that have moved. Returns false after `timeout`. Call it before the node stops.
+  bool close(Duration timeout);
 
  private:
   class Batch;

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
+#include "goakt/cluster/actor_queries.h"
 #include "goakt/remoting/client.h"
 
 #include <algorithm>
@@ -18,6 +19,20 @@ constexpr std::chrono::milliseconds kMaxTravelTime(20'000);
 
 bool is_not_found(const Result<Pid>& actor) {
   return !actor && actor.error().is(ErrorCode::actor_not_found);
+}
+
+std::shared_ptr<const ActorLocator::Environment> make_locator_environment(
+    const RemoteAccess& runtime, std::shared_ptr<remoting::Client> client,
+    std::shared_ptr<Registry> registry) {
+  return std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
+      .registry = std::move(registry),
+      .clock = runtime.clock(),
+      .after =
+          [runtime](Duration delay, std::function<void()> task) {
+            runtime.at(runtime.clock().now() + delay, std::move(task));
+          },
+      .has_actor = std::bind_front(&ActorQueries::has_actor,
+                                   std::make_shared<ActorQueries>(runtime, std::move(client)))});
 }
 
 }  // namespace
@@ -39,7 +54,8 @@ NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client
     : runtime_(system),
       client_(std::move(client)),
       registry_(std::move(registry)),
-      others_(std::move(others)) {}
+      others_(std::move(others)),
+      locator_environment_(make_locator_environment(runtime_, client_, registry_)) {}
 
 void NameResolver::resolve(const std::string& name, std::function<void(Result<Pid>)> done) const {
   if (const Pid local = runtime_.find({}, name)) return done(local);
@@ -121,6 +137,14 @@ bool NameResolver::can_forward(const Pid& former) const {
   return address && registry_->is_member(address->host_port());
 }
 
+void NameResolver::locate(ActorLocator& locator, std::function<void(Result<Pid>)> done) {
+  ++locating_;
+  locator.locate([self = shared_from_this(), done = std::move(done)](Result<Address> address) {
+    done(address ? self->client_->pid_of(*address) : unexpected(std::move(address).error()));
+    --self->locating_;
+  });
+}
+
 // -- NamedRoute
 
 Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResolver> resolver,
@@ -138,18 +162,12 @@ Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResol
   return route;
 }
 
-std::shared_ptr<NamedRoute> NamedRoute::after_move(std::shared_ptr<NameResolver> resolver,
-                                                   const Pid& actor, const Pid& moved_to) {
+std::shared_ptr<NamedRoute> NamedRoute::of_forwarder(std::shared_ptr<NameResolver> resolver,
+                                                     const Pid& actor, const Address& expected) {
   auto route = std::make_shared<NamedRoute>(std::move(resolver), std::string(actor.name()));
   route->handle_ = actor;
-  route->fallback_ = moved_to;
-  return route;
-}
-
-std::shared_ptr<NamedRoute> NamedRoute::after_failed_arrival(std::shared_ptr<NameResolver> resolver,
-                                                             const Pid& actor, const Pid& source) {
-  auto route = after_move(std::move(resolver), actor, source);
-  route->is_of_failed_arrival_ = true;
+  route->locator_ =
+      std::make_shared<ActorLocator>(route->resolver_->locator_environment(), expected);
   return route;
 }
 
@@ -180,8 +198,7 @@ Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
 Status NamedRoute::send(Message message, bool was_held) {
   {
     MutexLock lock(mutex_);
-    const Pid actor = is_resolving_ ? Pid() : cached();
-    if (actor && !could_overtake(actor)) {
+    if (const Pid actor = ready_receiver()) {
       note_receiver(actor);
       ++sending_;
       lock.unlock();  // a full mailbox may block
@@ -201,44 +218,44 @@ Status NamedRoute::send(Message message, bool was_held) {
 }
 
 void NamedRoute::find(std::function<void(Result<Pid>)> done) const {
-  if (fallback_) return resolver_->resolve(name_, std::move(done));
+  if (locator_) return resolver_->resolve(name_, std::move(done));
   resolver_->discover(name_, std::move(done));
 }
 
 Pid NamedRoute::cached() const {
-  if (!fallback_) return resolver_->cached_anywhere(name_);
-  resolver_->registry().forget_if_old(name_);
-  return resolver_->cached(name_);
+  return locator_ ? resolver_->cached(name_) : resolver_->cached_anywhere(name_);
+}
+
+Pid NamedRoute::ready_receiver() const {
+  const Pid actor = is_resolving_ ? Pid() : cached();
+  if (!actor || could_overtake(actor)) return {};
+  if (!locator_ || actor.is_local()) return actor;
+  return actor == last_receiver_ && locator_->is_confirmed() ? actor : Pid();
 }
 
 void NamedRoute::resolve() {
+  if (locator_) return locate();
   const auto is_starting = [this] { return bool(resolver_->runtime().find_starting(name_)); };
   // The start may fail just before the lookup gives up.
   find([self = shared_from_this(), is_starting,
         was_starting = is_starting()](const Result<Pid>& actor) {
-    if (actor) return self->on_resolved(actor);
-    if (was_starting || is_starting()) return self->resolve_later(kRetryInterval / 10);
-    if (const Pid fallback = self->fallback_after(actor.error()))
-      return self->on_resolved(fallback);
+    if (!actor && (was_starting || is_starting())) return self->resolve_later(kRetryInterval / 10);
     self->on_resolved(actor);
+  });
+}
+
+void NamedRoute::locate() {
+  resolver_->locate(*locator_, [self = shared_from_this()](const Result<Pid>& actor) {
+    if (actor || !actor.error().is(ErrorCode::address_not_found)) return self->on_resolved(actor);
+    // The actor was on this node, and has just left it.
+    self->locator_->forget_confirmation();
+    self->locate();
   });
 }
 
 void NamedRoute::resolve_later(Duration delay) {
   const RemoteAccess& runtime = resolver_->runtime();
   runtime.at(runtime.clock().now() + delay, [self = shared_from_this()] { self->resolve(); });
-}
-
-Pid NamedRoute::fallback_after(const Error& error) {
-  if (error.is(ErrorCode::actor_not_found)) return is_of_failed_arrival_ ? Pid() : fallback_;
-  MutexLock lock(mutex_);
-  return last_source_ ? last_source_ : fallback_;
-}
-
-void NamedRoute::on_arrival(const Address& source) {
-  const Pid actor = resolver_->client().pid_of(source).value_or(Pid());
-  MutexLock lock(mutex_);
-  last_source_ = actor;
 }
 
 void NamedRoute::on_resolved(const Result<Pid>& actor) {
@@ -284,14 +301,14 @@ void NamedRoute::send_waiting(const Result<Pid>& actor) {
 void NamedRoute::flush(Duration timeout, std::function<void(Status)> done) {
   MutexLock lock(mutex_);
   if (is_resolving_) return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
-  const Pid receiver = last_receiver_ || is_of_failed_arrival_ ? last_receiver_ : fallback_;
+  const Pid receiver = last_receiver_;
   lock.unlock();
-  if (is_of_failed_arrival_)
-    done = [flushed = std::move(done), name = name_](const Status&) {
-      flushed(unexpected(errors::actor_not_found(name)));
-    };
   if (!receiver) return done({});
-  resolver_->runtime().command(receiver, RemoteCommand::flush, timeout, std::move(done));
+  resolver_->runtime().command(receiver, RemoteCommand::flush, timeout,
+                               [locator = locator_, done = std::move(done)](Status flushed) {
+                                 if (locator && !flushed) locator->forget_confirmation();
+                                 done(std::move(flushed));
+                               });
 }
 
 void NamedRoute::watch(const Address&, const Pid& watcher) {

@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/core/actor_locator.h"
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/other_clusters.h"
 
@@ -57,6 +58,16 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   // Returns false if the node of that actor has left, or runs GoAkt (Go), whose actors do not move.
   bool can_forward(const Pid& former) const;
 
+  const std::shared_ptr<const ActorLocator::Environment>& locator_environment() const {
+    return locator_environment_;
+  }
+
+  // As resolve(), for a forwarder. Errors: those of ActorLocator::locate.
+  void locate(ActorLocator& locator, std::function<void(Result<Pid>)> done);
+
+  // Returns true while a call of locate() is open.
+  bool is_locating() const { return locating_ != 0; }
+
  private:
   // Returns the handle for an address that the registry has. Error: relocation_in_progress if it is
   // one of this node, but the actor is still starting or has moved.
@@ -69,12 +80,15 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   const std::shared_ptr<remoting::Client> client_;
   const std::shared_ptr<Registry> registry_;
   const std::shared_ptr<OtherClusters> others_;
+  const std::shared_ptr<const ActorLocator::Environment> locator_environment_;
+  std::atomic<int> locating_{0};
 };
 
 // The messages to one name. They go to the actor that has the name when they are sent. While the
 // name is being resolved, they wait; then they are sent in their order.
 // When the actor has moved, they also wait until its former node has forwarded the earlier ones.
 // For an actor that is starting on this node, they wait as long as that takes.
+// Those of a forwarder have been accepted already, so they wait for an ActorLocator instead.
 class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this<NamedRoute> {
  public:
   // A full queue rejects further messages with mailbox_full.
@@ -85,16 +99,10 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   [[nodiscard]] static Result<std::shared_ptr<NamedRoute>> create(
       std::shared_ptr<NameResolver> resolver, std::string_view name);
 
-  // Returns the route for the messages of `actor`, which has moved from this node to `moved_to`.
-  // They go there also if the name cannot be resolved.
-  static std::shared_ptr<NamedRoute> after_move(std::shared_ptr<NameResolver> resolver,
-                                                const Pid& actor, const Pid& moved_to);
-
-  // The same for an actor that has failed to move here. Its messages do not go to `source` if
-  // the name is free: that node may forward to this one, and they would go in a circle. Its flushes
-  // end with actor_not_found, because the source takes a successful one for the start of the actor.
-  static std::shared_ptr<NamedRoute> after_failed_arrival(std::shared_ptr<NameResolver> resolver,
-                                                          const Pid& actor, const Pid& source);
+  // Returns the route for the messages of `actor`, which has moved from this node to `expected`, or
+  // has failed to move here from there.
+  static std::shared_ptr<NamedRoute> of_forwarder(std::shared_ptr<NameResolver> resolver,
+                                                  const Pid& actor, const Address& expected);
 
   NamedRoute(std::shared_ptr<NameResolver> resolver, std::string name)
       : resolver_(std::move(resolver)), name_(std::move(name)) {}
@@ -110,7 +118,6 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) override;
-  void on_arrival(const Address& source) override;
 
  private:
   // Returns true if messages to `actor` could overtake those that went to its former node.
@@ -119,11 +126,12 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   // Find the actor. One that has moved is in this cluster, so its route searches no others.
   void find(std::function<void(Result<Pid>)> done) const;
   Pid cached() const;
+  // Returns the actor if a message can go to it at once, else an empty handle.
+  Pid ready_receiver() const GOAKT_REQUIRES(mutex_);
   Status send(Message message, bool was_held);
   void resolve();
+  void locate();
   void resolve_later(Duration delay);
-  // Returns where a forwarder sends messages after that error of a lookup, or an empty handle.
-  Pid fallback_after(const Error& error);
   void on_resolved(const Result<Pid>& actor);
   void flush(Duration timeout, std::function<void(Status)> done);
   // Sends the messages that wait, or makes dead letters of them if the name was not resolved.
@@ -133,8 +141,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   const std::string name_;
   // Constant after the creation.
   Pid handle_;
-  Pid fallback_;
-  bool is_of_failed_arrival_ = false;
+  std::shared_ptr<ActorLocator> locator_;  // of a forwarder
   // The number of threads that have chosen a receiver and not sent their message yet.
   std::atomic<int> sending_{0};
   Mutex mutex_;
@@ -143,8 +150,6 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   bool is_resolving_ GOAKT_GUARDED_BY(mutex_) = false;
   // Flushes that follow the messages that wait.
   std::vector<std::function<void()>> flushes_ GOAKT_GUARDED_BY(mutex_);
-  // The source of a later move to this node. The node of `fallback_` may have ended since.
-  Pid last_source_ GOAKT_GUARDED_BY(mutex_);
   // Where the last message went, and when (Clock::coarse_ms).
   Pid last_receiver_ GOAKT_GUARDED_BY(mutex_);
   std::int64_t last_sent_ms_ GOAKT_GUARDED_BY(mutex_) = 0;

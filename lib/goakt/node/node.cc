@@ -370,7 +370,9 @@ Status Node::stop() {
   if (names_)
     cluster::hand_over_to_go_members(*cluster_, remoting_->client(), *names_->store(),
                                      options_.log.named("cluster"));
-  if (mover_) mover_->close(kForwardingTimeout);
+  if (mover_ && !mover_->close(kForwardingTimeout))
+    options_.log.named("cluster").warn(
+        "this node still forwards messages to actors that have moved; some may be lost");
   Status stopped = system_->stop();
   placer_->close();
   if (names_) names_->close();

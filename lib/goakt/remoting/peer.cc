@@ -182,6 +182,23 @@ Result<std::vector<Status>> Peer::take_over(const std::string& source,
   return outcomes;
 }
 
+void Peer::has_actor(std::string_view name, std::function<void(Result<bool>)> done) const {
+  RemoteStateRequest request;
+  request.set_host(host_);
+  request.set_port(port_);
+  request.set_name(std::string(name));
+  request.set_state(STATE_RUNNING);
+  client_.send(host_, port_, request, {kHasActorHeader, "1"}, timeout_,
+               [done = std::move(done)](const Result<std::string>& received) {
+                 RemoteStateResponse response;
+                 Status read = read_response(received, response);
+                 if (!read && read.error().is(ErrorCode::address_not_found)) return done(false);
+                 if (!read) return done(unexpected(std::move(read).error()));
+                 if (!response.state()) return done(fail(ErrorCode::relocation_in_progress));
+                 done(true);
+               });
+}
+
 std::future<Status> Peer::forget_names(const std::vector<std::string>& names) const {
   goaktd::v1::ForgetNamesRequest request;
   for (const std::string& name : names) request.add_names(name);

@@ -27,6 +27,8 @@ class Client;
 
 // The header of a lookup that names the datacenter for which it is meant.
 inline constexpr std::string_view kDatacenterHeader = "goaktd-datacenter";
+// The header of a request for the state that asks for RemoteAccess::has_actor instead.
+inline constexpr std::string_view kHasActorHeader = "goaktd-has-actor";
 
 // An actor to be spawned on another node. Go nodes have no options of kinds: there, the actor is
 // not passivated unless `options` say so.
@@ -111,6 +113,9 @@ class GOAKT_API Peer {
   // it has started there.
   [[nodiscard]] Result<std::vector<Status>> take_over(const std::string& source,
                                                       const std::vector<Moving>& actors) const;
+  // Gets RemoteAccess::has_actor of the node. For GoAkt (Go), an actor that is suspended counts as
+  // paused. Does not block: calls `done` once, on any thread.
+  void has_actor(std::string_view name, std::function<void(Result<bool>)> done) const;
   // Lets a goaktd member look up these names again. Does not block: get() of the result does.
   [[nodiscard]] std::future<Status> forget_names(const std::vector<std::string>& names) const;
 

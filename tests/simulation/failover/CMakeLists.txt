@@ -43,5 +43,9 @@ goakt_planted_fault(moving-singleton-not-admitted cluster/core/registry_admissio
   "!options_.admit" "!options_.admit || claim->mode != ClaimMode::claim" --moves)
 goakt_planted_fault(outdated-view-agreed cluster/core/voter_table.cc 401109
   "voter.latest.term + 1" "1" --moves)
+goakt_planted_fault(missing-record-ends-search cluster/core/actor_locator.cc 1
+  "is_missing && was_denied" "is_missing" --moves)
+goakt_planted_fault(absent-member-not-awaited cluster/core/actor_locator.cc 1
+  "registry.are_nodes_complete()" "true" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

@@ -60,8 +60,10 @@ cluster::RegistryOptions Node::registry_options() {
                                   .birthdate = wall_time(birthdate()),
                                   .ttl = options_.uses_etcd ? 10s : 20s};
   result.members = [this] { return present_nodes(); };
-  if (!options_.uses_etcd)
+  if (!options_.uses_etcd) {
     result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
+    result.is_settled = std::bind_front(&cluster::SplitBrainResolver::is_settled, &resolver_);
+  }
   return result;
 }
 

@@ -11,8 +11,14 @@ goakt_planted_fault(record-not-given-back cluster/core/registry_moves.cc 302
 goakt_planted_fault(resumed-without-the-name cluster/core/uncertain_move.cc 1
   "taken.has_value()" "true")
 goakt_planted_fault(failed-start-ignored cluster/core/uncertain_move.cc 1
-  "!is_running" "false")
+  "!has_started.value_or(false)" "false")
 goakt_planted_fault(settling-given-up cluster/core/uncertain_move.cc 1
   "!taken.error().is(ErrorCode::system_shutting_down)" "false")
+goakt_planted_fault(record-trusted cluster/core/actor_locator.cc 1
+  "actor == last_ && is_confirmed()" "true")
+goakt_planted_fault(confirmation-never-expires cluster/core/actor_locator.cc 1
+  "environment_->clock.now() < confirmed_until_" "confirmed_until_ != TimePoint::min()")
+goakt_planted_fault(silence-taken-for-denial cluster/core/actor_locator.cc 1
+  "may_have_ended && has_denied" "may_have_ended")
 
 goakt_fault_tests(moves LINK faulty_cluster)

@@ -2,6 +2,7 @@
 
 #include "tests/simulation/moves/actor_names.h"
 
+#include <chrono>
 #include <utility>
 
 namespace sim::moves {
@@ -15,14 +16,12 @@ Ledger::Life Ledger::on_spawn(const std::string& name) {
   return lives_.size() - 1;
 }
 
-void Ledger::on_failed_spawn(const std::string& name, MachineId node) {
-  for (History& life : lives_)
-    if (life.name == name) life.refusing_nodes.insert(node);
+void Ledger::on_run(Life life, MachineId node) {
+  stays_[{lives_[life].name, node}] = {};
 }
 
-void Ledger::on_move(Life life, MachineId source, MachineId target) {
-  lives_[life].forwarders.insert({source, target});
-  lives_[life].target = target;
+void Ledger::on_forward(Life life, MachineId source) {
+  stays_[{lives_[life].name, source}] = {.end = world_.now()};
 }
 
 void Ledger::on_return(Life life, std::uint64_t count) {
@@ -38,9 +37,7 @@ void Ledger::on_name_lost(Life life) {
 }
 
 void Ledger::on_end(Life life, MachineId node) {
-  ended_.insert(lives_[life].name);
-  // If the source of its move continues with it, some forwarders still know only this node.
-  lives_[life].refusing_nodes.insert(node);
+  stays_[{lives_[life].name, node}] = {.end = world_.now(), .has_failed = true};
 }
 
 // -- Messages
@@ -51,7 +48,14 @@ Ledger::Message Ledger::on_send(const std::string& name, MachineId node) {
 }
 
 void Ledger::on_transmit(Message message, MachineId to) {
-  open_.at(message).node = to;
+  OpenMessage& sent = open_.at(message);
+  sent.node = to;
+  if (!sent.accepted_by) return;
+  // The clocks of the nodes drift.
+  const TimePoint earliest = world_.now() - std::chrono::milliseconds(5010);
+  const auto stay = stays_.find({sent.name, to});
+  if (stay == stays_.end() || stay->second.end.value_or(earliest) < earliest)
+    report("node confirmed", "a message to " + sent.name + " is sent to " + std::to_string(to));
 }
 
 void Ledger::on_accept(Message message, Life life) {
@@ -69,25 +73,30 @@ void Ledger::on_handle(Message message, Life life, std::uint64_t count) {
 }
 
 void Ledger::on_refuse(Message message) {
-  const OpenMessage refused = open_.extract(message).mapped();
-  const std::string what = "a message to " + refused.name + " was refused on node " +
-                           std::to_string(refused.node) + " at " + world_.time_text();
+  const OpenMessage& refused = open_.at(message);
+  const auto stay = stays_.find({refused.name, refused.node});
+  if (must_accept || stay == stays_.end() || !stay->second.has_failed) return on_give_up(message);
+  open_.erase(message);
+}
+
+void Ledger::on_give_up(Message message) {
+  const OpenMessage lost = open_.extract(message).mapped();
+  const std::string what = "a message to " + lost.name + " was refused on node " +
+                           std::to_string(lost.node) + " at " + world_.time_text();
   if (must_accept) report("no message lost", what);
-  if (refused.accepted_by && !lives_[*refused.accepted_by].refusing_nodes.contains(refused.node))
-    losses_.emplace(*refused.accepted_by, what);
+  if (lost.accepted_by) losses_.emplace(*lost.accepted_by, what);
 }
 
 // -- Nodes
 
 void Ledger::on_failure(MachineId node) {
-  failed_.insert(node);
   for (History& life : lives_)
     if (life.target == node) life.is_excused = true;
 }
 
 void Ledger::on_exit(MachineId node) {
-  for (History& life : lives_)
-    if (life.forwarders.contains(node)) life.refusing_nodes.insert(node);
+  for (auto& [place, stay] : stays_)
+    if (place.second == node) stay.has_failed = true;
   std::erase_if(open_, [&](const auto& message) { return message.second.node == node; });
 }
 
@@ -100,14 +109,8 @@ std::string Ledger::open_message() const {
 }
 
 void Ledger::check(const std::set<Life>& running) {
-  // Only now is it known which side has lost a split, and whether the map has lost records.
-  for (const auto& [name, node] : std::exchange(missing_records_, {}))
-    if (may_double || failed_.contains(node)) ended_.insert(name);
   for (const auto& [life, what] : std::exchange(losses_, {}))
-    if (running.contains(life) && !ended_.contains(lives_[life].name))
-      throw Violation("no message lost", what);
-  ended_.clear();
-  failed_.clear();
+    if (running.contains(life)) throw Violation("no message lost", what);
   for (Life life = 0; life < lives_.size(); ++life) {
     History& history = lives_[life];
     if (std::exchange(history.has_rival, false) && may_double) history.is_excused = true;

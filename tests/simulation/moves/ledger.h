@@ -18,19 +18,17 @@ namespace sim::moves {
 //   state travels      An actor continues after a move, on its target or its source, and has
 //                      counted all messages so far.
 //   no message lost    Each message that an actor or its forwarder has accepted is handled once.
+//   node confirmed     Such a message is sent only to a node that has had the actor in the last 5
+//                      seconds.
 //
-// The exceptions are those of docs/actors/moving.md:
-// - An actor may lose its state if its node or the target of its move fails: the process ends,
-//   loses its session, or is on the losing side of a split. A pause is no such failure. So it may
-//   while the distributed map loses records (`may_double`).
-// - Messages may be lost if the actor itself ends, with its process or because its node stops it.
-//   From then on, its forwarders guarantee nothing. The failure of a target on which it has not
-//   started is no such case, unless the map, or its part on a losing side, lacks the record.
-// - Messages are lost with the process that has them or to which they are sent. This includes the
-//   forwarder on a former node of the actor, a node that has stopped it, and one that fails to
-//   relocate it.
-// Such a node may refuse the messages of that actor for the rest of the actor's life. The other
-// exceptions end with the next check(). Connections do not break here; a cut delays them.
+// The exceptions are those of docs/actors/moving.md. A node fails if its process ends, if it loses
+// its session, or if it is on the losing side of a split. A pause is no failure.
+// - An actor may lose its state if its node or the target of its move fails. So it may while the
+//   distributed map loses records (`may_double`).
+// - A message is lost with the process that has it or to which it is being sent, or with the actor
+//   that its node has had to stop. Both happen without a move, too.
+// - A message becomes a dead letter if its actor has ended on all nodes.
+// Connections do not break here; a cut delays them.
 class Ledger {
  public:
   // An actor from its spawn on, through all of its moves.
@@ -49,12 +47,13 @@ class Ledger {
 
   // -- Actors. `count` is the state: the number of messages that the actor has handled.
   Life on_spawn(const std::string& name);
-  // The record may have been written, so that other nodes send to this one.
-  void on_failed_spawn(const std::string& name, MachineId node);
-  void on_move(Life life, MachineId source, MachineId target);
+  // The actor has started on that node, or continues there.
+  void on_run(Life life, MachineId node);
 
-  // The move has ended. `to` is not its target if the actor has been started elsewhere meanwhile.
-  void on_forward(Life life, MachineId to) { lives_[life].forwarders.insert(to); }
+  void on_move(Life life, MachineId target) { lives_[life].target = target; }
+
+  // The move has ended, and `source` has the actor no more.
+  void on_forward(Life life, MachineId source);
 
   // The move has failed, and the actor continues on its source.
   void on_return(Life life, std::uint64_t count);
@@ -64,11 +63,6 @@ class Ledger {
   // A node has failed on which the actor starts, runs or waits for its move.
   void excuse(Life life) { lives_[life].is_excused = true; }
 
-  // The forwarder on a failed target does not find the name.
-  void on_missing_record(const std::string& name, MachineId node) {
-    missing_records_.emplace(name, node);
-  }
-
   // An actor has ended that has run, or has waited for its move.
   void on_end(Life life, MachineId node);
 
@@ -77,7 +71,10 @@ class Ledger {
   void on_transmit(Message message, MachineId to);
   void on_accept(Message message, Life life);
   void on_handle(Message message, Life life, std::uint64_t count);
+  // The node has no actor and no forwarder for it, or stops the actor that has it.
   void on_refuse(Message message);
+  // A forwarder or another sender does not find the actor.
+  void on_give_up(Message message);
 
   // -- Nodes
   // Excuses the actors that move to it.
@@ -96,14 +93,19 @@ class Ledger {
     // Of its latest move, unless that has failed.
     std::optional<MachineId> target = {};
     std::uint64_t count = 0;
-    // The nodes that may forward its messages, and those that may have to refuse them.
-    std::set<MachineId> forwarders = {};
-    std::set<MachineId> refusing_nodes = {};
     // It may lose its state. That may become known after its effects.
     bool is_excused = false;
     // The name has had another actor at the same time, which excuses this one if `may_double`.
     bool has_rival = false;
     bool was_outdated = false;
+  };
+
+  // The latest time that an actor has spent on a node.
+  struct Stay {
+    // Not set while it lasts.
+    std::optional<TimePoint> end = {};
+    // The actor has ended there, or the process has since the actor has moved on.
+    bool has_failed = false;
   };
 
   struct OpenMessage {
@@ -119,12 +121,10 @@ class Ledger {
   std::vector<History> lives_;
   std::map<Message, OpenMessage> open_;
   Message last_message_ = 0;
-  // Since the last check(): the names whose actors have ended, the actors that have lost a message,
-  // the nodes that have failed, and the calls of on_missing_record().
-  std::set<std::string> ended_;
+  // The actors that have lost a message since the last check().
   std::map<Life, std::string> losses_;
-  std::set<MachineId> failed_;
-  std::set<std::pair<std::string, MachineId>> missing_records_;
+  // By name and node.
+  std::map<std::pair<std::string, MachineId>, Stay> stays_;
 };
 
 }  // namespace sim::moves

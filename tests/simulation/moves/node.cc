@@ -1,18 +1,36 @@
 #include "tests/simulation/moves/node.h"
 
 #include "tests/simulation/addresses.h"
+#include "tests/simulation/moves/workload.h"
 
 #include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
 
 namespace sim::moves {
+
+namespace {
+
+// There is no gossip here. The members are the processes that run.
+std::vector<std::string> other_nodes(const Workload& workload, MachineId self) {
+  std::vector<std::string> nodes;
+  for (const auto& [id, runtime] : workload.runtimes)
+    if (id != self) nodes.push_back(address_of(id));
+  return nodes;
+}
+
+}  // namespace
 
 Node::Node(Workload& workload, MachineId id, names::Disk& disk, bool can_watch)
     : world_(workload.world),
       id_(id),
       clock_(world_, id),
       store_(world_, id, kStore, disk, can_watch),
-      runtime_(workload, id, store_, clock_, {.node = address_of(id), .birthdate = clock_.wall()}) {
-}
+      runtime_(workload, id, store_, clock_,
+               {.node = address_of(id),
+                .birthdate = clock_.wall(),
+                .members = std::bind_front(other_nodes, std::cref(workload), id)}) {}
 
 Node::~Node() {
   runtime_.close();

@@ -15,6 +15,7 @@ namespace sim::moves {
 using namespace std::chrono_literals;
 using goakt::Address;
 using goakt::Status;
+using goakt::cluster::ActorLocator;
 
 namespace {
 
@@ -22,6 +23,10 @@ namespace {
 constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
 // cluster::NameResolver::kRelocationTimeout
 constexpr Duration kLookupTimeout = 3s;
+
+Address actor_address(MachineId node, const std::string& name, goakt::Uuid incarnation = {}) {
+  return *Address::parse("goakt://sys@" + address_of(node) + "/" + name, incarnation);
+}
 
 }  // namespace
 
@@ -31,8 +36,10 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       world_(workload.world),
       ledger_(workload.ledger),
       id_(id),
-      registry_(
-          goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))) {
+      registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
+      locator_environment_(std::make_shared<ActorLocator::Environment>(
+          ActorLocator::Environment{registry_, clock, std::bind_front(&Runtime::after, this),
+                                    std::bind_front(&Runtime::has_actor, this)})) {
   ledger_.on_exit(id_);
   workload_.runtimes[id_] = this;
 }
@@ -78,9 +85,7 @@ void Runtime::report_failure() {
 goakt::cluster::ActorRecord Runtime::new_record(const std::string& name) {
   const goakt::Uuid incarnation(1, world_.random()());
   goakt::cluster::ActorRecord record{
-      .address = *Address::parse("goakt://sys@" + address_of(id_) + "/" + name, incarnation),
-      .kind = "kind",
-      .relocatable = true};
+      .address = actor_address(id_, name, incarnation), .kind = "kind", .relocatable = true};
   if (needs_role(name)) record.role = "role";
   if (is_singleton(name)) record.options = kSingletonOptions;
   return record;
@@ -88,12 +93,8 @@ goakt::cluster::ActorRecord Runtime::new_record(const std::string& name) {
 
 void Runtime::spawn(const std::string& name) {
   if (is_cordoned_ || !actors_.try_emplace(name).second) return;
-  registry_->claim(new_record(name), [this, name, begun = world_.now()](const Status& claimed) {
+  registry_->claim(new_record(name), [this, name](const Status& claimed) {
     if (is_closed_) return;
-    // A claim that is refused at once has written nothing.
-    if (!claimed && !claimed.error().is(goakt::ErrorCode::actor_already_exists) &&
-        world_.now() != begun)
-      ledger_.on_failed_spawn(name, id_);
     if (!claimed) return discard(name);
     log("starts " + name);
     actors_.at(name).life = ledger_.on_spawn(name);
@@ -105,6 +106,7 @@ void Runtime::run(const std::string& name) {
   Actor& actor = actors_.at(name);
   actor.phase = Phase::running;
   forwarders_.erase(name);
+  ledger_.on_run(*actor.life, id_);
   for (const Ledger::Message message : actor.mailbox) ledger_.on_accept(message, *actor.life);
   if (!actor.must_stop) return handle_mailbox(name);
   ledger_.excuse(*actor.life);
@@ -160,42 +162,65 @@ void Runtime::tell(const std::string& name) {
   const Ledger::Message message = ledger_.on_send(name, id_);
   const bool uses_former_handle = forwarders_.contains(name) && world_.random().chance(0.5);
   if (uses_former_handle) return receive(name, message);
-  route(name, message, std::nullopt, kLookupTimeout);
+  route(name, message, kLookupTimeout);
 }
 
-void Runtime::forward(const std::string& name, Ledger::Message message) {
-  registry_->forget_if_old(name);
-  const auto forwarder = forwarders_.find(name);
-  route(name, message,
-        forwarder == forwarders_.end() ? std::nullopt : std::optional(forwarder->second),
-        kLookupTimeout);
+Runtime::ForwarderPtr Runtime::new_forwarder(const std::string& name, Ledger::Life life,
+                                             MachineId expected) {
+  return std::make_shared<Forwarder>(Forwarder{
+      life, std::make_shared<ActorLocator>(locator_environment_, actor_address(expected, name))});
 }
 
-// As cluster::NamedRoute does.
-void Runtime::route(const std::string& name, Ledger::Message message,
-                    std::optional<Forwarder> forwarder, Duration time_left) {
+// As cluster::NamedRoute does for a forwarder.
+void Runtime::forward(const std::string& name, const ForwarderPtr& forwarder,
+                      Ledger::Message message) {
+  forwarder->waiting.push_back(message);
+  if (forwarder->waiting.size() > 1) return;
+  forwarder->locator->locate([=, this](const goakt::Result<Address>& actor) {
+    if (is_closed_) return;
+    if (!actor) log("cannot forward to " + name + ": " + actor.error().message());
+    for (const Ledger::Message held : std::exchange(forwarder->waiting, {})) {
+      if (actor)
+        transmit(name, held, machine_at(actor->host_port()));
+      else
+        ledger_.on_give_up(held);
+    }
+  });
+}
+
+// As cluster::ActorQueries and RemoteAccess::has_actor do.
+void Runtime::has_actor(const Address& actor, goakt::cluster::Registry::Callback<bool> done) {
+  const auto ask = [name = std::string(actor.name())](Runtime& node, const Answer& respond) {
+    const auto local = node.actors_.find(name);
+    if (local == node.actors_.end()) return respond(false);
+    if (local->second.phase == Phase::starting || node.is_paused()) return respond(std::nullopt);
+    respond(true);
+  };
+  const Answer on_answer = [done = std::move(done)](std::optional<bool> answer) {
+    if (!answer) return done(goakt::fail(goakt::ErrorCode::request_timeout));
+    done(*answer);
+  };
+  const MachineId node = machine_at(actor.host_port());
+  if (node == id_) return ask(*this, on_answer);
+  call(node, 2s, ask, on_answer);
+}
+
+// As cluster::NamedRoute does for other senders.
+void Runtime::route(const std::string& name, Ledger::Message message, Duration time_left) {
   const auto local = actors_.find(name);
   if (local != actors_.end() && local->second.phase != Phase::starting)
     return receive(name, message);
-  registry_->resolve(name, [=, this](const goakt::Result<Address>& address) mutable {
+  registry_->resolve(name, [=, this](const goakt::Result<Address>& address) {
     if (is_closed_) return;
     const bool is_here = address && machine_at(address->host_port()) == id_;
     if (address && !is_here) return transmit(name, message, machine_at(address->host_port()));
     if (is_here) registry_->forget(*address);
     const bool is_relocated =
         is_here || address.error().is(goakt::ErrorCode::relocation_in_progress);
-    if (actors_.contains(name) || (is_relocated && time_left > 0s)) {
-      time_left = actors_.contains(name) ? kLookupTimeout : time_left - 100ms;
-      return after(100ms, [=, this] { route(name, message, forwarder, time_left); });
-    }
-    if (!forwarder) return ledger_.on_refuse(message);
-    log("cannot resolve " + name + (address ? "" : ": " + address.error().message()));
-    if (forwarders_.contains(name)) forwarder = forwarders_.at(name);
-    const bool is_missing = !address && address.error().is(goakt::ErrorCode::actor_not_found);
-    if (const auto to = is_missing ? forwarder->moved_to : forwarder->last_location)
-      return transmit(name, message, *to);
-    ledger_.on_missing_record(name, id_);
-    ledger_.on_refuse(message);
+    const bool is_starting = actors_.contains(name);
+    if (!is_starting && (!is_relocated || time_left <= 0s)) return ledger_.on_give_up(message);
+    after(100ms,
+          [=, this] { route(name, message, is_starting ? kLookupTimeout : time_left - 100ms); });
   });
 }
 
@@ -212,9 +237,10 @@ void Runtime::receive(const std::string& name, Ledger::Message message) {
     local->second.mailbox.push_back(message);
     handle_mailbox(name);
   } else if (forwarders_.contains(name)) {
-    ledger_.on_accept(message, forwarders_.at(name).life);
+    const ForwarderPtr forwarder = forwarders_.at(name);
+    ledger_.on_accept(message, forwarder->life);
     // Without a delay, two forwarders with outdated routes would take most of the run time.
-    after(20ms, [=, this] { forward(name, message); });
+    after(20ms, [=, this] { forward(name, forwarder, message); });
   } else if (local != actors_.end()) {
     if (local->second.life) ledger_.on_accept(message, *local->second.life);
     local->second.mailbox.push_back(message);
@@ -258,11 +284,11 @@ void Runtime::continue_operation() {
   for (std::size_t i = 0; i < batch.names.size(); ++i)
     call(
         machine_at(batch.from), 5s,
-        [batch, i](Runtime& source, const Done& done) {
+        [batch, i](Runtime& source, const Answer& done) {
           source.move(batch.names[i], machine_at(batch.to), done);
         },
-        [=, this](bool has_moved) {
-          if (!has_moved) (*results)[i] = goakt::fail(goakt::ErrorCode::request_timeout);
+        [=, this](std::optional<bool> has_moved) {
+          if (has_moved != true) (*results)[i] = goakt::fail(goakt::ErrorCode::request_timeout);
           if (--*open != 0) return;
           progress_->finish(batch, *results, world_.local_now(id_));
           continue_operation();
@@ -276,15 +302,15 @@ void Runtime::move(const std::string& name, MachineId target, const Done& done) 
   log("moves " + name + " to " + std::to_string(target));
   Actor& actor = actors_.at(name);
   actor.phase = Phase::moving;
-  ledger_.on_move(*actor.life, id_, target);
+  ledger_.on_move(*actor.life, target);
   call(
       target, 2s,
       [name, moving = *begun, snapshot = Actor{.life = actor.life, .count = actor.count}](
-          Runtime& there, const Done& respond) {
+          Runtime& there, const Answer& respond) {
         there.take_over(name, moving, snapshot, respond);
       },
-      [=, this, moving = *begun](bool has_started) {
-        if (!has_started) return settle(name, moving, done);
+      [=, this, moving = *begun](std::optional<bool> has_started) {
+        if (has_started != true) return settle(name, moving, done);
         finish_move(name, target);
         done(true);
       });
@@ -294,10 +320,7 @@ void Runtime::take_over(const std::string& name, const MovingName& moving, const
                         const Done& done) {
   if (is_cordoned_ || workload_.has_trouble() || !actors_.try_emplace(name, snapshot).second)
     return done(false);
-  if (const auto earlier = forwarders_.find(name); earlier != forwarders_.end()) {
-    earlier->second.life = *snapshot.life;
-    earlier->second.last_location = machine_at(moving.record.address.host_port());
-  }
+  if (forwarders_.contains(name)) forwarders_.at(name)->life = *snapshot.life;
   const auto finish_start = [=, this] {
     const bool fails = may_fail_to_start(name) && workload_.has_trouble();
     log((fails ? "cannot start " : "continues ") + name);
@@ -321,7 +344,7 @@ void Runtime::take_over(const std::string& name, const MovingName& moving, const
 void Runtime::abandon_arrival(const std::string& name, const MovingName& moving) {
   const Actor actor = std::move(actors_.extract(name).mapped());
   const MachineId source = machine_at(moving.record.address.host_port());
-  forwarders_.try_emplace(name, Forwarder{*actor.life, source});
+  forwarders_.try_emplace(name, new_forwarder(name, *actor.life, source));
   for (const Ledger::Message message : actor.mailbox) receive(name, message);
 }
 
@@ -329,15 +352,8 @@ void Runtime::settle(const std::string& name, const MovingName& moving, const Do
   goakt::cluster::UncertainMove uncertain;
   uncertain.registry = registry_;
   uncertain.name = moving;
-  uncertain.after = [this](Duration delay, std::function<void()> task) {
-    after(delay, std::move(task));
-  };
-  uncertain.has_started = [this, name](const Address& actor, Done answer) {
-    call(
-        machine_at(actor.host_port()), 2s,
-        [name](Runtime& owner, const Done& respond) { respond(owner.runs(name)); },
-        std::move(answer));
-  };
+  uncertain.after = locator_environment_->after;
+  uncertain.has_actor = locator_environment_->has_actor;
   uncertain.done = [this, name, done](const std::optional<Address>& address) {
     if (address) {
       finish_move(name, machine_at(address->host_port()));
@@ -356,9 +372,9 @@ void Runtime::finish_move(const std::string& name, MachineId target) {
   log("forwards " + name + " to " + std::to_string(target));
   registry_->forget_name(name);
   const Actor actor = std::move(actors_.extract(name).mapped());
-  forwarders_[name] = {*actor.life, target, target};
-  ledger_.on_forward(*actor.life, target);
-  for (const Ledger::Message message : actor.mailbox) forward(name, message);
+  const ForwarderPtr forwarder = forwarders_[name] = new_forwarder(name, *actor.life, target);
+  ledger_.on_forward(*actor.life, id_);
+  for (const Ledger::Message message : actor.mailbox) forward(name, forwarder, message);
   announce(name);
 }
 
@@ -381,14 +397,15 @@ void Runtime::send(MachineId to, std::function<void(Runtime&)> task) {
   });
 }
 
-void Runtime::call(MachineId to, Duration timeout, std::function<void(Runtime&, Done)> handler,
-                   Done done) {
-  const Done once = [open = std::make_shared<Done>(std::move(done))](bool result) {
+void Runtime::call(MachineId to, Duration timeout, std::function<void(Runtime&, Answer)> handler,
+                   Answer done) {
+  const Answer once = [open =
+                           std::make_shared<Answer>(std::move(done))](std::optional<bool> result) {
     if (*open) std::exchange(*open, nullptr)(result);
   };
-  after(timeout, [once] { once(false); });
+  after(timeout, [once] { once(std::nullopt); });
   send(to, [handler, once, from = id_, process = std::weak_ptr(registry_)](Runtime& peer) {
-    const Done respond = [&peer, once, from, process](bool result) {
+    const Answer respond = [&peer, once, from, process](std::optional<bool> result) {
       if (peer.workload_.has_trouble()) return;
       peer.send(from, [once, result, process](Runtime& caller) {
         if (process.lock() == caller.registry_) once(result);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/cluster/core/actor_locator.h"
 #include "goakt/cluster/core/move_progress.h"
 #include "goakt/cluster/core/registry.h"
 #include "tests/simulation/moves/ledger.h"
@@ -19,9 +20,9 @@ namespace sim::moves {
 class Workload;
 
 // The actors of one node, which count their messages and can move. The registry, the settling of
-// uncertain moves, the plans and their course are those of goaktd. Mailboxes and forwarding are a
-// model of the runtime and of cluster::ActorMover, whose own code is tested in tests/unit/cluster.
-// The model has no flushes, and does not keep the order of messages.
+// uncertain moves, the search of forwarders for their actors, the plans and their course are those
+// of goaktd. Mailboxes are a model of the runtime and of cluster::ActorMover, whose own code is
+// tested in tests/unit/cluster. The model has no flushes, and does not keep the order of messages.
 class Runtime {
  public:
   enum class Phase : std::uint8_t { starting, running, moving };
@@ -75,16 +76,18 @@ class Runtime {
 
  private:
   using Done = std::function<void(bool)>;
+  // Gets nothing if there is no response, or if the answer is not known.
+  using Answer = std::function<void(std::optional<bool>)>;
   using MovingName = goakt::cluster::MovingName;
 
-  // Where an actor has gone whose messages this node forwards.
   struct Forwarder {
     Ledger::Life life = 0;
-    // Gets the messages while the name cannot be resolved.
-    std::optional<MachineId> last_location = {};
-    // Gets them while the name has no record. Not set if the actor has failed to move here.
-    std::optional<MachineId> moved_to = {};
+    std::shared_ptr<goakt::cluster::ActorLocator> locator;
+    // The messages that wait for the locator.
+    std::vector<Ledger::Message> waiting = {};
   };
+
+  using ForwarderPtr = std::shared_ptr<Forwarder>;
 
   goakt::cluster::RegistryOptions with_callbacks(goakt::cluster::RegistryOptions options);
   goakt::cluster::ActorRecord new_record(const std::string& name);
@@ -94,11 +97,12 @@ class Runtime {
   // Removes the actor, and refuses the messages in its mailbox.
   void discard(const std::string& name);
 
-  void forward(const std::string& name, Ledger::Message message);
+  ForwarderPtr new_forwarder(const std::string& name, Ledger::Life life, MachineId expected);
+  void forward(const std::string& name, const ForwarderPtr& forwarder, Ledger::Message message);
+  void has_actor(const goakt::Address& actor, goakt::cluster::Registry::Callback<bool> done);
   // Repeats the lookup for `time_left` while the actor is being relocated, and without a limit
   // while it starts on this node.
-  void route(const std::string& name, Ledger::Message message, std::optional<Forwarder> forwarder,
-             Duration time_left);
+  void route(const std::string& name, Ledger::Message message, Duration time_left);
   void transmit(const std::string& name, Ledger::Message message, MachineId to);
   void receive(const std::string& name, Ledger::Message message);
   void handle_mailbox(const std::string& name);
@@ -115,8 +119,9 @@ class Runtime {
 
   void after(Duration delay, std::function<void()> task);
   void send(MachineId to, std::function<void(Runtime&)> task);
-  // A request that may be handled late and whose response may be lost. False after the timeout.
-  void call(MachineId to, Duration timeout, std::function<void(Runtime&, Done)> handler, Done done);
+  // A request that may be handled late and whose response may be lost.
+  void call(MachineId to, Duration timeout, std::function<void(Runtime&, Answer)> handler,
+            Answer done);
   void log(const std::string& text);
 
   Workload& workload_;
@@ -124,12 +129,13 @@ class Runtime {
   Ledger& ledger_;
   const MachineId id_;
   std::shared_ptr<goakt::cluster::Registry> registry_;
+  std::shared_ptr<const goakt::cluster::ActorLocator::Environment> locator_environment_;
   bool is_suspended_ = false;
   bool is_split_off_ = false;
   bool is_cordoned_ = false;
   bool is_closed_ = false;
   std::map<std::string, Actor> actors_;
-  std::map<std::string, Forwarder> forwarders_;
+  std::map<std::string, ForwarderPtr> forwarders_;
   std::optional<goakt::cluster::MoveProgress> progress_;
   Planner planner_;
 };

@@ -5,7 +5,9 @@
 #include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/actor_queries.h"
 #include "goakt/cluster/core/memory_store.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/remoting/cable.h"
@@ -15,6 +17,7 @@
 #include <google/protobuf/empty.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstring>
@@ -23,6 +26,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace actor_mover_test {
@@ -206,6 +210,12 @@ struct Member {
 
   bool runs(const std::string& name) const { return system->actor_exists(name); }
 
+  // Asks as forwarders and the source of an uncertain move do.
+  Result<bool> finds_actor_on(const Member& other) const {
+    const auto x = *Address::parse("goakt://sys@" + other.meta.remoting_address() + "/x");
+    return begin_call<bool>([&](auto done) { directory->has_actor(x, std::move(done)); }).get();
+  }
+
   Status move(const Member& target, const MoveOptions& options = {kLong, kLong}) {
     return std::move(mover->move({"x"}, target.meta, options).at(0));
   }
@@ -270,6 +280,22 @@ struct Trio {
     const auto sum = x.ask<Int64Value>(Empty(), kLong);
     REQUIRE(sum);
     return sum->value();
+  }
+
+  // As a distributed map that has lost it.
+  void remove_record() {
+    const std::string key = std::string(kActorPrefix) + "x";
+    const auto entry = begin_call<std::optional<StoreEntry>>([&](auto done) {
+                         store->get(key, std::move(done));
+                       }).get();
+    REQUIRE((entry && *entry));
+    store->remove(key, (*entry)->version, [](const auto&) {});
+    for (Member* member : {&a, &b, &c}) member->directory->forget_name("x");
+  }
+
+  void disconnect(const Member& member) {
+    cable->detach(member.meta.remoting_port);
+    cable->cut();
   }
 
   std::int64_t total() const { return sent + a.sent + b.sent + c.sent; }
@@ -498,11 +524,8 @@ TEST_CASE_FIXTURE(Trio, "messages that reach a target on which the actor does no
   CHECK(count() == 11);
   CHECK_FALSE(b.runs("x"));
   CHECK(b.script.stops == 0);
-  // This is how a source asks whether the actor has started.
-  std::promise<Status> flushed;
-  RemoteAccess(*c.system).command(on_target, RemoteCommand::flush, kLong,
-                                  [&](Status status) { flushed.set_value(std::move(status)); });
-  CHECK_FALSE(flushed.get_future().get());
+  CHECK_FALSE(c.finds_actor_on(b).value_or(true));
+  CHECK(c.finds_actor_on(a).value_or(false));
 
   SUBCASE("a later move succeeds") {
     b.script.fails_to_restore = false;
@@ -533,7 +556,7 @@ TEST_CASE_FIXTURE(Trio, "senders on the target wait for a start that takes longe
   CHECK(count() == 10);
 }
 
-TEST_CASE_FIXTURE(Trio, "without the store, a forwarder sends to the last node that it knows of") {
+TEST_CASE_FIXTURE(Trio, "without the store, a forwarder finds its actor by asking the members") {
   REQUIRE(a.move(b));
   REQUIRE(b.move(c));
   REQUIRE(b.system->stop());
@@ -543,6 +566,91 @@ TEST_CASE_FIXTURE(Trio, "without the store, a forwarder sends to the last node t
   a.directory->forget_name("x");
   send(5);
   CHECK(count() == 5);
+}
+
+TEST_CASE_FIXTURE(
+    Trio, "a node confirms an actor that runs or moves, but none that starts or is paused") {
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  for (const Member* member : {&a, &b, &c}) {
+    CHECK(member->finds_actor_on(a).value_or(false));
+    CHECK_FALSE(member->finds_actor_on(b));
+    CHECK_FALSE(member->finds_actor_on(c).value_or(true));
+  }
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  CHECK_FALSE(c.finds_actor_on(a).value_or(true));
+  CHECK(c.finds_actor_on(b).value_or(false));
+  RemoteAccess(*b.system).pause_actors();
+  CHECK_FALSE(c.finds_actor_on(b));
+}
+
+TEST_CASE_FIXTURE(Trio, "a forwarder loses no message while the record of its actor is missing") {
+  b.script.fails_to_restore = true;
+  REQUIRE_FALSE(a.move(b));
+  REQUIRE(a.move(c));
+  x = RemoteAccess(*b.system).find_moved("x");
+  remove_record();
+  send(300);
+  CHECK(count() == 300);
+}
+
+TEST_CASE_FIXTURE(Trio,
+                  "a forwarder holds messages while the node of its actor cannot be reached") {
+  bool has_record = true;
+  SUBCASE("the actor has a record") {}
+  SUBCASE("it has none") {
+    has_record = false;
+  }
+  REQUIRE(a.move(b));
+  if (!has_record) remove_record();
+  disconnect(b);
+  const int dialled = cable->dialled();
+  send(1000);
+  REQUIRE(eventually([&] { return cable->dialled() > dialled + 5; }));
+  CHECK_FALSE(a.mover->close(600ms));
+  cable->attach(b.meta.remoting_port, *b.service);
+  CHECK(count() == 1000);
+  CHECK(a.mover->close(kLong));
+}
+
+TEST_CASE_FIXTURE(
+    Trio, "a forwarder whose receiver has failed keeps further messages for the next actor") {
+  REQUIRE(a.move(b));
+  REQUIRE(count() == 0);
+  disconnect(b);
+  // The first 256 are sent without a question.
+  send(1000);
+  REQUIRE(eventually([&] { return a.directory->is_locating(); }));
+  remove_record();
+  c.spawn("x");
+  await_handled(1000 - 256);
+}
+
+TEST_CASE_FIXTURE(Trio,
+                  "a forwarder refuses messages once all members have denied having its actor") {
+  REQUIRE(a.move(b));
+  REQUIRE(b.system->actor_of("x")->stop_blocking());
+  const auto reply = x.ask<Int64Value>(Empty(), kLong);
+  CHECK((!reply && reply.error().is(ErrorCode::actor_not_found)));
+}
+
+TEST_CASE_FIXTURE(Trio, "many questions to one node share a few connections, and all of them end") {
+  bool responds = true;
+  SUBCASE("the node responds") {}
+  SUBCASE("it does not") {
+    responds = false;
+  }
+  cable->discard_sent(!responds);
+  std::vector<std::future<Result<bool>>> answers;
+  const Address address = *Address::parse(x.path());
+  for (int i = 0; i < 1000; ++i)
+    answers.push_back(
+        begin_call<bool>([&](auto done) { b.directory->has_actor(address, std::move(done)); }));
+  CHECK(std::ranges::all_of(answers,
+                            [&](auto& answer) { return answer.get().has_value() == responds; }));
+  CHECK(std::cmp_less_equal(cable->dialled(), 2 * ActorQueries::kMaxOpenPerNode));
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {

@@ -540,20 +540,6 @@ TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
   CHECK(b.claim("x") == "ok");
 }
 
-TEST_CASE("a forwarder uses a resolved address for 5 seconds") {
-  World world;
-  Node a(world, "10.0.0.1:1");
-  Node b(world, "10.0.0.2:1");
-  a.claim("x");
-  b.resolve("x");
-  pass(world, 4s, {&a, &b});
-  b.registry->forget_if_old("x");
-  pass(world, 1s, {&a, &b});
-  CHECK(b.registry->cached("x").has_value());
-  b.registry->forget_if_old("x");
-  CHECK_FALSE(b.registry->cached("x").has_value());
-}
-
 TEST_CASE("a lost response to the transfer to a new session does not lose the name") {
   World world;
   Node a(world, "10.0.0.1:1");

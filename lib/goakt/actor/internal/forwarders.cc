@@ -34,8 +34,6 @@ class Forwarder final : public Actor {
 
   const Address& address() const { return address_; }
 
-  RemoteRoute& route() const { return *route_; }
-
   void receive(ReceiveContext& ctx) override {
     Envelope*& envelope = ReceiveAccess::envelope(ctx);
     // These concern the former object.
@@ -151,11 +149,6 @@ Pid Forwarders::find(std::string_view name) const {
   MutexLock lock(mutex_);
   const auto found = by_name_.find(name);
   return found == by_name_.end() ? Pid() : found->second;
-}
-
-void Forwarders::on_arrival(std::string_view name, const Address& source) const {
-  if (const Pid earlier = find(name))
-    post(earlier, [source](Cell& cell) { Forwarder::of(cell).route().on_arrival(source); });
 }
 
 void Forwarders::forget(std::string_view name) {

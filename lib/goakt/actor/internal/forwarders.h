@@ -38,8 +38,6 @@ class Forwarders {
 
   // Returns the forwarder for the address with that name, or an empty handle.
   Pid find(std::string_view name) const;
-  // An actor of that name begins to start on this node, to which it moves from `source`.
-  void on_arrival(std::string_view name, const Address& source) const;
   // An actor of that name has started on this node, and the address is its own. Earlier handles
   // continue to forward.
   void forget(std::string_view name);

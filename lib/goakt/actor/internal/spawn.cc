@@ -297,7 +297,6 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   Cell* const cell = reserved.cell;
   const CellExtension* const extension = extension_or_null(*cell);
   const auto arrival = extension != nullptr ? extension->arrival : nullptr;
-  if (arrival) system.forwarders.on_arrival(cell->name(), arrival->source);
   if (Status in_cluster = await_claim(system, reserved); !in_cluster) {
     abandon_cell(*cell, arrival.get());
     return unexpected(std::move(in_cluster).error());

@@ -139,12 +139,6 @@ void Registry::forget(const Address& address) {
   if (found && found->address.text() == address.text()) cache_.erase(name);
 }
 
-void Registry::forget_if_old(const std::string& name) {
-  MutexLock lock(mutex_);
-  const auto* found = cache_.find(name);
-  if (found && clock_.now() - found->resolved_at >= kMaxCacheAge) cache_.erase(name);
-}
-
 void Registry::forget_node(std::string_view host_port) {
   MutexLock lock(mutex_);
   cache_.erase_if([&](const auto& entry) { return entry.address.host_port() == host_port; });

@@ -15,6 +15,12 @@ bool Registry::is_member(std::string_view host_port) const {
   return std::find(members.begin(), members.end(), host_port) != members.end();
 }
 
+std::vector<std::string> Registry::nodes() const {
+  std::vector<std::string> nodes = options_.members();
+  nodes.push_back(options_.node);
+  return nodes;
+}
+
 Status Registry::check_move(const std::string& name) {
   MutexLock lock(mutex_);
   GOAKT_CHECK(find_movable(name));

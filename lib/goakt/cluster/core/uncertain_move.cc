@@ -23,8 +23,8 @@ void ask_new_owner(const UncertainMovePtr& move) {
   move->registry->resolve(name, [move](const Result<Address>& owner) {
     if (!owner || owner->host_port() == move->name.record.address.host_port())
       return settle_later(move);
-    move->has_started(*owner, [move, address = *owner](bool is_running) {
-      if (!is_running) return settle_later(move);
+    move->has_actor(*owner, [move, address = *owner](const Result<bool>& has_started) {
+      if (!has_started.value_or(false)) return settle_later(move);
       move->registry->end_move(std::string(address.name()));
       move->done(address);
     });

@@ -18,8 +18,8 @@ struct UncertainMove {
   MovingName name;
   // Runs the task after the delay.
   std::function<void(Duration delay, std::function<void()> task)> after;
-  // Asks the node of the address whether the actor has started. False if it does not respond.
-  std::function<void(const Address& actor, std::function<void(bool)> done)> has_started;
+  // Asks the node of the address whether the actor has started there.
+  std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
   // Gets the new address of the actor, or nothing if the name belongs to this node again.
   std::function<void(std::optional<Address>)> done;
 };

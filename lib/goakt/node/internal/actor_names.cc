@@ -84,8 +84,10 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
   options.node = join_host_port(remoting.host(), remoting.port());
   options.birthdate = birthdate;
   if (auto* const resolver = membership->resolver();
-      resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
+      resolver != nullptr && resolver->status().state != cluster::ResolverState::off) {
     options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver);
+    options.is_settled = std::bind_front(&cluster::SplitBrainResolver::is_settled, resolver);
+  }
   options.members = [membership = std::move(membership)] {
     std::vector<std::string> members;
     for (const cluster::NodeMeta& peer : membership->peers())

@@ -165,6 +165,19 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
   });
 }
 
+// The responses are those that GoAkt (Go) gives to the same request: see Peer::has_actor.
+RequestResult<RemoteStateResponse> has_actor(const LocalNode& node, const RemoteStateRequest& query,
+                                             const Request& request) {
+  if (auto checked = check_request(node, query, request, kNothing); !checked)
+    return tl::unexpected<wire::RemoteError>(checked.error());
+  const Result<bool> is_here = node.runtime.has_actor(query.name());
+  if (is_here && !*is_here)
+    return reject(RemoteCode::not_found, errors::address_not_found(node.address_of(query.name())));
+  RemoteStateResponse response;
+  response.set_state(is_here.has_value());
+  return response;
+}
+
 void add_queries(Handlers& handlers, LocalNode& node) {
   handle<RemoteChildrenRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteChildrenResponse> {
@@ -230,6 +243,8 @@ void add_queries(Handlers& handlers, LocalNode& node) {
       });
   handle<RemoteStateRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteStateResponse> {
+        if (wire::find_header(r.metadata.headers, kHasActorHeader) != nullptr)
+          return has_actor(node, q, r);
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kNothing));
         RemoteStateResponse response;
         response.set_state(is_in_state(pid, q.state()));

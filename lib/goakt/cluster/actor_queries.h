@@ -1,0 +1,64 @@
+#pragma once
+
+#include "goakt/actor/remote.h"
+#include "goakt/base/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::cluster {
+
+// Asks nodes whether they have an actor. Each open request takes a connection, and all forwarders
+// may ask a node that has just stopped responding, so only a few requests to one node are open at a
+// time. Thread-safe.
+class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries> {
+ public:
+  using Done = std::function<void(Result<bool>)>;
+
+  static constexpr std::size_t kMaxOpenPerNode = 16;
+  static constexpr Duration kTimeout = std::chrono::seconds(2);
+
+  ActorQueries(const RemoteAccess& runtime, std::shared_ptr<remoting::Client> client)
+      : runtime_(runtime), client_(std::move(client)) {}
+
+  // Gets RemoteAccess::has_actor of the node of that address, which may be this one. Calls `done`
+  // once, on any thread, possibly before it returns. Errors: also those of remoting::Peer.
+  void has_actor(const Address& actor, Done done);
+
+ private:
+  struct Query {
+    Address actor;
+    Done done;
+  };
+
+  struct Queue {
+    std::size_t open = 0;
+    std::deque<Query> waiting;
+  };
+
+  void send(const Address& actor, Done done);
+  // Sends the next query to that node. If the node has not responded, lets all of them fail.
+  void on_ended(const std::string& node, const Result<bool>& answer);
+
+  const RemoteAccess runtime_;
+  const std::shared_ptr<remoting::Client> client_;
+  Mutex mutex_;
+  // By HOST:PORT, while a request is open.
+  std::map<std::string, Queue> queues_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster

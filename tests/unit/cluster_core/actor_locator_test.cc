@@ -1,0 +1,160 @@
+#include "goakt/cluster/core/actor_locator.h"
+
+#include "goakt/cluster/core/memory_store.h"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace actor_locator_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+using namespace std::chrono_literals;
+
+namespace {
+
+Address x_on(const std::string& node) {
+  return *Address::parse("goakt://sys@" + node + "/x", Uuid::random());
+}
+
+// A forwarder on a:1 whose actor has moved to b:1. The third member is c:1.
+struct Forwarder {
+  std::shared_ptr<Registry> start_registry(const std::string& node) {
+    RegistryOptions options{.node = node, .birthdate = clock.wall(), .ttl = 1h};
+    options.members = [this] { return members; };
+    options.is_settled = [this] { return is_settled; };
+    auto started = Registry::create(store, clock, std::move(options));
+    started->start([](const Status& status) { REQUIRE(status); });
+    return started;
+  }
+
+  void answer(const Address& actor, const Registry::Callback<bool>& done) {
+    const std::string node(actor.host_port());
+    ++questions;
+    const std::optional<bool> known = has_actor.at(node);
+    on_answer(node);
+    known ? done(*known) : done(fail(ErrorCode::request_timeout));
+  }
+
+  void write_record(const std::string& node) {
+    others.push_back(start_registry(node));
+    others.back()->claim({.address = x_on(node), .kind = "kind"},
+                         [](const Status& claimed) { REQUIRE(claimed); });
+  }
+
+  // `result` becomes the node of the actor, or the name of the error.
+  const std::string& locate() {
+    result = "(waits)";
+    locator->locate([this](const Result<Address>& actor) {
+      result = actor ? actor->host_port() : error_name(actor.error().code());
+    });
+    return result;
+  }
+
+  const std::string& retry_after(Duration delay) {
+    clock.advance(delay);
+    std::exchange(retry, nullptr)();
+    return result;
+  }
+
+  Forwarder() { members = {"b:1", "c:1"}; }
+
+  FakeClock clock;
+  MemoryStore store{clock};
+  std::vector<std::string> members;
+  bool is_settled = true;
+  // Nothing for a node that does not respond.
+  std::map<std::string, std::optional<bool>> has_actor{
+      {"a:1", false}, {"b:1", false}, {"c:1", false}};
+  std::function<void(const std::string& node)> on_answer = [](const std::string&) {};
+  int questions = 0;
+  std::vector<std::shared_ptr<Registry>> others;
+  std::function<void()> retry;
+  std::string result;
+  std::shared_ptr<ActorLocator> locator = std::make_shared<ActorLocator>(
+      std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
+          start_registry("a:1"), clock,
+          [this](Duration, std::function<void()> task) { retry = std::move(task); },
+          std::bind_front(&Forwarder::answer, this)}),
+      x_on("b:1"));
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(Forwarder, "the confirmation of a node is valid for 5 seconds") {
+  write_record("b:1");
+  has_actor["b:1"] = true;
+  CHECK(locate() == "b:1");
+  clock.advance(4999ms);
+  CHECK(locate() == "b:1");
+  CHECK(questions == 1);
+  clock.advance(1ms);
+  CHECK_FALSE(locator->is_confirmed());
+  has_actor["b:1"] = false;
+  CHECK(locate() == "(waits)");
+}
+
+TEST_CASE_FIXTURE(Forwarder, "a confirmation that arrives too late does not count") {
+  has_actor["b:1"] = true;
+  on_answer = [this](const std::string&) { clock.advance(questions == 1 ? 5s : 0s); };
+  CHECK(locate() == "(waits)");
+  CHECK(retry_after(1s) == "b:1");
+}
+
+TEST_CASE_FIXTURE(Forwarder,
+                  "an actor without a record has ended only if every member denies having it") {
+  SUBCASE("a member does not respond") {
+    has_actor["c:1"] = std::nullopt;
+  }
+  SUBCASE("the actor is starting on this node") {
+    has_actor["a:1"] = std::nullopt;
+  }
+  SUBCASE("a member that gossip has lost may continue") {
+    is_settled = false;
+  }
+  CHECK(locate() == "(waits)");
+  has_actor["a:1"] = has_actor["c:1"] = false;
+  is_settled = true;
+  CHECK(retry_after(1s) == error_name(ErrorCode::actor_not_found));
+}
+
+TEST_CASE_FIXTURE(Forwarder, "the last node of an actor need not answer if it has left") {
+  members = {"c:1"};
+  has_actor["b:1"] = std::nullopt;
+  CHECK(locate() == error_name(ErrorCode::actor_not_found));
+}
+
+TEST_CASE_FIXTURE(Forwarder,
+                  "an actor that moves to a member that has just denied having it is found") {
+  on_answer = [this](const std::string& node) {
+    if (node != "c:1" || !others.empty()) return;
+    members.clear();
+    write_record("c:1");
+    has_actor["c:1"] = true;
+  };
+  CHECK(locate() == "c:1");
+}
+
+TEST_CASE_FIXTURE(Forwarder,
+                  "after 5 minutes without the actor, messages wait no more until it is found") {
+  has_actor["b:1"] = std::nullopt;
+  CHECK(locate() == "(waits)");
+  CHECK(retry_after(299s) == "(waits)");
+  CHECK(retry_after(1s) == error_name(ErrorCode::request_timeout));
+  CHECK(locate() == error_name(ErrorCode::request_timeout));
+  has_actor["b:1"] = true;
+  CHECK(locate() == "b:1");
+  has_actor["b:1"] = std::nullopt;
+  locator->forget_confirmation();
+  CHECK(locate() == "(waits)");
+}
+
+}  // namespace actor_locator_test
