@@ -5,6 +5,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/uuid.h"
+#include "goakt/cluster/actor_queries.h"
 #include "goakt/cluster/core/run_claim.h"
 #include "goakt/cluster/named_route.h"
 #include "goakt/remoting/client.h"
@@ -47,12 +48,17 @@ class ActorDirectory::Names {
   Names(ActorSystem& system, std::shared_ptr<remoting::Client> client,
         std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others, Options chosen)
       : options(std::move(chosen)),
-        resolver_(std::make_shared<NameResolver>(system, std::move(client), std::move(registry),
-                                                 std::move(others))) {}
+        resolver_(
+            std::make_shared<NameResolver>(system, client, std::move(registry), std::move(others))),
+        queries_(std::make_shared<ActorQueries>(resolver_->runtime(), std::move(client))),
+        locator_environment_(
+            std::make_shared<ActorLocator::Environment>(make_locator_environment())) {}
 
   const Options options;
 
   NameResolver& resolver() const { return *resolver_; }
+
+  ActorQueries& queries() const { return *queries_; }
 
   void add_offer(std::string name, Offered done) {
     MutexLock lock(mutex_);
@@ -88,15 +94,27 @@ class ActorDirectory::Names {
       if (const auto known = handles_.find(address.name()); known != handles_.end())
         known->second->follow(actor);
     }
-    return NamedRoute::of_forwarder(resolver_, actor, address);
+    return forwarder_route(actor, address);
   }
 
-  std::shared_ptr<NamedRoute> route_to_source(const Pid& actor, const Address& source) const {
-    return NamedRoute::of_forwarder(resolver_, actor, source);
+  std::shared_ptr<NamedRoute> forwarder_route(const Pid& actor, const Address& expected) const {
+    return NamedRoute::of_forwarder(resolver_, actor,
+                                    std::make_shared<ActorLocator>(locator_environment_, expected));
   }
 
  private:
+  ActorLocator::Environment make_locator_environment() const {
+    const RemoteAccess& runtime = resolver_->runtime();
+    const auto after = [runtime](Duration delay, std::function<void()> task) {
+      runtime.at(runtime.clock().now() + delay, std::move(task));
+    };
+    return {resolver_->shared_registry(), runtime.clock(), options.members, after,
+            std::bind_front(&ActorQueries::has_actor, queries_)};
+  }
+
   const std::shared_ptr<NameResolver> resolver_;
+  const std::shared_ptr<ActorQueries> queries_;
+  const std::shared_ptr<const ActorLocator::Environment> locator_environment_;
   Mutex mutex_;
   std::map<std::string, std::shared_ptr<NamedRoute>, std::less<>> handles_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
@@ -248,12 +266,12 @@ void ActorDirectory::forget_name(std::string_view name) {
 void ActorDirectory::has_actor(const Address& actor, Registry::Callback<bool> done) const {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
-  names->resolver().locator_environment()->has_actor(actor, std::move(done));
+  names->queries().has_actor(actor, std::move(done));
 }
 
-bool ActorDirectory::is_locating() const {
+bool ActorDirectory::holds_messages() const {
   const auto names = this->names();
-  return names && names->resolver().is_locating();
+  return names && names->resolver().is_any_holding();
 }
 
 std::shared_ptr<Registry> ActorDirectory::registry() const {
@@ -272,7 +290,7 @@ std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,
 std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& actor,
                                                              const Address& source) {
   const auto names = this->names();
-  return names ? names->route_to_source(actor, source) : nullptr;
+  return names ? names->forwarder_route(actor, source) : nullptr;
 }
 
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {

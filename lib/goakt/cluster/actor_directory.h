@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/core/actor_locator.h"
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/other_clusters.h"
 
@@ -42,6 +43,8 @@ class GOAKT_API ActorDirectory final : public Directory {
     std::function<bool(const std::string& kind)> is_relocatable = [](const auto&) { return false; };
     // For the claims of schedules. Null: every node sends the messages of its schedules.
     std::shared_ptr<Store> store = {};
+    // Forwarders ask them for an actor that the store does not find.
+    ActorLocator::Members members = {};
   };
 
   // Sets what discover() and handles search after this cluster. Call it before open().
@@ -73,7 +76,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   // See ActorQueries::has_actor.
   void has_actor(const Address& actor, Registry::Callback<bool> done) const;
   // Returns true if a forwarder holds messages until it has found its actor.
-  bool is_locating() const;
+  bool holds_messages() const;
 
   // These return null unless the directory is open.
   std::shared_ptr<Registry> registry() const;

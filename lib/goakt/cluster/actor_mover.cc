@@ -328,7 +328,7 @@ bool ActorMover::close(Duration timeout) {
   is_closed_ = true;
   Clock& clock = SystemClock::instance();
   const TimePoint limit = time_after(clock.now(), timeout);
-  while (running_ != 0 || cluster_.directory->is_locating() ||
+  while (running_ != 0 || cluster_.directory->holds_messages() ||
          is_forwarding(system_, kQuietPeriod)) {
     if (clock.now() >= limit) return false;
     clock.sleep_for(kQuietPeriod / 20);

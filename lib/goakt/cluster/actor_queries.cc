@@ -4,6 +4,8 @@
 #include "goakt/remoting/peer.h"
 
 #include <cstdint>
+#include <optional>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -12,7 +14,8 @@ void ActorQueries::has_actor(const Address& actor, Done done) {
   {
     MutexLock lock(mutex_);
     Queue& queue = queues_[std::string(actor.host_port())];
-    if (queue.open == kMaxOpenPerNode) return queue.waiting.push_back({actor, std::move(done)});
+    if (queue.open == kMaxOpenPerNode)
+      return queue.waiting.push_back({actor, std::move(done), runtime_.clock().now()});
     ++queue.open;
   }
   send(actor, std::move(done));
@@ -23,25 +26,29 @@ void ActorQueries::send(const Address& actor, Done done) {
                  kTimeout)
       .has_actor(actor.name(), [self = shared_from_this(), node = std::string(actor.host_port()),
                                 done = std::move(done)](Result<bool> answer) {
-        self->on_ended(node, answer);
+        self->on_ended(node, answer || answer.error().is(ErrorCode::relocation_in_progress));
         done(std::move(answer));
       });
 }
 
-void ActorQueries::on_ended(const std::string& node, const Result<bool>& answer) {
-  const bool has_responded = answer || answer.error().is(ErrorCode::relocation_in_progress);
-  MutexLock lock(mutex_);
-  Queue& queue = queues_.at(node);
-  if (has_responded && !queue.waiting.empty()) {
-    Query next = std::move(queue.waiting.front());
-    queue.waiting.pop_front();
-    lock.unlock();
-    return send(next.actor, std::move(next.done));
+void ActorQueries::on_ended(const std::string& node, bool has_responded) {
+  const TimePoint now = runtime_.clock().now();
+  std::optional<Query> next;
+  std::vector<Done> failed;
+  {
+    MutexLock lock(mutex_);
+    Queue& queue = queues_.at(node);
+    for (; !next && !queue.waiting.empty(); queue.waiting.pop_front()) {
+      Query& oldest = queue.waiting.front();
+      if (has_responded && now - oldest.queued < kTimeout)
+        next = std::move(oldest);
+      else
+        failed.push_back(std::move(oldest.done));
+    }
+    if (!next && --queue.open == 0) queues_.erase(node);
   }
-  const std::deque<Query> failed = std::exchange(queue.waiting, {});
-  if (--queue.open == 0) queues_.erase(node);
-  lock.unlock();
-  for (const Query& query : failed) query.done(unexpected(answer.error().clone()));
+  if (next) send(next->actor, std::move(next->done));
+  for (const Done& done : failed) done(fail(ErrorCode::request_timeout));
 }
 
 }  // namespace goakt::cluster

@@ -30,6 +30,8 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
   using Done = std::function<void(Result<bool>)>;
 
   static constexpr std::size_t kMaxOpenPerNode = 16;
+  // For the wait in the queue, and again for the response. Both together are shorter than
+  // ActorLocator::kConfirmationTime.
   static constexpr Duration kTimeout = std::chrono::seconds(2);
 
   ActorQueries(const RemoteAccess& runtime, std::shared_ptr<remoting::Client> client)
@@ -43,6 +45,7 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
   struct Query {
     Address actor;
     Done done;
+    TimePoint queued;
   };
 
   struct Queue {
@@ -51,8 +54,9 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
   };
 
   void send(const Address& actor, Done done);
-  // Sends the next query to that node. If the node has not responded, lets all of them fail.
-  void on_ended(const std::string& node, const Result<bool>& answer);
+  // Sends the next query to that node. Those that have waited too long fail, and so do all of them
+  // if the node has not responded.
+  void on_ended(const std::string& node, bool has_responded);
 
   const RemoteAccess runtime_;
   const std::shared_ptr<remoting::Client> client_;

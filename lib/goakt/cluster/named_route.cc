@@ -2,7 +2,7 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
-#include "goakt/cluster/actor_queries.h"
+#include "goakt/cluster/core/actor_locator.h"
 #include "goakt/remoting/client.h"
 
 #include <algorithm>
@@ -19,20 +19,6 @@ constexpr std::chrono::milliseconds kMaxTravelTime(20'000);
 
 bool is_not_found(const Result<Pid>& actor) {
   return !actor && actor.error().is(ErrorCode::actor_not_found);
-}
-
-std::shared_ptr<const ActorLocator::Environment> make_locator_environment(
-    const RemoteAccess& runtime, std::shared_ptr<remoting::Client> client,
-    std::shared_ptr<Registry> registry) {
-  return std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
-      .registry = std::move(registry),
-      .clock = runtime.clock(),
-      .after =
-          [runtime](Duration delay, std::function<void()> task) {
-            runtime.at(runtime.clock().now() + delay, std::move(task));
-          },
-      .has_actor = std::bind_front(&ActorQueries::has_actor,
-                                   std::make_shared<ActorQueries>(runtime, std::move(client)))});
 }
 
 }  // namespace
@@ -54,8 +40,7 @@ NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client
     : runtime_(system),
       client_(std::move(client)),
       registry_(std::move(registry)),
-      others_(std::move(others)),
-      locator_environment_(make_locator_environment(runtime_, client_, registry_)) {}
+      others_(std::move(others)) {}
 
 void NameResolver::resolve(const std::string& name, std::function<void(Result<Pid>)> done) const {
   if (const Pid local = runtime_.find({}, name)) return done(local);
@@ -137,14 +122,6 @@ bool NameResolver::can_forward(const Pid& former) const {
   return address && registry_->is_member(address->host_port());
 }
 
-void NameResolver::locate(ActorLocator& locator, std::function<void(Result<Pid>)> done) {
-  ++locating_;
-  locator.locate([self = shared_from_this(), done = std::move(done)](Result<Address> address) {
-    done(address ? self->client_->pid_of(*address) : unexpected(std::move(address).error()));
-    --self->locating_;
-  });
-}
-
 // -- NamedRoute
 
 Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResolver> resolver,
@@ -163,11 +140,11 @@ Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResol
 }
 
 std::shared_ptr<NamedRoute> NamedRoute::of_forwarder(std::shared_ptr<NameResolver> resolver,
-                                                     const Pid& actor, const Address& expected) {
+                                                     const Pid& actor,
+                                                     std::shared_ptr<ActorLocator> locator) {
   auto route = std::make_shared<NamedRoute>(std::move(resolver), std::string(actor.name()));
   route->handle_ = actor;
-  route->locator_ =
-      std::make_shared<ActorLocator>(route->resolver_->locator_environment(), expected);
+  route->locator_ = std::move(locator);
   return route;
 }
 
@@ -178,7 +155,9 @@ void NamedRoute::follow(const Pid& actor) {
 }
 
 bool NamedRoute::could_overtake(const Pid& actor) const {
-  return actor != last_receiver_ && last_receiver_.is_running() &&
+  if (actor == last_receiver_ || !last_receiver_.is_running()) return false;
+  // The former node may hold the messages of a forwarder for much longer.
+  return locator_ ||
          resolver_->runtime().clock().coarse_ms() - last_sent_ms_ < kMaxTravelTime.count();
 }
 
@@ -193,6 +172,11 @@ Status NamedRoute::deliver(const Address&, Envelope* envelope) {
 
 Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
   return send(Message(envelope), true);
+}
+
+void NamedRoute::set_resolving(bool is_resolving) {
+  is_resolving_ = is_resolving;
+  if (locator_) resolver_->on_holding(is_resolving);
 }
 
 Status NamedRoute::send(Message message, bool was_held) {
@@ -211,7 +195,8 @@ Status NamedRoute::send(Message message, bool was_held) {
     }
     if (!was_held && waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
-    if (std::exchange(is_resolving_, true)) return {};
+    if (is_resolving_) return {};
+    set_resolving(true);
   }
   resolve();
   return {};
@@ -245,7 +230,9 @@ void NamedRoute::resolve() {
 }
 
 void NamedRoute::locate() {
-  resolver_->locate(*locator_, [self = shared_from_this()](const Result<Pid>& actor) {
+  locator_->locate([self = shared_from_this()](Result<Address> address) {
+    if (!address) return self->on_resolved(unexpected(std::move(address).error()));
+    const Result<Pid> actor = self->resolver_->client().pid_of(*address);
     if (actor || !actor.error().is(ErrorCode::address_not_found)) return self->on_resolved(actor);
     // The actor was on this node, and has just left it.
     self->locator_->forget_confirmation();
@@ -282,7 +269,7 @@ void NamedRoute::send_waiting(const Result<Pid>& actor) {
       // Only now, because later messages must not overtake those that have just been sent.
       if (waiting_.empty()) {
         if (actor) note_receiver(*actor);
-        is_resolving_ = false;
+        set_resolving(false);
         flushes.swap(flushes_);
         break;
       }

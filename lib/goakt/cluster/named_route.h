@@ -4,7 +4,6 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/actor_locator.h"
 #include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/other_clusters.h"
 
@@ -22,6 +21,8 @@ class Client;
 }
 
 namespace goakt::cluster {
+
+class ActorLocator;
 
 // Returns an error of the store of names for those who use a name: it says that the store does not
 // respond, which is not clear from a timeout alone.
@@ -58,15 +59,10 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   // Returns false if the node of that actor has left, or runs GoAkt (Go), whose actors do not move.
   bool can_forward(const Pid& former) const;
 
-  const std::shared_ptr<const ActorLocator::Environment>& locator_environment() const {
-    return locator_environment_;
-  }
+  // The route of a forwarder begins or ceases to hold messages.
+  void on_holding(bool is_holding) { holding_ += is_holding ? 1 : -1; }
 
-  // As resolve(), for a forwarder. Errors: those of ActorLocator::locate.
-  void locate(ActorLocator& locator, std::function<void(Result<Pid>)> done);
-
-  // Returns true while a call of locate() is open.
-  bool is_locating() const { return locating_ != 0; }
+  bool is_any_holding() const { return holding_ != 0; }
 
  private:
   // Returns the handle for an address that the registry has. Error: relocation_in_progress if it is
@@ -80,8 +76,7 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   const std::shared_ptr<remoting::Client> client_;
   const std::shared_ptr<Registry> registry_;
   const std::shared_ptr<OtherClusters> others_;
-  const std::shared_ptr<const ActorLocator::Environment> locator_environment_;
-  std::atomic<int> locating_{0};
+  std::atomic<int> holding_{0};
 };
 
 // The messages to one name. They go to the actor that has the name when they are sent. While the
@@ -99,10 +94,11 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   [[nodiscard]] static Result<std::shared_ptr<NamedRoute>> create(
       std::shared_ptr<NameResolver> resolver, std::string_view name);
 
-  // Returns the route for the messages of `actor`, which has moved from this node to `expected`, or
-  // has failed to move here from there.
+  // Returns the route for the messages of `actor`, which has moved from this node, or has failed to
+  // move here.
   static std::shared_ptr<NamedRoute> of_forwarder(std::shared_ptr<NameResolver> resolver,
-                                                  const Pid& actor, const Address& expected);
+                                                  const Pid& actor,
+                                                  std::shared_ptr<ActorLocator> locator);
 
   NamedRoute(std::shared_ptr<NameResolver> resolver, std::string name)
       : resolver_(std::move(resolver)), name_(std::move(name)) {}
@@ -128,6 +124,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
   Pid cached() const;
   // Returns the actor if a message can go to it at once, else an empty handle.
   Pid ready_receiver() const GOAKT_REQUIRES(mutex_);
+  void set_resolving(bool is_resolving) GOAKT_REQUIRES(mutex_);
   Status send(Message message, bool was_held);
   void resolve();
   void locate();

@@ -43,7 +43,9 @@ Node::Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options o
       map_(std::bind_front(&Node::call_map, this),
            {.partitions = options_.map.partitions, .check = [this] { return resolver_.check(); }}),
       store_(options_.uses_etcd ? static_cast<cluster::Store&>(*etcd_) : map_),
-      runtime_(workload, id, store_, clock_, registry_options()) {
+      runtime_(workload, id, store_, clock_, registry_options(),
+               {.present = [this] { return present_nodes(); },
+                .are_complete = [this] { return options_.uses_etcd || resolver_.is_settled(); }}) {
   if (!options_.uses_etcd) open_resolver();
 }
 
@@ -60,10 +62,8 @@ cluster::RegistryOptions Node::registry_options() {
                                   .birthdate = wall_time(birthdate()),
                                   .ttl = options_.uses_etcd ? 10s : 20s};
   result.members = [this] { return present_nodes(); };
-  if (!options_.uses_etcd) {
+  if (!options_.uses_etcd)
     result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
-    result.is_settled = std::bind_front(&cluster::SplitBrainResolver::is_settled, &resolver_);
-  }
   return result;
 }
 

@@ -28,7 +28,7 @@ namespace sim::moves {
 // - A message is lost with the process that has it or to which it is being sent, or with the actor
 //   that its node has had to stop. Both happen without a move, too.
 // - A message becomes a dead letter if its actor has ended on all nodes.
-// Connections do not break here; a cut delays them.
+// Connections do not break here; a cut delays them. No fault lasts as long as a forwarder waits.
 class Ledger {
  public:
   // An actor from its spawn on, through all of its moves.

@@ -4,7 +4,6 @@
 #include "tests/simulation/moves/workload.h"
 
 #include <chrono>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -13,10 +12,9 @@ namespace sim::moves {
 namespace {
 
 // There is no gossip here. The members are the processes that run.
-std::vector<std::string> other_nodes(const Workload& workload, MachineId self) {
+std::vector<std::string> running_nodes(const Workload& workload) {
   std::vector<std::string> nodes;
-  for (const auto& [id, runtime] : workload.runtimes)
-    if (id != self) nodes.push_back(address_of(id));
+  for (const auto& [id, runtime] : workload.runtimes) nodes.push_back(address_of(id));
   return nodes;
 }
 
@@ -27,10 +25,8 @@ Node::Node(Workload& workload, MachineId id, names::Disk& disk, bool can_watch)
       id_(id),
       clock_(world_, id),
       store_(world_, id, kStore, disk, can_watch),
-      runtime_(workload, id, store_, clock_,
-               {.node = address_of(id),
-                .birthdate = clock_.wall(),
-                .members = std::bind_front(other_nodes, std::cref(workload), id)}) {}
+      runtime_(workload, id, store_, clock_, {.node = address_of(id), .birthdate = clock_.wall()},
+               {.present = [&workload] { return running_nodes(workload); }}) {}
 
 Node::~Node() {
   runtime_.close();

@@ -31,15 +31,16 @@ Address actor_address(MachineId node, const std::string& name, goakt::Uuid incar
 }  // namespace
 
 Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
-                 goakt::Clock& clock, goakt::cluster::RegistryOptions options)
+                 goakt::Clock& clock, goakt::cluster::RegistryOptions options,
+                 ActorLocator::Members members)
     : workload_(workload),
       world_(workload.world),
       ledger_(workload.ledger),
       id_(id),
       registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
-      locator_environment_(std::make_shared<ActorLocator::Environment>(
-          ActorLocator::Environment{registry_, clock, std::bind_front(&Runtime::after, this),
-                                    std::bind_front(&Runtime::has_actor, this)})) {
+      locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
+          registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
+          std::bind_front(&Runtime::has_actor, this)})) {
   ledger_.on_exit(id_);
   workload_.runtimes[id_] = this;
 }
@@ -174,6 +175,10 @@ Runtime::ForwarderPtr Runtime::new_forwarder(const std::string& name, Ledger::Li
 // As cluster::NamedRoute does for a forwarder.
 void Runtime::forward(const std::string& name, const ForwarderPtr& forwarder,
                       Ledger::Message message) {
+  const auto local = actors_.find(name);
+  if (forwarder->waiting.empty() && local != actors_.end() &&
+      local->second.phase != Phase::starting)
+    return receive(name, message);
   forwarder->waiting.push_back(message);
   if (forwarder->waiting.size() > 1) return;
   forwarder->locator->locate([=, this](const goakt::Result<Address>& actor) {

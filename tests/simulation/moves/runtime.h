@@ -41,7 +41,7 @@ class Runtime {
 
   // Creates the registry, and sets the callbacks of its options.
   Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store, goakt::Clock& clock,
-          goakt::cluster::RegistryOptions options);
+          goakt::cluster::RegistryOptions options, goakt::cluster::ActorLocator::Members members);
   // Call it before the store is closed.
   void close();
 

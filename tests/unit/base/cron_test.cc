@@ -79,9 +79,9 @@ TEST_CASE("recorded expressions fire at the recorded times and where the oracle 
       const auto found = next(cron, moment);
       REQUIRE(write_time(found) == columns[i]);
       // The oracle stops after 30 years. For a later expected time, it starts on the day before.
-      constexpr time_t kPatience = 30LL * 366 * 86400;
-      const auto from = found ? std::max(moment, *found - kPatience) : moment;
-      const auto until = found ? *found : moment + kPatience;
+      constexpr time_t kSearchRange = 30LL * 366 * 86400;
+      const auto from = found ? std::max(moment, *found - kSearchRange) : moment;
+      const auto until = found ? *found : moment + kSearchRange;
       REQUIRE(write_time(oracle.next(from, until)) == columns[i]);
       if (found) moment = *found;
     }

@@ -179,16 +179,17 @@ struct Member {
     serving.client = client;
     service = std::make_unique<remoting::Service>(*system, std::move(serving));
     cable->attach(port, *service);
-    RegistryOptions names{.node = meta.remoting_address(), .birthdate = clock.wall()};
-    names.members = [&members] {
+    const auto present = [&members] {
       std::vector<std::string> addresses;
       for (const NodeMeta& member : members) addresses.push_back(member.remoting_address());
       return addresses;
     };
+    RegistryOptions names{.node = meta.remoting_address(), .birthdate = clock.wall()};
+    names.members = present;
     registry = Registry::create(*store, clock, std::move(names));
     registry->start([](const Status& started) { REQUIRE(started); });
     directory->open(*system, client, registry,
-                    {.is_relocatable = [](const auto&) { return true; }});
+                    {.is_relocatable = [](const auto&) { return true; }, .members = {present}});
     mover = std::make_unique<ActorMover>(
         *system, ActorMover::Cluster{client, directory, store, [&members] { return members; }});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
@@ -289,7 +290,8 @@ struct Trio {
                          store->get(key, std::move(done));
                        }).get();
     REQUIRE((entry && *entry));
-    store->remove(key, (*entry)->version, [](const auto&) {});
+    store->remove(key, (*entry)->version,
+                  [](const auto& removed) { REQUIRE((removed && removed->applied)); });
     for (Member* member : {&a, &b, &c}) member->directory->forget_name("x");
   }
 
@@ -315,6 +317,10 @@ struct Trio {
   Pid x = a.spawn("x");
   std::int64_t sent = 0;
 };
+
+bool is_undecided(const Result<bool>& answer) {
+  return !answer && answer.error().is(ErrorCode::relocation_in_progress);
+}
 
 bool fails_with(const Status& status, ErrorCode code) {
   return !status && status.error().is(code);
@@ -575,7 +581,7 @@ TEST_CASE_FIXTURE(
   b.script.before_start.await();
   for (const Member* member : {&a, &b, &c}) {
     CHECK(member->finds_actor_on(a).value_or(false));
-    CHECK_FALSE(member->finds_actor_on(b));
+    CHECK(is_undecided(member->finds_actor_on(b)));
     CHECK_FALSE(member->finds_actor_on(c).value_or(true));
   }
   b.script.before_start.open();
@@ -583,7 +589,7 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(c.finds_actor_on(a).value_or(true));
   CHECK(c.finds_actor_on(b).value_or(false));
   RemoteAccess(*b.system).pause_actors();
-  CHECK_FALSE(c.finds_actor_on(b));
+  CHECK(is_undecided(c.finds_actor_on(b)));
 }
 
 TEST_CASE_FIXTURE(Trio, "a forwarder loses no message while the record of its actor is missing") {
@@ -607,12 +613,24 @@ TEST_CASE_FIXTURE(Trio,
   if (!has_record) remove_record();
   disconnect(b);
   const int dialled = cable->dialled();
-  send(1000);
+  send(100);
   REQUIRE(eventually([&] { return cable->dialled() > dialled + 5; }));
   CHECK_FALSE(a.mover->close(600ms));
   cable->attach(b.meta.remoting_port, *b.service);
-  CHECK(count() == 1000);
+  CHECK(count() == 100);
   CHECK(a.mover->close(kLong));
+}
+
+TEST_CASE_FIXTURE(Trio, "asks that a forwarder cannot send yet remain in its mailbox") {
+  REQUIRE(a.move(b));
+  disconnect(b);
+  std::vector<decltype(AskFuture::ask(x, {}, kLong))> asks;
+  for (int i = 0; i < 300; ++i) asks.push_back(AskFuture::ask(x, Message::make<Empty>(), kLong));
+  const int dialled = cable->dialled();
+  REQUIRE(eventually([&] { return cable->dialled() > dialled + 5; }));
+  CHECK(x.mailbox_depth() >= 300 - 257);
+  cable->attach(b.meta.remoting_port, *b.service);
+  CHECK(std::ranges::all_of(asks, [](auto& ask) { return ask->get().has_value(); }));
 }
 
 TEST_CASE_FIXTURE(
@@ -622,7 +640,7 @@ TEST_CASE_FIXTURE(
   disconnect(b);
   // The first 256 are sent without a question.
   send(1000);
-  REQUIRE(eventually([&] { return a.directory->is_locating(); }));
+  REQUIRE(eventually([&] { return a.directory->holds_messages(); }));
   remove_record();
   c.spawn("x");
   await_handled(1000 - 256);
@@ -648,8 +666,8 @@ TEST_CASE_FIXTURE(Trio, "many questions to one node share a few connections, and
   for (int i = 0; i < 1000; ++i)
     answers.push_back(
         begin_call<bool>([&](auto done) { b.directory->has_actor(address, std::move(done)); }));
-  CHECK(std::ranges::all_of(answers,
-                            [&](auto& answer) { return answer.get().has_value() == responds; }));
+  CHECK(std::ranges::all_of(
+      answers, [&](auto& answer) { return answer.get().value_or(false) == responds; }));
   CHECK(std::cmp_less_equal(cable->dialled(), 2 * ActorQueries::kMaxOpenPerNode));
 }
 

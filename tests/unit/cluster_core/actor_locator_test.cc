@@ -28,10 +28,8 @@ Address x_on(const std::string& node) {
 // A forwarder on a:1 whose actor has moved to b:1. The third member is c:1.
 struct Forwarder {
   std::shared_ptr<Registry> start_registry(const std::string& node) {
-    RegistryOptions options{.node = node, .birthdate = clock.wall(), .ttl = 1h};
-    options.members = [this] { return members; };
-    options.is_settled = [this] { return is_settled; };
-    auto started = Registry::create(store, clock, std::move(options));
+    auto started =
+        Registry::create(store, clock, {.node = node, .birthdate = clock.wall(), .ttl = 1h});
     started->start([](const Status& status) { REQUIRE(status); });
     return started;
   }
@@ -65,11 +63,9 @@ struct Forwarder {
     return result;
   }
 
-  Forwarder() { members = {"b:1", "c:1"}; }
-
   FakeClock clock;
   MemoryStore store{clock};
-  std::vector<std::string> members;
+  std::vector<std::string> members{"a:1", "b:1", "c:1"};
   bool is_settled = true;
   // Nothing for a node that does not respond.
   std::map<std::string, std::optional<bool>> has_actor{
@@ -81,7 +77,9 @@ struct Forwarder {
   std::string result;
   std::shared_ptr<ActorLocator> locator = std::make_shared<ActorLocator>(
       std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
-          start_registry("a:1"), clock,
+          start_registry("a:1"),
+          clock,
+          {[this] { return members; }, [this] { return is_settled; }},
           [this](Duration, std::function<void()> task) { retry = std::move(task); },
           std::bind_front(&Forwarder::answer, this)}),
       x_on("b:1"));
@@ -127,7 +125,7 @@ TEST_CASE_FIXTURE(Forwarder,
 }
 
 TEST_CASE_FIXTURE(Forwarder, "the last node of an actor need not answer if it has left") {
-  members = {"c:1"};
+  members = {"a:1", "c:1"};
   has_actor["b:1"] = std::nullopt;
   CHECK(locate() == error_name(ErrorCode::actor_not_found));
 }
@@ -136,24 +134,27 @@ TEST_CASE_FIXTURE(Forwarder,
                   "an actor that moves to a member that has just denied having it is found") {
   on_answer = [this](const std::string& node) {
     if (node != "c:1" || !others.empty()) return;
-    members.clear();
     write_record("c:1");
     has_actor["c:1"] = true;
   };
   CHECK(locate() == "c:1");
 }
 
-TEST_CASE_FIXTURE(Forwarder,
-                  "after 5 minutes without the actor, messages wait no more until it is found") {
+TEST_CASE_FIXTURE(Forwarder, "after 5 minutes without the actor, messages do not wait any more") {
   has_actor["b:1"] = std::nullopt;
   CHECK(locate() == "(waits)");
   CHECK(retry_after(299s) == "(waits)");
   CHECK(retry_after(1s) == error_name(ErrorCode::request_timeout));
   CHECK(locate() == error_name(ErrorCode::request_timeout));
-  has_actor["b:1"] = true;
-  CHECK(locate() == "b:1");
-  has_actor["b:1"] = std::nullopt;
-  locator->forget_confirmation();
+  SUBCASE("it is found") {
+    has_actor["b:1"] = true;
+    CHECK(locate() == "b:1");
+    has_actor["b:1"] = std::nullopt;
+    locator->forget_confirmation();
+  }
+  SUBCASE("no message arrives for the same time") {
+    clock.advance(5min);
+  }
   CHECK(locate() == "(waits)");
 }
 

@@ -111,7 +111,7 @@ TEST_CASE("a member that has lost its session for a moment keeps its actors") {
     CHECK_FALSE(cluster.relocation.is_busy());
   }
   SUBCASE("it has none after some time") {
-    cluster.now += Relocation::kPatience;
+    cluster.now += Relocation::kGracePeriod;
     CHECK(cluster.update().size() == 1);
   }
   SUBCASE("another process has its address") {

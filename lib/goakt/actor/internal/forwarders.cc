@@ -41,8 +41,8 @@ class Forwarder final : public Actor {
     next_ = Message(std::exchange(envelope, nullptr));
     ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
     // An ask takes another connection and would overtake the tells before it.
-    const std::size_t window = RemoteAccess::is_ask(*next_.get()) ? 1 : kWindow;
-    if (tells_in_flight_ < window) return send_next();
+    const bool could_overtake = has_tell_in_flight_ && RemoteAccess::is_ask(*next_.get());
+    if (in_flight_ < kWindow && !could_overtake) return send_next();
     cell_.masked |= kMaskDeparting;
     command(RemoteCommand::flush, [self = pid_of(cell_)](const Status&) {
       post(self, [](Cell& cell) { of(cell).on_flushed(); });
@@ -60,19 +60,21 @@ class Forwarder final : public Actor {
   }
 
  private:
-  // The maximum number of tells in flight. A long mailbox would crowd other senders out of
-  // remoting.
+  // The maximum number of messages between two flushes. A long mailbox would crowd other senders
+  // out of remoting, and a route that holds messages has no limit of its own.
   static constexpr std::size_t kWindow = 256;
 
   void on_flushed() {
     cell_.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
-    tells_in_flight_ = 0;
+    in_flight_ = 0;
+    has_tell_in_flight_ = false;
     send_next();
     for (auto& done : std::exchange(flushes_, {})) flush(std::move(done));
   }
 
   void send_next() {
-    if (!RemoteAccess::is_ask(*next_.get())) ++tells_in_flight_;
+    ++in_flight_;
+    if (!RemoteAccess::is_ask(*next_.get())) has_tell_in_flight_ = true;
     cell_.system->forwarders.note_message(next_.get()->origin);
     static_cast<void>(
         route_or_dead_letter(*cell_.system, *route_, address_, next_.release(), true));
@@ -81,8 +83,9 @@ class Forwarder final : public Actor {
   Cell& cell_;
   const Address address_;
   const std::shared_ptr<RemoteRoute> route_;
-  std::size_t tells_in_flight_ = 0;
-  // The message that waits until the tells in flight have arrived, and the flushes behind it.
+  std::size_t in_flight_ = 0;
+  bool has_tell_in_flight_ = false;
+  // The message that waits until those in flight have arrived, and the flushes behind it.
   Message next_;
   std::vector<std::function<void(Status)>> flushes_;
 };

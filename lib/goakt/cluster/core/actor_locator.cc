@@ -40,10 +40,10 @@ void ActorLocator::on_record(const Result<Address>& record, bool was_denied, con
   // Both nodes deny having an actor that moves between their answers, but it gets a new record.
   const bool is_missing = record.error().is(ErrorCode::actor_not_found);
   if (is_missing && was_denied) return finish(unexpected(errors::actor_not_found(name_)), done);
-  // The last node comes first. It may run GoAkt (Go), or have left the cluster.
+  // The last node comes first, because it probably has the actor.
   ask(last_, done, [this, is_missing, done](bool) {
-    Registry& registry = *environment_->registry;
-    ask_nodes(registry.nodes(), is_missing && registry.are_nodes_complete(), done);
+    const Members& members = environment_->members;
+    ask_nodes(members.present(), is_missing && members.are_complete(), done);
   });
 }
 
@@ -78,8 +78,10 @@ void ActorLocator::ask(const Address& actor, const Done& done,
 void ActorLocator::retry(const Done& done) {
   using namespace std::chrono_literals;
   const TimePoint now = environment_->clock.now();
-  if (!missing_since_) missing_since_ = now;
-  const Duration waited = now - *missing_since_;
+  // While no message has arrived, the actor may have been there.
+  if (!first_miss_ || now - last_miss_ >= kSearchTimeout) first_miss_ = now;
+  last_miss_ = now;
+  const Duration waited = now - *first_miss_;
   if (waited >= kSearchTimeout)
     return done(
         fail(ErrorCode::request_timeout, "no node confirms that it has the actor " + name_));
@@ -88,7 +90,7 @@ void ActorLocator::retry(const Done& done) {
 }
 
 void ActorLocator::finish(Result<Address> result, const Done& done) {
-  missing_since_.reset();
+  first_miss_.reset();
   done(std::move(result));
 }
 

@@ -33,10 +33,21 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
   // If the actor has not been found for this time, further searches end after their first attempt.
   static constexpr Duration kSearchTimeout = std::chrono::minutes(5);
 
+  // The nodes that may have an actor. The functions must not block.
+  struct Members {
+    // Returns the remoting addresses of those that are present, including this node and GoAkt (Go)
+    // nodes.
+    std::function<std::vector<std::string>()> present = [] { return std::vector<std::string>(); };
+    // SplitBrainResolver::is_settled, if the store can lose records: no other node can continue
+    // with an actor.
+    std::function<bool()> are_complete = [] { return true; };
+  };
+
   // What the locators of a node share.
   struct Environment {
     std::shared_ptr<Registry> registry;
     Clock& clock;
+    Members members;
     // Runs the task after the delay.
     std::function<void(Duration delay, std::function<void()> task)> after;
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
@@ -73,7 +84,9 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
 
   // Only the current search uses these.
   Address last_;
-  std::optional<TimePoint> missing_since_;
+  // The first and the last of a series of attempts that have failed.
+  std::optional<TimePoint> first_miss_;
+  TimePoint last_miss_{};
 
   mutable Mutex mutex_;
   // Of `last_`.

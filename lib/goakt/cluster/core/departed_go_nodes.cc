@@ -59,7 +59,7 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
   MutexLock lock(mutex_);
   std::unordered_set<std::string> members(present.begin(), present.end());
   for (const std::string& node : present_)
-    if (!members.contains(node)) absent_[node] = now - kPatience;
+    if (!members.contains(node)) absent_[node] = now - kGracePeriod;
   for (const std::string& node : members) absent_.erase(node);
   present_ = std::move(members);
 
@@ -70,14 +70,14 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
     values.emplace(entry.key, entry.value);
     const auto owner = owner_of(entry);
     if (!owner || present_.contains(*owner)) continue;
-    if (now - absent_.try_emplace(*owner, now).first->second < kPatience + delay)
+    if (now - absent_.try_emplace(*owner, now).first->second < kGracePeriod + delay)
       is_waiting_ = true;
     else
       changes.push_back(release(entry));
   }
   for (auto& [node, actors] : leaving_) {
     if (present_.contains(node)) continue;
-    if (now - absent_.try_emplace(node, now).first->second > kPatience + kMoveTime) actors.clear();
+    if (now - absent_.try_emplace(node, now).first->second > kGracePeriod + kMoveTime) actors.clear();
     std::erase_if(actors, [&, &departed = node](const std::string& actor) {
       auto record = ActorRecord::decode(actor);
       if (!record) return true;

@@ -29,7 +29,7 @@ inline constexpr std::string_view kGrainPrefix = "grains::";
 class GOAKT_API DepartedGoNodes {
  public:
   // A node that this member has never seen has left if it is absent for this time.
-  static constexpr Duration kPatience = std::chrono::seconds(5);
+  static constexpr Duration kGracePeriod = std::chrono::seconds(5);
   // A Go leader has so much time to relocate the actors itself.
   static constexpr Duration kGoLeaderTime = std::chrono::seconds(60);
 

@@ -42,8 +42,6 @@ struct RegistryOptions {
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit = {};
-  // SplitBrainResolver::is_settled, in the same case.
-  std::function<bool()> is_settled = [] { return true; };
 
   // These are called one at a time, in order, on any thread, and must not block.
 
@@ -139,11 +137,6 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
 
   // Returns true if RegistryOptions::members has that node.
   bool is_member(std::string_view host_port) const;
-  // Returns those members and this node.
-  std::vector<std::string> nodes() const;
-
-  // Returns true if no other node can have an actor that continues.
-  bool are_nodes_complete() const { return options_.is_settled(); }
 
   // Checks that the name could move now. Errors: actor_not_found, invalid_argument (the actor is
   // not relocatable), cluster_quorum.

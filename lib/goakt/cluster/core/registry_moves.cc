@@ -15,12 +15,6 @@ bool Registry::is_member(std::string_view host_port) const {
   return std::find(members.begin(), members.end(), host_port) != members.end();
 }
 
-std::vector<std::string> Registry::nodes() const {
-  std::vector<std::string> nodes = options_.members();
-  nodes.push_back(options_.node);
-  return nodes;
-}
-
 Status Registry::check_move(const std::string& name) {
   MutexLock lock(mutex_);
   GOAKT_CHECK(find_movable(name));
@@ -66,10 +60,10 @@ void Registry::take_back(const MovingName& name, Callback<void> done) {
 
 void Registry::take_back_if_unused(const ClaimPtr& claim, Version version) {
   // An owner that is moving the actor on does not use the name either, but changes the record soon.
-  constexpr Duration kPatience = std::chrono::seconds(30);
+  constexpr Duration kMinAge = std::chrono::seconds(30);
   Obstacle& obstacle = obstacles_[claim->name];
   if (obstacle.version != version) obstacle = {version, clock_.now()};
-  if (clock_.now() - obstacle.since >= kPatience) return admit(claim, version, true);
+  if (clock_.now() - obstacle.since >= kMinAge) return admit(claim, version, true);
   reject(claim, errors::actor_already_exists(claim->name));
 }
 

@@ -78,7 +78,7 @@ std::map<std::string, std::size_t> Relocation::update(
       const auto known = ended_.find(session);
       const TimePoint since = known == ended_.end() ? now : known->second;
       ended.emplace(session, since);
-      if (now - since < kPatience) continue;
+      if (now - since < kGracePeriod) continue;
     }
     std::string name(record->address.name());
     if (const auto known = missing_.find(name);

@@ -38,7 +38,7 @@ class GOAKT_API Relocation {
   static constexpr int kAttempts = 3;
   // A node that is present although its session has ended may only have lost the store for a
   // moment.
-  static constexpr Duration kPatience = std::chrono::seconds(5);
+  static constexpr Duration kGracePeriod = std::chrono::seconds(5);
 
   // A request to a member: start these actors.
   struct Batch {

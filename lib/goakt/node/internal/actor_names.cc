@@ -84,10 +84,8 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
   options.node = join_host_port(remoting.host(), remoting.port());
   options.birthdate = birthdate;
   if (auto* const resolver = membership->resolver();
-      resolver != nullptr && resolver->status().state != cluster::ResolverState::off) {
+      resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
     options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver);
-    options.is_settled = std::bind_front(&cluster::SplitBrainResolver::is_settled, resolver);
-  }
   options.members = [membership = std::move(membership)] {
     std::vector<std::string> members;
     for (const cluster::NodeMeta& peer : membership->peers())
@@ -111,6 +109,22 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
     if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
   };
   return options;
+}
+
+cluster::ActorLocator::Members locator_members(
+    std::shared_ptr<const cluster::Membership> membership,
+    std::shared_ptr<cluster::SplitBrainResolver> resolver) {
+  cluster::ActorLocator::Members members;
+  members.present = [membership = std::move(membership)] {
+    std::vector<std::string> nodes;
+    for (const auto& member : membership->members())
+      if (member.is_present() && member.node) nodes.push_back(member.node->remoting_address());
+    return nodes;
+  };
+  if (resolver)
+    members.are_complete =
+        std::bind_front(&cluster::SplitBrainResolver::is_settled, std::move(resolver));
+  return members;
 }
 
 // Names the setting that is wrong.
@@ -233,11 +247,11 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
   if (const Status status = started.get(); !status)
     return unexpected(start_error(status.error(), shared.map != nullptr));
   GOAKT_CHECK(check_store(*membership, is_cancelled));
-  names->directory_->open(
-      system, remoting.shared_client(), names->registry_,
-      {.has_quorum = [membership = std::move(membership)] { return membership->has_quorum(); },
-       .is_relocatable = std::move(is_relocatable),
-       .store = names->store_});
+  names->directory_->open(system, remoting.shared_client(), names->registry_,
+                          {.has_quorum = [membership] { return membership->has_quorum(); },
+                           .is_relocatable = std::move(is_relocatable),
+                           .store = names->store_,
+                           .members = locator_members(membership, shared.resolver)});
   return names;
 }
 
