@@ -3,14 +3,17 @@
 
 import collections
 import json
+import os
 import pathlib
 import signal
+import socket
 import sys
 import threading
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 from cluster.run import CRASH_DETECTION, Cluster, daemon, etcd, members, rows, three_nodes  # noqa: E402
+from remoting.run import field, frame  # noqa: E402
 from run import contains, equal, eventually  # noqa: E402
 
 ANY_AGE = ("--min-age", "0s")
@@ -320,6 +323,33 @@ def test_a_move_and_a_restarted_node_report_the_actors_of_a_failed_source(folder
             first.ctl("wait", f"op/{move}", "--for", "progress.total>0")
             again.process.kill()
             equal("move", outcomes(document(first, "op", "wait", move, code=9)), {"slow": "restarted"})
+
+
+def increment_at(port, name, count):
+    """Sends tells to an address, as a peer does that keeps a handle."""
+    receiver = f"goakt://orders@127.0.0.1:{port}/{name}".encode()
+    one = frame("google.protobuf.Int64Value", b"\x08\x01")
+    with socket.create_connection(("127.0.0.1", port), daemon.DEADLINE) as peer:
+        peer.sendall(frame("internalpb.RemoteTellRequest", count * field(1, field(2, receiver) + field(3, one))))
+        contains("response", peer.recv(4096).decode("latin-1"), "RemoteTellResponse")
+
+
+def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folder):
+    cluster, ids = trio(folder, "--system.name=orders")
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        spawn(first, "n", 2)
+        first.ctl("drain", "self", "--to", ids[2], "-y")
+        first.ctl("kill", "n1", "-y")
+        increment_at(cluster.remoting[0], "n1", 1)
+        eventually("the dead letter of an actor that has ended", lambda: "n1" in first.ctl("dead-letters"))
+
+        third.send(signal.SIGSTOP)
+        os.waitpid(third.process.pid, os.WUNTRACED)
+        increment_at(cluster.remoting[0], "n0", 1000)
+        third.process.kill()
+        eventually("the relocation", lambda: actors(second) == {"n0"}, CRASH_DETECTION)
+        eventually("all messages", lambda: second.ctl("ask", "n0", "--int", "0").strip() == '"1000"')
 
 
 def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folder):
