@@ -40,7 +40,7 @@ struct SpawnOnOptions {
   KindOptions actor = {};
   // If it is not empty, the actor runs in an active datacenter that matches: in this one if
   // possible. In another one, a random member runs it. Errors: datacenter_record_not_found,
-  // datacenter_not_ready, datacenter_stale_records.
+  // no_eligible_node (all that match are drained), datacenter_not_ready, datacenter_stale_records.
   DatacenterSelector datacenter = {};
 };
 

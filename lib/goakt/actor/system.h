@@ -121,7 +121,8 @@ class GOAKT_API ActorSystem {
   // Creates a top-level actor of a registered kind on a member of the cluster, by default on one
   // after the other. Without a cluster, that is this node. Blocks: in handlers, use ctx.spawn_on.
   // Errors: actor_already_exists; type_not_registered (no suitable member has the kind);
-  // peer_not_found (no member has the role or the address); those of spawn() and of connections.
+  // peer_not_found (no member has the role or the address); no_eligible_node (those that have are
+  // cordoned, or the policy excludes them); those of spawn() and of connections.
   Result<Pid> spawn_on(std::string_view name, std::string_view kind,
                        const SpawnOnOptions& options = {}) const;
 

@@ -155,7 +155,8 @@ namespace goakt {
   X(connection_lost, "connection lost", node_unreachable)                                          \
   X(address_in_use, "address already in use", internal)                                            \
   X(permission_denied, "permission denied", internal)                                              \
-  X(ambiguous_name, "actor name is ambiguous", ambiguous_name)
+  X(ambiguous_name, "actor name is ambiguous", ambiguous_name)                                     \
+  X(no_eligible_node, "no node accepts new actors", no_eligible_node)
 
 enum class ErrorCode : std::uint16_t {
 #define GOAKT_X(name, text, problem) name,

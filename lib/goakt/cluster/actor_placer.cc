@@ -93,7 +93,8 @@ Error no_candidate(const SpawnOnOptions& options) {
   return Error(ErrorCode::peer_not_found, "no nodes" + with_role + " found in the cluster");
 }
 
-// As find_candidates(), without the members that are out of service. Error: peer_not_found.
+// As find_candidates(), without the members that are out of service. Errors: peer_not_found,
+// no_eligible_node.
 Result<std::vector<Candidate>> find_active(const ActorPlacer::Cluster& cluster,
                                            const SpawnOnOptions& options) {
   std::vector<Candidate> candidates = find_candidates(cluster, options);
@@ -103,10 +104,10 @@ Result<std::vector<Candidate>> find_active(const ActorPlacer::Cluster& cluster,
   prefer(candidates, [](const Candidate& member) { return member.host.is_active(); });
   const Host& first = candidates.front().host;
   if (first.is_active()) return candidates;
-  return unexpected(Error(ErrorCode::peer_not_found, "no active node can be chosen: " + first.id() +
-                                                         " is " +
-                                                         std::string(to_string(first.status.state)))
-                        .with_hint("goaktctl members"));
+  return unexpected(
+      Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + first.id() + " is " +
+                                             std::string(to_string(first.status.state)))
+          .with_hint("goaktctl members"));
 }
 
 std::uint64_t next_number(const ActorPlacer::Cluster& cluster) {
@@ -156,7 +157,7 @@ std::size_t apply_strategy(Strategy strategy, const std::vector<Candidate>& cand
   return find_least_loaded(candidates, strategy == Strategy::weighted, cluster);
 }
 
-// Returns the members in the order in which they should be tried. Error: peer_not_found.
+// Returns the members in the order in which they should be tried. Errors: as find_active().
 Result<std::vector<Candidate>> choose(const ActorPlacer::Cluster& cluster, std::string_view name,
                                       std::string_view kind, const SpawnOnOptions& options) {
   GOAKT_TRY(auto candidates, find_active(cluster, options));
@@ -173,7 +174,7 @@ Result<std::vector<Candidate>> choose(const ActorPlacer::Cluster& cluster, std::
     return !is_pinned(member) && !member.host.is_allowed_by(policy);
   });
   if (candidates.empty())
-    return unexpected(Error(ErrorCode::peer_not_found,
+    return unexpected(Error(ErrorCode::no_eligible_node,
                             "all active nodes have the weight 0, or the policy excludes them")
                           .with_hint("goaktctl placement get"));
 

@@ -53,7 +53,7 @@ class GOAKT_API ActorPlacer final : public Placer {
 
   [[nodiscard]] Result<Pid> spawn(std::string_view name, std::string_view kind,
                                   const SpawnOnOptions& options) override;
-  // Checks that a member can be chosen. Error: peer_not_found.
+  // Checks that a member can be chosen. Errors: peer_not_found, no_eligible_node.
   [[nodiscard]] Status check(const SpawnOnOptions& options);
 
  private:

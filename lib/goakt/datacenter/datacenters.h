@@ -68,8 +68,8 @@ class GOAKT_API Datacenters {
   // datacenter_stale_records.
   [[nodiscard]] Result<std::vector<Record>> others() const;
   // Returns the datacenters that may run a new actor of that name, the preferred one first. That is
-  // only this one, without endpoints, if it matches and is not drained. Errors: those of others(),
-  // datacenter_record_not_found.
+  // only this one, without endpoints, if it matches and is not drained. Errors: those of others()
+  // and rank().
   [[nodiscard]] Result<std::vector<Record>> choose(const DatacenterSelector& selector,
                                                    std::string_view actor) const;
 

@@ -51,9 +51,12 @@ Result<std::vector<Record>> rank(std::vector<Record> records, const DatacenterSe
   std::erase_if(records, [&](const Record& record) { return !matches(selector, record); });
   const auto drained =
       std::erase_if(records, [](const Record& record) { return record.state != State::active; });
+  if (records.empty() && drained == 0)
+    return no_record("no active datacenter has " + describe(selector));
   if (records.empty())
-    return no_record(drained == 0 ? "no active datacenter has " + describe(selector)
-                                  : "every datacenter with " + describe(selector) + " is drained");
+    return unexpected(Error(ErrorCode::no_eligible_node,
+                            "every datacenter with " + describe(selector) + " is drained")
+                          .with_hint("goaktctl dcs"));
   // Rendezvous hashing: a datacenter that appears or disappears does not reorder the others.
   const auto weight = [actor](const Record& record) {
     return Rng(stable_hash(record.id + "/" + std::string(actor)))();

@@ -26,8 +26,8 @@ bool matches(const DatacenterSelector& selector, const Record& record);
 GOAKT_API std::string describe(const DatacenterSelector& selector);
 
 // Returns the active datacenters that match. The order depends on the actor's name alone, so that
-// names are spread evenly and a repeated spawn reaches the same datacenter. Error:
-// datacenter_record_not_found.
+// names are spread evenly and a repeated spawn reaches the same datacenter. Errors:
+// datacenter_record_not_found, no_eligible_node (all that match are drained).
 [[nodiscard]] Result<std::vector<Record>> rank(std::vector<Record> records,
                                                const DatacenterSelector& selector,
                                                std::string_view actor);

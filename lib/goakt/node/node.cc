@@ -97,6 +97,12 @@ SpawnOnOptions choice_of(const SpawnRequest& request) {
           .datacenter = request.datacenter};
 }
 
+// Returns true if an existing actor decides the result of a spawn that has failed with that error.
+bool may_exist(const SpawnRequest& request, const Error& error) {
+  return error.is(ErrorCode::actor_already_exists) ||
+         (request.if_absent && error.is(ErrorCode::no_eligible_node));
+}
+
 }  // namespace
 
 // Records when the actor system begins to stop without a request, and when it has stopped.
@@ -432,16 +438,17 @@ std::string Node::id() const {
 
 Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
   GOAKT_CHECK(names::check_user_actor(request.name));
-  if (is_bound_here(request))
-    GOAKT_CHECK(find_kind(kinds_, request.kind));
-  else
-    GOAKT_CHECK(placer_->check(choice_of(request)));
+  if (is_bound_here(request)) GOAKT_CHECK(find_kind(kinds_, request.kind));
+  Status has_place = is_bound_here(request) ? Status() : placer_->check(choice_of(request));
+  if (!has_place && !may_exist(request, has_place.error()))
+    return unexpected(std::move(has_place).error());
   if (!request.parent.empty()) GOAKT_CHECK(find(request.parent));
   const auto existing = find_existing(request);
   if (existing) {
     GOAKT_TRY(const Pid pid, accept_existing(request, *existing));
     return std::optional<Pid>(pid);
   }
+  GOAKT_CHECK(std::move(has_place));
   if (existing.error().is(ErrorCode::actor_not_found)) return std::optional<Pid>();
   return unexpected(existing.error().clone());
 }
@@ -467,8 +474,7 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
   if (!pid && pid.error().is(ErrorCode::type_not_registered))
     GOAKT_CHECK(find_kind(kinds_, request.kind));
   // Checked after the attempt, because another request may spawn the same name at the same time.
-  if (pid || request.options.singleton || !pid.error().is(ErrorCode::actor_already_exists))
-    return pid;
+  if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
   const auto existing = find_existing(request);
   if (!existing) return pid;
   return accept_existing(request, *existing);
@@ -476,8 +482,13 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
 
 Result<Pid> Node::find_existing(const SpawnRequest& request) {
   if (datacenters_ && !request.datacenter.empty()) {
-    GOAKT_TRY(const auto places, datacenters_->choose(request.datacenter, request.name));
-    return system_->actor_of(request.name + "@" + places.front().id);
+    auto places = datacenters_->choose(request.datacenter, request.name);
+    // A datacenter that is drained keeps its actors.
+    if (!places && places.error().is(ErrorCode::no_eligible_node) &&
+        !request.datacenter.name.empty())
+      return system_->actor_of(request.name + "@" + request.datacenter.name);
+    if (!places) return unexpected(std::move(places).error());
+    return system_->actor_of(request.name + "@" + places->front().id);
   }
   auto here = find(request.full_name());
   if (here || !names_ || !request.parent.empty() || !here.error().is(ErrorCode::actor_not_found))

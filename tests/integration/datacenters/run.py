@@ -174,7 +174,9 @@ def check_what_operators_see(node):
 def check_drain_outlasts_the_leader(node, leader):
     contains("old version", node.ctl("dc", "drain", "nyc", "-y", "--if-version", "1", code=4), "version-mismatch")
     contains("drained", node.ctl("dc", "drain", "nyc", "-y", "--reason", "repairs"), "draining")
-    contains("no new actors", spawn(node, "d@nyc", code=3), "is drained")
+    for flags in ([], ["--if-absent"]):
+        contains("no new actors", spawn(node, "d@nyc", *flags, code=4), "is drained")
+    spawn(node, "b@nyc", "--if-absent")
     contains("messages continue", ask(node, "b"), "shipped")
     stop(leader)
     wait_for(node, fra=2, nyc=1)

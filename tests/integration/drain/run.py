@@ -131,7 +131,8 @@ def test_cordons_and_rules_decide_where_actors_start(folder):
             equal(placement, set(spawn(third, placement, 3, placement=placement).values()), {ids[0]})
         equal("through the cordoned node", spawn(second, "via", 1), {"via0": ids[0]})
         for node in (first, second):
-            contains("by id", node.ctl("spawn", "x", "--kind", "demo.echo", "--node", ids[1], code=3), "is cordoned")
+            contains("by id", node.ctl("spawn", "x", "--kind", "demo.echo", "--node", ids[1], code=4), "is cordoned")
+            node.ctl("spawn", "via0", "--kind", "demo.counter", "--node", ids[1], "--if-absent")
         contains("move", first.ctl("actor", "move", "via0", "--to", ids[1], code=4), "no-eligible-node")
         first.ctl("uncordon", ids[1])
         first.ctl("node", "weight", "self", "1000")

@@ -77,7 +77,8 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
   }
   for (auto& [node, actors] : leaving_) {
     if (present_.contains(node)) continue;
-    if (now - absent_.try_emplace(node, now).first->second > kGracePeriod + kMoveTime) actors.clear();
+    if (now - absent_.try_emplace(node, now).first->second > kGracePeriod + kMoveTime)
+      actors.clear();
     std::erase_if(actors, [&, &departed = node](const std::string& actor) {
       auto record = ActorRecord::decode(actor);
       if (!record) return true;
