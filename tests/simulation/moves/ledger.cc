@@ -17,11 +17,14 @@ Ledger::Life Ledger::on_spawn(const std::string& name) {
 }
 
 void Ledger::on_run(Life life, MachineId node) {
-  stays_[{lives_[life].name, node}] = {};
+  Stay& stay = stays_[{lives_[life].name, node}];
+  if (stay.end || stay.life != life) stay = {life};
 }
 
 void Ledger::on_forward(Life life, MachineId source) {
-  stays_[{lives_[life].name, source}] = {.end = world_.now()};
+  Stay& stay = stays_.at({lives_[life].name, source});
+  stay.end = world_.now();
+  if (!stay.is_stopped && !stay.loss.empty()) report("no message lost", stay.loss);
 }
 
 void Ledger::on_return(Life life, std::uint64_t count) {
@@ -36,8 +39,12 @@ void Ledger::on_name_lost(Life life) {
   if (!is_singleton(lives_[life].name)) lives_[life].has_rival = true;
 }
 
+void Ledger::on_stop(Life life, MachineId node) {
+  stays_.at({lives_[life].name, node}).is_stopped = true;
+}
+
 void Ledger::on_end(Life life, MachineId node) {
-  stays_[{lives_[life].name, node}] = {.end = world_.now(), .has_failed = true};
+  stays_[{lives_[life].name, node}] = {.life = life, .end = world_.now(), .has_failed = true};
 }
 
 // -- Messages
@@ -75,16 +82,20 @@ void Ledger::on_handle(Message message, Life life, std::uint64_t count) {
 void Ledger::on_refuse(Message message) {
   const OpenMessage& refused = open_.at(message);
   const auto stay = stays_.find({refused.name, refused.node});
-  if (must_accept || stay == stays_.end() || !stay->second.has_failed) return on_give_up(message);
+  const bool has_failed = stay != stays_.end() && stay->second.has_failed;
+  if (must_accept || (refused.accepted_by && !has_failed)) report("no message lost", describe(refused));
   open_.erase(message);
 }
 
 void Ledger::on_give_up(Message message) {
   const OpenMessage lost = open_.extract(message).mapped();
-  const std::string what = "a message to " + lost.name + " was refused on node " +
-                           std::to_string(lost.node) + " at " + world_.time_text();
-  if (must_accept) report("no message lost", what);
-  if (lost.accepted_by) losses_.emplace(*lost.accepted_by, what);
+  if (must_accept) report("no message lost", describe(lost));
+  for (auto& [place, stay] : stays_)
+    if (!stay.end && stay.life == lost.accepted_by) stay.loss = describe(lost);
+}
+
+std::string Ledger::describe(const OpenMessage& refused) const {
+  return "a message to " + refused.name + " was refused on node " + std::to_string(refused.node) + " at " + world_.time_text();
 }
 
 // -- Nodes
@@ -109,8 +120,8 @@ std::string Ledger::open_message() const {
 }
 
 void Ledger::check(const std::set<Life>& running) {
-  for (const auto& [life, what] : std::exchange(losses_, {}))
-    if (running.contains(life)) throw Violation("no message lost", what);
+  for (const auto& [place, stay] : stays_)
+    if (!stay.end && !stay.loss.empty()) throw Violation("no message lost", stay.loss);
   for (Life life = 0; life < lives_.size(); ++life) {
     History& history = lives_[life];
     if (std::exchange(history.has_rival, false) && may_double) history.is_excused = true;

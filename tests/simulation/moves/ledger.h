@@ -27,7 +27,7 @@ namespace sim::moves {
 //   distributed map loses records (`may_double`).
 // - A message is lost with the process that has it or to which it is being sent, or with the actor
 //   that its node has had to stop. Both happen without a move, too.
-// - A message becomes a dead letter if its actor has ended on all nodes.
+// - A forwarder makes a dead letter of it if no node has the actor, except those that will lose it.
 // Connections do not break here; a cut delays them. No fault lasts as long as a forwarder waits.
 class Ledger {
  public:
@@ -63,6 +63,8 @@ class Ledger {
   // A node has failed on which the actor starts, runs or waits for its move.
   void excuse(Life life) { lives_[life].is_excused = true; }
 
+  // The node has to stop the actor. If that is moving, it may still arrive on its target.
+  void on_stop(Life life, MachineId node);
   // An actor has ended that has run, or has waited for its move.
   void on_end(Life life, MachineId node);
 
@@ -102,10 +104,15 @@ class Ledger {
 
   // The latest time that an actor has spent on a node.
   struct Stay {
+    Life life = 0;
     // Not set while it lasts.
     std::optional<TimePoint> end = {};
     // The actor has ended there, or the process has since the actor has moved on.
     bool has_failed = false;
+    // The node has to stop the actor.
+    bool is_stopped = false;
+    // Describes a message that was given up meanwhile. That is a loss unless the actor ends here.
+    std::string loss = {};
   };
 
   struct OpenMessage {
@@ -114,6 +121,7 @@ class Ledger {
     std::optional<Life> accepted_by = {};
   };
 
+  std::string describe(const OpenMessage& refused) const;
   // Throws after the current step, because exceptions must not pass the registry.
   void report(const std::string& invariant, const std::string& what);
 
@@ -121,8 +129,6 @@ class Ledger {
   std::vector<History> lives_;
   std::map<Message, OpenMessage> open_;
   Message last_message_ = 0;
-  // The actors that have lost a message since the last check().
-  std::map<Life, std::string> losses_;
   // By name and node.
   std::map<std::pair<std::string, MachineId>, Stay> stays_;
 };

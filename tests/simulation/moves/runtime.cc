@@ -117,6 +117,7 @@ void Runtime::run(const std::string& name) {
 void Runtime::stop(const std::string& name) {
   Actor& actor = actors_.at(name);
   actor.must_stop = true;
+  if (actor.phase == Phase::moving) ledger_.on_stop(*actor.life, id_);
   if (actor.phase != Phase::running) return;
   discard(name);
   registry_->offer(name, [](const auto&) {});
