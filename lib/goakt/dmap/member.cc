@@ -26,6 +26,8 @@ using namespace internal;
 constexpr Duration kGossipDelay = std::chrono::seconds(1);
 // How often a member without a routing table asks for one.
 constexpr Duration kFetchInterval = std::chrono::seconds(1);
+// The signature of no routing table.
+constexpr std::uint64_t kNoEpoch = 0;
 // Expired entries are removed within this time.
 constexpr Duration kExpiryInterval = std::chrono::seconds(10);
 
@@ -93,6 +95,8 @@ class Member::Impl {
   // Accepts a routing table of the coordinator. Returns the reply.
   Result<std::string> update_table(const Arguments& arguments);
   Result<RoutingTable> decode_table(std::string_view bytes);
+  // Does nothing if this member has a table of its current coordinator.
+  void ask_for_table();
   Task<> fetch_table();
   // Converts the reply to `cluster.routingtable`. Returns nothing if it is not usable.
   std::optional<RoutingTable> table_of(const Reply& list) const;
@@ -125,6 +129,8 @@ class Member::Impl {
   std::size_t other_partitions_ = 0;
   // The last routing table of which the coordinator knows that this member is balanced.
   std::uint64_t acknowledged_ = 0;
+  // The id of the coordinator from which the routing table has come.
+  std::uint64_t table_source_ = 0;
   TimePoint next_fetch_{};
   // The next partition whose expired entries are removed.
   std::size_t next_expiry_ = 0;
@@ -141,8 +147,10 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
 
   // The new coordinator does not know which table this member has.
   if (!previous.empty() && !core_.members.empty() &&
-      previous.front().id != core_.members.front().id)
+      previous.front().id != core_.members.front().id) {
     acknowledged_ = 0;
+    next_fetch_ = core_.clock.now() + kFetchInterval;
+  }
 
   const EventSource source{core_.self.name, core_.now()};
   const auto has_name = [](const std::vector<MemberRecord>& members, const std::string& name) {
@@ -188,10 +196,7 @@ void Member::Impl::tick() {
   if (core_.has_quorum()) {
     coordinator_.tick();
     balancer_.tick();
-    if (!core_.is_ready() && now >= next_fetch_) {
-      next_fetch_ = now + kFetchInterval;
-      core_.executor->start(fetch_table());
-    }
+    if (now >= next_fetch_) ask_for_table();
   }
   // Visits each partition once per interval.
   const Duration step = kExpiryInterval / core_.partitions.size();
@@ -341,6 +346,14 @@ Result<RoutingTable> Member::Impl::decode_table(std::string_view bytes) {
   return RoutingTable::decode(bytes, core_.config.partitions);
 }
 
+void Member::Impl::ask_for_table() {
+  if (core_.is_ready() && table_source_ == core_.coordinator().id) return;
+  next_fetch_ = core_.clock.now() + kFetchInterval;
+  // A coordinator that was frozen does not know that another one has replaced its table. With
+  // different tables, no member gets to acknowledge one. An outdated epoch makes it send its own.
+  core_.executor->start(core_.is_ready() ? acknowledge(kNoEpoch) : fetch_table());
+}
+
 Task<> Member::Impl::fetch_table() {
   if (core_.is_coordinator()) co_return;
   const std::string id = std::to_string(core_.self.id);
@@ -383,6 +396,7 @@ std::optional<RoutingTable> Member::Impl::table_of(const Reply& list) const {
 
 void Member::Impl::install(RoutingTable table, std::uint64_t signature) {
   core_.install(std::move(table), signature);
+  table_source_ = core_.coordinator().id;
   // The coordinator may have begun another epoch with a table that was used before.
   acknowledged_ = 0;
   continue_waiting();

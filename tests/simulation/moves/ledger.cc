@@ -83,7 +83,8 @@ void Ledger::on_refuse(Message message) {
   const OpenMessage& refused = open_.at(message);
   const auto stay = stays_.find({refused.name, refused.node});
   const bool has_failed = stay != stays_.end() && stay->second.has_failed;
-  if (must_accept || (refused.accepted_by && !has_failed)) report("no message lost", describe(refused));
+  if (must_accept || (refused.accepted_by && !has_failed))
+    report("no message lost", describe(refused));
   open_.erase(message);
 }
 
@@ -95,7 +96,8 @@ void Ledger::on_give_up(Message message) {
 }
 
 std::string Ledger::describe(const OpenMessage& refused) const {
-  return "a message to " + refused.name + " was refused on node " + std::to_string(refused.node) + " at " + world_.time_text();
+  return "a message to " + refused.name + " was refused on node " + std::to_string(refused.node) +
+         " at " + world_.time_text();
 }
 
 // -- Nodes

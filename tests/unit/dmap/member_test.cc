@@ -7,6 +7,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 namespace dmap_member_test {
 
@@ -121,6 +122,27 @@ TEST_CASE("a former process loses its partitions, also if its successor has seem
   cluster.member(kFirst).set_members({});
   cluster.add(successor);
   cluster.advance(3s);
+  CHECK(missing(cluster, kSecond, 20) == 0);
+}
+
+TEST_CASE("a coordinator that has not noticed its replacement sends its table again") {
+  MapCluster cluster;
+  std::vector<MemberRecord> records;
+  for (const std::string& name : {kFirst, kSecond, kThird}) {
+    cluster.advance(1s);
+    records.push_back(
+        MemberRecord::make(name, cluster.clock().wall().time_since_epoch().count(), "{}"));
+    cluster.add(records.back());
+  }
+  put_keys(cluster, 20);
+  cluster.advance(3s);
+  // The first member is frozen, and the third one does not get the table of the second one.
+  cluster.member(kSecond).set_members({records[2]});
+  cluster.advance(4s);
+  REQUIRE(cluster.member(kSecond).status().epoch != cluster.member(kFirst).status().epoch);
+  cluster.member(kSecond).set_members({records[0], records[2]});
+  cluster.advance(4s);
+  CHECK(cluster.member(kSecond).status().epoch == cluster.member(kFirst).status().epoch);
   CHECK(missing(cluster, kSecond, 20) == 0);
 }
 
