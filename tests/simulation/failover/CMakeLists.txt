@@ -35,17 +35,13 @@ goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
 goakt_planted_fault(failed-move-removes-record cluster/core/registry.cc 29
   "claim.mode == ClaimMode::claim" "true" --moves)
-goakt_planted_fault(outdated-record-blocks cluster/core/registry_moves.cc 6541
-  "clock_.now() - obstacle.since >= kMinAge" "false" --moves)
-goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 303
+goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 986
   "ended_.clear()" "void()" --moves)
 goakt_planted_fault(moving-singleton-not-admitted cluster/core/registry_admission.cc 105
   "!options_.admit" "!options_.admit || claim->mode != ClaimMode::claim" --moves)
-goakt_planted_fault(outdated-view-agreed cluster/core/voter_table.cc 401109
-  "voter.latest.term + 1" "1" --moves)
 goakt_planted_fault(missing-record-ends-search cluster/core/actor_locator.cc 1
   "is_missing && was_denied" "is_missing" --moves)
-goakt_planted_fault(absent-member-not-awaited cluster/core/actor_locator.cc 1
+goakt_planted_fault(absent-member-not-awaited cluster/core/actor_locator.cc 441
   "members.are_complete()" "true" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

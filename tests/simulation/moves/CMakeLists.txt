@@ -18,7 +18,7 @@ goakt_planted_fault(record-trusted cluster/core/actor_locator.cc 1
   "actor == last_ && is_confirmed()" "true")
 goakt_planted_fault(confirmation-never-expires cluster/core/actor_locator.cc 1
   "environment_->clock.now() < confirmed_until_" "confirmed_until_ != TimePoint::min()")
-goakt_planted_fault(silence-taken-for-denial cluster/core/actor_locator.cc 1
+goakt_planted_fault(silence-taken-for-denial cluster/core/actor_locator.cc 565
   "may_have_ended && has_denied" "may_have_ended")
 
 goakt_fault_tests(moves LINK faulty_cluster)

@@ -108,11 +108,12 @@ class Node {
  public:
   // `members`: the addresses of the other nodes that gossip has found.
   Node(World& world, std::string address, bool can_watch = true,
-       std::vector<std::string> members = {})
+       std::vector<std::string> members = {}, decltype(RegistryOptions::admit) admit = {})
       : link(world.store), world_(world), address_(std::move(address)) {
     link.can_watch = can_watch;
     RegistryOptions options{.node = address_, .birthdate = world.clock.wall()};
     options.ttl = 10s;
+    options.admit = std::move(admit);
     options.members = [members = std::move(members)] { return members; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
@@ -538,6 +539,35 @@ TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
   a.registry->end_move("x");
   pass(world, 1s, {&a, &b});
   CHECK(b.claim("x") == "ok");
+}
+
+TEST_CASE("a moving actor takes its name back from a record that no member uses for 30 seconds") {
+  bool is_used = false;
+  SUBCASE("no member uses it") {}
+  SUBCASE("a member does") {
+    is_used = true;
+  }
+  World world;
+  Node a(world, "10.0.0.1:1", false, {}, [&](const auto&, bool asks_all, const auto& done) {
+    done(asks_all && is_used ? fail(ErrorCode::actor_already_exists) : Status());
+  });
+  Node b(world, "10.0.0.2:1", false);
+  a.claim("x", true);
+  const MovingName moving = *a.registry->begin_move("x");
+  // This leaves a record like one that a merge of the map has brought back.
+  ActorRecord outdated = moving.record;
+  outdated.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
+  b.registry->take_over(outdated, moving, [](const Status& taken) { REQUIRE(taken); });
+  REQUIRE(b.registry->begin_move("x"));
+  const auto take_back = [&] {
+    return Node::outcome(
+        store_contract::wait<void>([&](auto done) { a.registry->take_back(moving, done); }));
+  };
+  CHECK(take_back() == "actor_already_exists");
+  pass(world, 29s, {&a, &b});
+  CHECK(take_back() == "actor_already_exists");
+  pass(world, 1s, {&a, &b});
+  CHECK(take_back() == (is_used ? "actor_already_exists" : "ok"));
 }
 
 TEST_CASE("a lost response to the transfer to a new session does not lose the name") {

@@ -224,6 +224,19 @@ TEST_CASE("a member that has missed the return of another one does not continue 
   CHECK(members.run_for(12s) == "aaa");
 }
 
+TEST_CASE("the view from before a member was fenced is not the one after its return") {
+  const auto view_with_term = [](std::uint64_t term) {
+    VoterTable table(Members::process(0));
+    Voter& other = *table.add(Members::process(1), {});
+    other.contact = TimePoint();
+    other.latest.term = term;
+    REQUIRE(other.counts());
+    return table.view([](const Voter&) { return true; });
+  };
+  CHECK(view_with_term(0) == view_with_term(0));
+  CHECK(view_with_term(0) != view_with_term(1));
+}
+
 TEST_CASE("a node that cannot join does not keep members from continuing") {
   Members members(3);
   members.split({0}, {1, 2});
