@@ -1,5 +1,6 @@
 #include "tests/unit/actor/scripted.h"
 
+#include <algorithm>
 #include <atomic>
 #include <ctime>
 #include <thread>
@@ -232,6 +233,31 @@ TEST_CASE("a turn that takes too long is reported with actor and message type [7
   CHECK(pid.ask<Answer>(Question{}, 20s));
   look();
   CHECK(reports == 1);
+}
+
+// For ThreadSanitizer: the worker never sleeps, so only the start of the turn orders the spawn
+// before the report.
+TEST_CASE("a stall of an actor that has just been spawned is reported") {
+  Gate before_spawn;
+  Gate stall;
+  auto system = threaded_system({.workers = 1, .stall_warning = 60ms});
+  auto events = *system->subscribe();
+  const auto is_reported = [&](std::string_view name) {
+    return eventually([&] {
+      return std::ranges::any_of(events->drain(), [&](const Event& event) {
+        const auto* warning = std::get_if<ActorWarning>(&event);
+        return warning != nullptr && warning->actor_path.ends_with(name);
+      });
+    });
+  };
+  CHECK(spawn_scripted(*system, "first", {}).tell(Do{[&](ReceiveContext& ctx) {
+    while (!before_spawn.open) std::this_thread::sleep_for(1ms);
+    ctx.tell(spawn_scripted(*system, "second", {}), stall.hold());
+  }}));
+  CHECK(is_reported("first"));
+  before_spawn.open = true;
+  CHECK(is_reported("second"));
+  stall.open = true;
 }
 
 TEST_CASE("a seed gives one order of turns, other seeds give others [74]") {

@@ -178,7 +178,7 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   Message message = x->timers->take(cell, *static_cast<TimerFired*>(fired.value()));
   if (!message) return;
   if (this_thread.worker != nullptr)
-    this_thread.worker->turn.handling.store(&message.type(), std::memory_order_relaxed);
+    this_thread.worker->turn.handling.store(&message.type(), std::memory_order_release);
   // From here on it is as if the actor had received this message.
   delete_envelope(std::exchange(Access::envelope(ctx), message.release()));
   Access::outcome(ctx) |= Access::kReplaced;
@@ -317,7 +317,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
   System& system = *cell.system;
   this_thread.running = &cell;
   this_thread.gone = false;
-  state_.running.store(&cell, std::memory_order_relaxed);
+  state_.running.store(&cell, std::memory_order_release);
   const std::uint32_t generation = cell.generation.load(std::memory_order_relaxed);
   Access::enter(ctx_, PidAccess::make(&cell, generation));
   // Shared ownership, because senders may use it while the actor ends.
@@ -343,7 +343,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
         if (GOAKT_LIKELY(message->type != kPostStart))
           cell.processed.store(cell.processed.load(std::memory_order_relaxed) + 1,
                                std::memory_order_relaxed);
-        state_.handling.store(message->type, std::memory_order_relaxed);
+        state_.handling.store(message->type, std::memory_order_release);
         handle(cell, message);
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);
         if (!kPlain && this_thread.gone) break;
@@ -433,7 +433,7 @@ TurnEnd run_turn(Cell& cell) {
   const TurnEnd end = Runner(state).turn(cell);
   this_thread.running = outer;
   this_thread.gone = outer_gone;
-  state.running.store(outer, std::memory_order_relaxed);
+  state.running.store(outer, std::memory_order_release);
   return end;
 }
 

@@ -29,7 +29,7 @@ void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds t
 void release_turn(Cell& cell);
 
 // The turn that a thread is running. Only that thread writes; the watchdog and tools read the
-// atomic members.
+// atomic members and what they point to, so pointers are stored with release order.
 struct TurnState {
   std::atomic<Cell*> running{nullptr};
   std::atomic<const MessageType*> handling{nullptr};
