@@ -132,7 +132,8 @@ std::future<Result<std::string>> Client::send(const std::string& host, std::uint
 
 void Client::send(const std::string& host, std::uint16_t port,
                   const google::protobuf::MessageLite& request, wire::Header header,
-                  Duration timeout, std::function<void(Result<std::string>)> done) {
+                  Duration timeout, std::function<void(Result<std::string>)> done,
+                  Connection connection) {
   wire::Metadata metadata;
   metadata.headers = {header};
   metadata.remaining = timeout;
@@ -144,9 +145,14 @@ void Client::send(const std::string& host, std::uint16_t port,
   runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
     if (const auto late = weak.lock()) late->set(fail(ErrorCode::request_timeout));
   });
-  endpoint_of(host, port)
-      ->call(net::Bytes::own(std::move(bytes)), deadline,
-             [pending](Result<std::string_view> result) { pending->set(std::move(result)); });
+  const auto endpoint = endpoint_of(host, port);
+  auto on_response = [pending](Result<std::string_view> result) {
+    pending->set(std::move(result));
+  };
+  if (connection == Connection::of_tells)
+    endpoint->call_with_tells(net::Bytes::own(std::move(bytes)), std::move(on_response));
+  else
+    endpoint->call(net::Bytes::own(std::move(bytes)), deadline, std::move(on_response));
 }
 
 Status Client::call(const std::string& host, std::uint16_t port,
@@ -168,6 +174,10 @@ Result<Pid> Client::lookup(const std::string& host, std::uint16_t port, const st
   }
   GOAKT_TRY(const Address address, Address::parse(response.address()));
   return pid_of(address);
+}
+
+std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t port) {
+  return endpoint_of(host, port)->lost_connections();
 }
 
 void Client::close(Duration timeout) {

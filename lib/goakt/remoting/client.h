@@ -52,6 +52,13 @@ struct ClientOptions {
 // valid but their sends fail.
 class GOAKT_API Client {
  public:
+  // The connection that a request takes.
+  enum class Connection : std::uint8_t {
+    own,
+    // A response then shows that tells reach the node. Only for requests that it answers at once.
+    of_tells,
+  };
+
   Client(ActorSystem& system, std::shared_ptr<Dialer> dialer, ClientOptions options = {});
   ~Client();
   Client(const Client&) = delete;
@@ -84,7 +91,11 @@ class GOAKT_API Client {
   // response, on any thread. `timeout` includes the time to connect.
   void send(const std::string& host, std::uint16_t port,
             const google::protobuf::MessageLite& request, wire::Header header, Duration timeout,
-            std::function<void(Result<std::string>)> done);
+            std::function<void(Result<std::string>)> done, Connection connection = Connection::own);
+
+  // Counts how often the connection of tells to that node has ended. That happens as soon as the
+  // node's process ends, if its machine and the network still work.
+  std::uint64_t lost_connections(const std::string& host, std::uint16_t port);
 
   // Rejects further messages, waits at most `timeout` until queued messages have been sent and
   // acknowledged, and closes all connections. Messages that remain become dead letters. Only the

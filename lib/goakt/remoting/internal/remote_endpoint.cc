@@ -118,7 +118,7 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
   if (envelope.context != nullptr) headers = wire::headers_of(envelope.context);
   if (const auto* ended = message.as<Terminated>(); ended != nullptr && !ended->moved_to.empty())
     headers.push_back({kMovedToHeader, ended->moved_to});
-  std::shared_ptr<ClientConnection> idle_connection;
+  ConnectionPtr idle_connection;
   {
     lock_with_yield(mutex_);
     const MutexLock lock(mutex_, std::adopt_lock);
@@ -137,10 +137,10 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
       idle_connection = connection_;
     }
   }
-  if (!idle_connection)
+  if (idle_connection)
+    post_flush(idle_connection);
+  else
     dial();
-  else if (!idle_connection->post([self = shared_from_this()] { self->flush(); }))
-    dead_letter_queued(Error(ErrorCode::system_shutting_down));
   return {};
 }
 
@@ -161,18 +161,22 @@ void RemoteEndpoint::dial() {
 
 void RemoteEndpoint::connected(Result<std::unique_ptr<Transport>> transport) {
   if (!transport) return dead_letter_queued(transport.error());
-  auto connection = ClientConnection::start(runtime_, *std::move(transport));
+  const auto connection = ClientConnection::start(runtime_, *std::move(transport));
   connection->on_closed([self = shared_from_this()] { self->disconnected(); });
+  std::vector<Call> calls;
   {
     MutexLock lock(mutex_);
     link_ = LinkState::up;
-    connection_ = std::move(connection);
+    connection_ = connection;
     is_flushing_ = true;
+    calls.swap(calls_);
   }
-  flush();
+  for (Call& call : calls) send(*connection, std::move(call));
+  flush(*connection);
 }
 
 void RemoteEndpoint::disconnected() {
+  ++lost_connections_;
   {
     MutexLock lock(mutex_);
     connection_.reset();
@@ -183,42 +187,58 @@ void RemoteEndpoint::disconnected() {
   dial();
 }
 
-void RemoteEndpoint::flush() {
+void RemoteEndpoint::send(ClientConnection& connection, Call call) const {
+  connection.send(std::move(call.frame), runtime_.clock().now() + options_.tell_timeout,
+                  std::move(call.on_response));
+}
+
+void RemoteEndpoint::post_flush(const ConnectionPtr& connection) {
+  if (!connection->post([self = shared_from_this(), connection] { self->flush(*connection); }))
+    dead_letter_queued(Error(ErrorCode::system_shutting_down));
+}
+
+void RemoteEndpoint::flush(ClientConnection& connection) {
   for (;;) {
-    std::shared_ptr<ClientConnection> connection;
     std::shared_ptr<TellFrame> frame;
     {
       MutexLock lock(mutex_);
+      if (&connection != connection_.get()) return;
       is_flushing_ = false;
       if (!should_flush()) return;
       frame = outbox_.take();
       is_flushing_ = true;
       ++frames_in_flight_;
-      connection = connection_;
     }
-    connection->send(net::Bytes::own(SharedFrame{frame}),
-                     runtime_.clock().now() + options_.tell_timeout,
-                     [self = shared_from_this(), frame](Result<std::string_view> response) mutable {
-                       self->on_tell_acknowledged(std::move(frame), std::move(response));
-                     });
+    // The connection calls its handlers, so it exists then.
+    auto on_response = [self = shared_from_this(), &connection,
+                        frame](Result<std::string_view> response) mutable {
+      self->on_tell_acknowledged(connection, std::move(frame), std::move(response));
+    };
+    send(connection, {net::Bytes::own(SharedFrame{frame}), std::move(on_response)});
   }
 }
 
-void RemoteEndpoint::on_tell_acknowledged(std::shared_ptr<TellFrame> frame,
+void RemoteEndpoint::on_tell_acknowledged(const ClientConnection& connection,
+                                          std::shared_ptr<TellFrame> frame,
                                           Result<std::string_view> response) {
   const Status accepted = check_response(std::move(response), "internalpb.RemoteTellResponse");
   if (!accepted) dead_letter_frame(*frame, accepted.error());
   finish_tells(frame->messages);
-  bool flush_again;
+  ConnectionPtr next;
   {
     MutexLock lock(mutex_);
     outbox_.recycle(std::move(frame));
     --frames_in_flight_;
-    flush_again = should_flush();
-    if (flush_again) is_flushing_ = true;
+    if (should_flush()) {
+      is_flushing_ = true;
+      next = connection_;
+    }
   }
   frames_done_.notify_all();
-  if (flush_again) flush();
+  if (next.get() == &connection)
+    flush(*next);
+  else if (next)
+    post_flush(next);
 }
 
 void RemoteEndpoint::after_tells(std::function<void()> then) {
@@ -242,12 +262,15 @@ void RemoteEndpoint::finish_tells(std::size_t count) {
 
 void RemoteEndpoint::dead_letter_queued(const Error& why) {
   std::vector<std::shared_ptr<TellFrame>> lost;
+  std::vector<Call> calls;
   {
     MutexLock lock(mutex_);
     if (link_ == LinkState::dialing) link_ = LinkState::down;
     is_flushing_ = false;
     while (auto frame = outbox_.take()) lost.push_back(std::move(frame));
+    calls.swap(calls_);
   }
+  for (Call& call : calls) call.on_response(unexpected(why.clone()));
   for (const auto& frame : lost) {
     dead_letter_frame(*frame, why);
     finish_tells(frame->messages);
@@ -294,6 +317,27 @@ Status RemoteEndpoint::ask(const Address& to, Message message) {
 void RemoteEndpoint::call(net::Bytes frame, TimePoint deadline,
                           ClientConnection::ResponseHandler on_response) {
   pool_->call(std::move(frame), deadline, std::move(on_response));
+}
+
+void RemoteEndpoint::call_with_tells(net::Bytes frame,
+                                     ClientConnection::ResponseHandler on_response) {
+  Call call{std::move(frame), std::move(on_response)};
+  MutexLock lock(mutex_);
+  if (is_closed_) {
+    lock.unlock();
+    return call.on_response(fail(ErrorCode::remoting_disabled));
+  }
+  if (const ConnectionPtr connection = connection_) {
+    lock.unlock();
+    connection->post([self = shared_from_this(), connection, call = std::move(call)]() mutable {
+      self->send(*connection, std::move(call));
+    });
+    return;
+  }
+  calls_.push_back(std::move(call));
+  if (std::exchange(link_, LinkState::dialing) == LinkState::dialing) return;
+  lock.unlock();
+  dial();
 }
 
 // -- requests about one remote actor
@@ -382,7 +426,7 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
 
 void RemoteEndpoint::close(TimePoint deadline) {
   pool_->close();
-  std::shared_ptr<ClientConnection> connection;
+  ConnectionPtr connection;
   {
     MutexLock lock(mutex_);
     is_closed_ = true;

@@ -10,12 +10,14 @@
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/serializers.h"
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace google::protobuf {
 class MessageLite;
@@ -28,8 +30,8 @@ struct Metadata;
 namespace goakt::remoting {
 
 // The outbound side of remoting for one peer. Tells share one connection and keep their order; up
-// to ClientOptions::max_frames_in_flight frames are in flight. Every other request uses a pooled
-// connection until its response arrives.
+// to ClientOptions::max_frames_in_flight frames are in flight. Other requests use a pooled
+// connection until their response arrives.
 //
 // A frame that is not acknowledged is not sent again, because the peer may have delivered it. Its
 // messages become dead letters.
@@ -50,6 +52,11 @@ class RemoteEndpoint final : public RemoteRoute,
 
   // See ConnectionPool::call.
   void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response);
+  // The same on the connection of tells, with their timeout. The peer must respond at once.
+  void call_with_tells(net::Bytes frame, ClientConnection::ResponseHandler on_response);
+
+  // See Client::lost_connections.
+  std::uint64_t lost_connections() const { return lost_connections_; }
 
   // Rejects further messages and waits until `deadline` for queued ones to be acknowledged. The
   // remaining messages become dead letters.
@@ -57,6 +64,13 @@ class RemoteEndpoint final : public RemoteRoute,
 
  private:
   enum class LinkState : std::uint8_t { down, dialing, up };
+
+  struct Call {
+    net::Bytes frame;
+    ClientConnection::ResponseHandler on_response;
+  };
+
+  using ConnectionPtr = std::shared_ptr<ClientConnection>;
 
   Status tell(const Address& to, const Message& message, bool is_limited);
   Status ask(const Address& to, Message message);
@@ -74,9 +88,15 @@ class RemoteEndpoint final : public RemoteRoute,
   void dial();
   void connected(Result<std::unique_ptr<Transport>> transport);
   void disconnected();
-  // Sends frames until should_flush() is false. Call on the thread of connection_ only.
-  void flush();
-  void on_tell_acknowledged(std::shared_ptr<TellFrame> frame, Result<std::string_view> response);
+  // Call these on the thread of `connection`. The one that replaces it may have another thread.
+  void send(ClientConnection& connection, Call call) const;
+  // Sends frames until should_flush() is false, or the connection has ended.
+  void flush(ClientConnection& connection);
+  void on_tell_acknowledged(const ClientConnection& connection, std::shared_ptr<TellFrame> frame,
+                            Result<std::string_view> response);
+
+  void post_flush(const ConnectionPtr& connection);
+  // Also lets the calls fail that wait for a connection.
   void dead_letter_queued(const Error& why);
   void dead_letter_frame(const TellFrame& frame, const Error& why) const;
 
@@ -86,6 +106,7 @@ class RemoteEndpoint final : public RemoteRoute,
   const std::string host_;
   const std::uint16_t port_;
   const std::shared_ptr<ConnectionPool> pool_;
+  std::atomic<std::uint64_t> lost_connections_{0};
 
   Mutex mutex_;
   CondVar frames_done_;
@@ -95,7 +116,9 @@ class RemoteEndpoint final : public RemoteRoute,
   std::string last_sender_path_ GOAKT_GUARDED_BY(mutex_);
   // The connection of tells. It is null unless the link is up.
   LinkState link_ GOAKT_GUARDED_BY(mutex_) = LinkState::down;
-  std::shared_ptr<ClientConnection> connection_ GOAKT_GUARDED_BY(mutex_);
+  ConnectionPtr connection_ GOAKT_GUARDED_BY(mutex_);
+  // Those of call_with_tells(), while the link is being dialed.
+  std::vector<Call> calls_ GOAKT_GUARDED_BY(mutex_);
   std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;
   // The numbers of tells that were queued and that are done with, and the calls of after_tells().
   std::uint64_t queued_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
