@@ -54,6 +54,9 @@ class RemoteRoute {
   // cannot react to back-pressure any more, so limits of queues do not apply.
   virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
 
+  // Makes dead letters of the messages that wait for a receiver, and lets their asks fail.
+  virtual void reject_waiting(const Error&) {}
+
   // Begin and end the death watch of a local actor for a remote one.
   virtual void watch(const Address& actor, const Pid& watcher) = 0;
   virtual void unwatch(const Address& actor, const Pid& watcher) = 0;

@@ -143,6 +143,12 @@ Address Address::child(std::string_view name, Uuid incarnation) const {
       incarnation);
 }
 
+Result<Address> Address::on_node(std::string_view node) const {
+  if (is_no_sender() || node.find('/') != std::string_view::npos) return bad_format();
+  return parse(
+      std::string(text_).replace(kSystemStart + system_length_ + 1, host_port_length_, node));
+}
+
 Address Address::with_incarnation(Uuid incarnation) const {
   Address copy = *this;
   copy.incarnation_ = incarnation;

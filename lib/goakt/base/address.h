@@ -63,6 +63,9 @@ class GOAKT_API Address {
 
   // Returns the address of a child of this actor.
   Address child(std::string_view name, Uuid incarnation = {}) const;
+  // Returns the address that this actor would have on the node HOST:PORT, without an incarnation.
+  // Error: invalid_argument.
+  [[nodiscard]] Result<Address> on_node(std::string_view node) const;
   Address with_incarnation(Uuid incarnation) const;
 
   // Compares system, host, port and name, but neither parent nor incarnation: GoAkt identifies

@@ -50,15 +50,16 @@ class ActorDirectory::Names {
       : options(std::move(chosen)),
         resolver_(
             std::make_shared<NameResolver>(system, client, std::move(registry), std::move(others))),
-        queries_(std::make_shared<ActorQueries>(resolver_->runtime(), std::move(client))),
-        locator_environment_(
-            std::make_shared<ActorLocator::Environment>(make_locator_environment())) {}
+        locator_environment_(std::make_shared<ActorLocator::Environment>(
+            make_locator_environment(std::move(client)))) {}
 
   const Options options;
 
   NameResolver& resolver() const { return *resolver_; }
 
-  ActorQueries& queries() const { return *queries_; }
+  const std::shared_ptr<const ActorLocator::Environment>& locator_environment() const {
+    return locator_environment_;
+  }
 
   void add_offer(std::string name, Offered done) {
     MutexLock lock(mutex_);
@@ -103,17 +104,22 @@ class ActorDirectory::Names {
   }
 
  private:
-  ActorLocator::Environment make_locator_environment() const {
+  ActorLocator::Environment make_locator_environment(
+      std::shared_ptr<remoting::Client> client) const {
     const RemoteAccess& runtime = resolver_->runtime();
     const auto after = [runtime](Duration delay, std::function<void()> task) {
       runtime.at(runtime.clock().now() + delay, std::move(task));
     };
-    return {resolver_->shared_registry(), runtime.clock(), options.members, after,
-            std::bind_front(&ActorQueries::has_actor, queries_)};
+    const auto queries = std::make_shared<ActorQueries>(runtime, std::move(client));
+    return {.registry = resolver_->shared_registry(),
+            .clock = runtime.clock(),
+            .members = options.members,
+            .after = after,
+            .has_actor = std::bind_front(&ActorQueries::has_actor, queries),
+            .lost_connections = std::bind_front(&ActorQueries::lost_connections, queries)};
   }
 
   const std::shared_ptr<NameResolver> resolver_;
-  const std::shared_ptr<ActorQueries> queries_;
   const std::shared_ptr<const ActorLocator::Environment> locator_environment_;
   Mutex mutex_;
   std::map<std::string, std::shared_ptr<NamedRoute>, std::less<>> handles_ GOAKT_GUARDED_BY(mutex_);
@@ -263,20 +269,14 @@ void ActorDirectory::forget_name(std::string_view name) {
   if (const auto names = this->names()) names->resolver().registry().forget_name(std::string(name));
 }
 
-void ActorDirectory::has_actor(const Address& actor, Registry::Callback<bool> done) const {
-  const auto names = this->names();
-  if (!names) return done(unexpected(not_joined()));
-  names->queries().has_actor(actor, std::move(done));
-}
-
 bool ActorDirectory::holds_messages() const {
   const auto names = this->names();
   return names && names->resolver().is_any_holding();
 }
 
-std::shared_ptr<Registry> ActorDirectory::registry() const {
+std::shared_ptr<const ActorLocator::Environment> ActorDirectory::locator_environment() const {
   const auto names = this->names();
-  return names ? names->resolver().shared_registry() : nullptr;
+  return names ? names->locator_environment() : nullptr;
 }
 
 std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,

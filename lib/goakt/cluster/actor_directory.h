@@ -73,13 +73,11 @@ class GOAKT_API ActorDirectory final : public Directory {
   // name.
   void offer_when_stopped(std::string name, Offered done);
 
-  // See ActorQueries::has_actor.
-  void has_actor(const Address& actor, Registry::Callback<bool> done) const;
   // Returns true if a forwarder holds messages until it has found its actor.
   bool holds_messages() const;
 
   // These return null unless the directory is open.
-  std::shared_ptr<Registry> registry() const;
+  std::shared_ptr<const ActorLocator::Environment> locator_environment() const;
   // The route for finish_move() of an actor that runs at `address` now.
   std::shared_ptr<RemoteRoute> route_after_move(const Pid& actor, const Address& address);
 

@@ -25,11 +25,13 @@ namespace goakt::cluster {
 // One call of move(). An actor whose move is uncertain keeps it alive after the call has returned.
 class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
  public:
-  Batch(ActorSystem& system, Cluster cluster, std::shared_ptr<Registry> registry,
+  Batch(ActorSystem& system, Cluster cluster,
+        std::shared_ptr<const ActorLocator::Environment> environment,
         const std::vector<std::string>& names, NodeMeta target, const MoveOptions& options)
       : runtime_(system),
         cluster_(std::move(cluster)),
-        registry_(std::move(registry)),
+        environment_(std::move(environment)),
+        registry_(*environment_->registry),
         names_(names),
         target_(std::move(target)),
         options_(options),
@@ -81,7 +83,7 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
                            const Result<std::vector<std::string>>& kinds) const {
     const Pid actor = runtime_.find({}, name);
     if (!actor || actor.is_system()) return unexpected(errors::actor_not_found(name));
-    if (Status movable = registry_->check_move(name); !movable) {
+    if (Status movable = registry_.check_move(name); !movable) {
       if (movable.error().is(ErrorCode::actor_not_found) && actor.is_running())
         return fail(ErrorCode::relocation_in_progress, "the actor is moving already");
       return unexpected(std::move(movable).error());
@@ -159,7 +161,7 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
   void transfer(std::vector<Stopped> stopped) {
     std::vector<Stopped> actors;
     for (Stopped& one : stopped) {
-      if (auto name = registry_->begin_move(names_[one.index])) {
+      if (auto name = registry_.begin_move(names_[one.index])) {
         one.name = *std::move(name);
         actors.push_back(std::move(one));
       } else {
@@ -171,16 +173,14 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
         target_.goaktd ? start_on_goaktd(actors) : start_on_go_node(actors);
     for (std::size_t i = 0; i < actors.size(); ++i) {
       if (started[i])
-        forward(actors[i], address_on_target(names_[actors[i].index]));
+        forward(actors[i], address_on_target(actors[i]));
       else
         settle_move(actors[i], std::move(started[i]).error());
     }
   }
 
-  Address address_on_target(const std::string& name) const {
-    return Address::parse("goakt://" + std::string(runtime_.system().name()) + "@" +
-                          target_.remoting_address() + "/" + name)
-        .value_or(Address());
+  Address address_on_target(const Stopped& one) const {
+    return one.name.record.address.on_node(target_.remoting_address()).value_or(Address());
   }
 
   std::vector<Status> start_on_goaktd(const std::vector<Stopped>& actors) const {
@@ -223,21 +223,14 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
   }
 
   void settle_move(const Stopped& one, Error error) {
-    const auto self = shared_from_this();
-    UncertainMove move;
-    move.registry = registry_;
-    move.name = one.name;
-    move.after = [runtime = runtime_](Duration delay, std::function<void()> task) {
-      runtime.at(runtime.clock().now() + delay, std::move(task));
-    };
-    move.has_actor = std::bind_front(&ActorDirectory::has_actor, cluster_.directory);
-    move.done = [self, one, why = std::make_shared<Error>(std::move(error))](
-                    const std::optional<Address>& address) {
-      self->announce({self->names_[one.index]});
-      if (address) return self->forward(one, *address);
-      self->stay(one, why->clone());
-    };
-    settle(std::move(move));
+    const auto done =
+        [self = shared_from_this(), one,
+         why = std::make_shared<Error>(std::move(error))](const std::optional<Address>& address) {
+          self->announce({self->names_[one.index]});
+          if (address) return self->forward(one, *address);
+          self->stay(one, why->clone());
+        };
+    settle({environment_, one.name, done});
   }
 
   void stay(const Stopped& one, Error why) {
@@ -292,7 +285,8 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
 
   const RemoteAccess runtime_;
   const Cluster cluster_;
-  const std::shared_ptr<Registry> registry_;
+  const std::shared_ptr<const ActorLocator::Environment> environment_;
+  Registry& registry_;
   const std::vector<std::string> names_;
   const NodeMeta target_;
   const MoveOptions options_;
@@ -313,9 +307,9 @@ std::vector<Status> ActorMover::move(const std::vector<std::string>& names, cons
                                      const MoveOptions& options) {
   ++running_;
   std::vector<Status> outcomes(names.size());
-  if (auto registry = cluster_.directory->registry(); registry && !is_closed_)
+  if (auto environment = cluster_.directory->locator_environment(); environment && !is_closed_)
     outcomes =
-        std::make_shared<Batch>(system_, cluster_, std::move(registry), names, target, options)
+        std::make_shared<Batch>(system_, cluster_, std::move(environment), names, target, options)
             ->run();
   else
     for (Status& outcome : outcomes) outcome = fail(ErrorCode::system_shutting_down);

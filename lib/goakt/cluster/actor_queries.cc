@@ -3,7 +3,6 @@
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
-#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -19,6 +18,11 @@ void ActorQueries::has_actor(const Address& actor, Done done) {
     ++queue.open;
   }
   send(actor, std::move(done));
+}
+
+std::uint64_t ActorQueries::lost_connections(const Address& actor) const {
+  return client_->lost_connections(std::string(actor.host()),
+                                   static_cast<std::uint16_t>(actor.port()));
 }
 
 void ActorQueries::send(const Address& actor, Done done) {

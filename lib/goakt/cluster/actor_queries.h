@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -22,9 +23,8 @@ class Client;
 
 namespace goakt::cluster {
 
-// Asks nodes whether they have an actor. Each open request takes a connection, and all forwarders
-// may ask a node that has just stopped responding, so only a few requests to one node are open at a
-// time. Thread-safe.
+// Asks nodes whether they have an actor. All forwarders may ask at once, and tells wait behind
+// these requests, so only a few of them are open to one node at a time. Thread-safe.
 class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries> {
  public:
   using Done = std::function<void(Result<bool>)>;
@@ -40,6 +40,8 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
   // Gets RemoteAccess::has_actor of the node of that address, which may be this one. Calls `done`
   // once, on any thread, possibly before it returns. Errors: also those of remoting::Peer.
   void has_actor(const Address& actor, Done done);
+  // Returns remoting::Client::lost_connections of the node of that address.
+  std::uint64_t lost_connections(const Address& actor) const;
 
  private:
   struct Query {

@@ -174,6 +174,13 @@ Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
   return send(Message(envelope), true);
 }
 
+void NamedRoute::reject_waiting(const Error& why) {
+  MutexLock lock(mutex_);
+  std::vector<Message> messages = std::exchange(waiting_, {});
+  lock.unlock();
+  for (Message& message : messages) resolver_->runtime().reject(handle_, std::move(message), why);
+}
+
 void NamedRoute::set_resolving(bool is_resolving) {
   is_resolving_ = is_resolving;
   if (locator_) resolver_->on_holding(is_resolving);

@@ -110,6 +110,7 @@ class NamedRoute final : public RemoteRoute, public std::enable_shared_from_this
 
   Status deliver(const Address& to, Envelope* message) override;
   Status deliver_held(const Address& to, Envelope* message) override;
+  void reject_waiting(const Error& why) override;
   void watch(const Address& actor, const Pid& watcher) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,

@@ -188,15 +188,16 @@ void Peer::has_actor(std::string_view name, std::function<void(Result<bool>)> do
   request.set_port(port_);
   request.set_name(std::string(name));
   request.set_state(STATE_RUNNING);
-  client_.send(host_, port_, request, {kHasActorHeader, "1"}, timeout_,
-               [done = std::move(done)](const Result<std::string>& received) {
-                 RemoteStateResponse response;
-                 Status read = read_response(received, response);
-                 if (!read && read.error().is(ErrorCode::address_not_found)) return done(false);
-                 if (!read) return done(unexpected(std::move(read).error()));
-                 if (!response.state()) return done(fail(ErrorCode::relocation_in_progress));
-                 done(true);
-               });
+  auto on_response = [done = std::move(done)](const Result<std::string>& received) {
+    RemoteStateResponse response;
+    Status read = read_response(received, response);
+    if (!read && read.error().is(ErrorCode::address_not_found)) return done(false);
+    if (!read) return done(unexpected(std::move(read).error()));
+    if (!response.state()) return done(fail(ErrorCode::relocation_in_progress));
+    done(true);
+  };
+  client_.send(host_, port_, request, {kHasActorHeader, "1"}, timeout_, std::move(on_response),
+               Client::Connection::of_tells);
 }
 
 std::future<Status> Peer::forget_names(const std::vector<std::string>& names) const {

@@ -114,7 +114,7 @@ class GOAKT_API Peer {
   [[nodiscard]] Result<std::vector<Status>> take_over(const std::string& source,
                                                       const std::vector<Moving>& actors) const;
   // Gets RemoteAccess::has_actor of the node. For GoAkt (Go), an actor that is suspended counts as
-  // paused. Does not block: calls `done` once, on any thread.
+  // paused. Takes the connection of tells. Does not block: calls `done` once, on any thread.
   void has_actor(std::string_view name, std::function<void(Result<bool>)> done) const;
   // Lets a goaktd member look up these names again. Does not block: get() of the result does.
   [[nodiscard]] std::future<Status> forget_names(const std::vector<std::string>& names) const;

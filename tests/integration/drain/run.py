@@ -353,6 +353,23 @@ def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folde
         eventually("all messages", lambda: second.ctl("ask", "n0", "--int", "0").strip() == '"1000"')
 
 
+def test_a_former_node_sends_no_message_to_a_process_that_has_just_been_killed(folder):
+    cluster, ids = trio(folder, "--system.name=orders")
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        spawn(first, "n", 1)
+        first.ctl("drain", "self", "--to", ids[2], "-y")
+        increment_at(cluster.remoting[0], "n0", 1)
+        eventually("a forwarded message", lambda: third.ctl("ask", "n0", "--int", "0").strip() == '"1"')
+
+        healthy = state(first, ids[2])
+        third.process.kill()
+        eventually("the suspicion", lambda: state(first, ids[2]) != healthy, CRASH_DETECTION)
+        increment_at(cluster.remoting[0], "n0", 1000)
+        eventually("the relocation", lambda: actors(second) == {"n0"}, CRASH_DETECTION)
+        eventually("all messages", lambda: second.ctl("ask", "n0", "--int", "0").strip() == '"1000"')
+
+
 def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folder):
     cluster, _ = trio(folder, "--system.shutdown-timeout=1s")
     hasty = ["--shutdown.drain-timeout=200ms", "--shutdown.actor-grace=1h"]

@@ -15,9 +15,11 @@ goakt_planted_fault(failed-start-ignored cluster/core/uncertain_move.cc 1
 goakt_planted_fault(settling-given-up cluster/core/uncertain_move.cc 1
   "!taken.error().is(ErrorCode::system_shutting_down)" "false")
 goakt_planted_fault(record-trusted cluster/core/actor_locator.cc 1
-  "actor == last_ && is_confirmed()" "true")
+  "actor == last_confirmed() && is_confirmed()" "true")
 goakt_planted_fault(confirmation-never-expires cluster/core/actor_locator.cc 1
-  "environment_->clock.now() < confirmed_until_" "confirmed_until_ != TimePoint::min()")
+  "environment_->clock.now() < last_.valid_until" "last_.valid_until != TimePoint::min()")
+goakt_planted_fault(lost-connection-ignored cluster/core/actor_locator.cc 1
+  "environment_->lost_connections(last_.actor) == last_.lost_connections" "true")
 goakt_planted_fault(silence-taken-for-denial cluster/core/actor_locator.cc 565
   "may_have_ended && has_denied" "may_have_ended")
 

@@ -113,6 +113,11 @@ void Ledger::on_exit(MachineId node) {
   std::erase_if(open_, [&](const auto& message) { return message.second.node == node; });
 }
 
+void Ledger::on_connections_lost(MachineId node) {
+  for (auto& [place, stay] : stays_)
+    if (place.second == node) stay.end = TimePoint::min();
+}
+
 // -- Invariants
 
 std::string Ledger::open_message() const {

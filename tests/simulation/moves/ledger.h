@@ -19,7 +19,7 @@ namespace sim::moves {
 //                      counted all messages so far.
 //   no message lost    Each message that an actor or its forwarder has accepted is handled once.
 //   node confirmed     Such a message is sent only to a node that has had the actor in the last 5
-//                      seconds.
+//                      seconds, and not to one whose end the sender has noticed.
 //
 // The exceptions are those of docs/actors/moving.md. A node fails if its process ends, if it loses
 // its session, or if it is on the losing side of a split. A pause is no failure.
@@ -83,6 +83,8 @@ class Ledger {
   void on_failure(MachineId node);
   // The process has ended, or a new one begins.
   void on_exit(MachineId node);
+  // The other nodes have noticed that the process has ended.
+  void on_connections_lost(MachineId node);
 
   // Returns the name to which a message is still on its way, or an empty text.
   std::string open_message() const;

@@ -40,7 +40,9 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
           registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
-          std::bind_front(&Runtime::has_actor, this)})) {
+          std::bind_front(&Runtime::has_actor, this), [&workload](const Address& actor) {
+            return workload.lost_connections[machine_at(actor.host_port())];
+          }})) {
   ledger_.on_exit(id_);
   workload_.runtimes[id_] = this;
 }
@@ -53,6 +55,7 @@ void Runtime::close() {
   for (const auto& [name, actor] : actors_)
     if (actor.phase != Phase::starting) ledger_.on_end(*actor.life, id_);
   ledger_.on_exit(id_);
+  workload_.end_process(id_);
 }
 
 goakt::cluster::RegistryOptions Runtime::with_callbacks(goakt::cluster::RegistryOptions options) {
@@ -355,12 +358,7 @@ void Runtime::abandon_arrival(const std::string& name, const MovingName& moving)
 }
 
 void Runtime::settle(const std::string& name, const MovingName& moving, const Done& done) {
-  goakt::cluster::UncertainMove uncertain;
-  uncertain.registry = registry_;
-  uncertain.name = moving;
-  uncertain.after = locator_environment_->after;
-  uncertain.has_actor = locator_environment_->has_actor;
-  uncertain.done = [this, name, done](const std::optional<Address>& address) {
+  const auto on_settled = [this, name, done](const std::optional<Address>& address) {
     if (address) {
       finish_move(name, machine_at(address->host_port()));
     } else {
@@ -371,7 +369,7 @@ void Runtime::settle(const std::string& name, const MovingName& moving, const Do
     }
     done(address.has_value());
   };
-  goakt::cluster::settle(std::move(uncertain));
+  goakt::cluster::settle({locator_environment_, moving, on_settled});
 }
 
 void Runtime::finish_move(const std::string& name, MachineId target) {

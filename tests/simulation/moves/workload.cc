@@ -85,6 +85,12 @@ std::optional<Violation> Workload::find_unfinished() const {
   return std::nullopt;
 }
 
+void Workload::end_process(MachineId id) {
+  if (++ended_processes_ % 2 == 0) return;
+  ++lost_connections[id];
+  ledger.on_connections_lost(id);
+}
+
 bool Workload::has_trouble() {
   return is_running_ && world.random().chance(0.12);
 }

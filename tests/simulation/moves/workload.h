@@ -32,6 +32,10 @@ class Workload {
   //   operations end     No operation is running, and no actor is moving.
   void finish(Duration timeout);
 
+  // The other nodes lose their connections to it. Every other time they do not notice that, as if
+  // its machine had failed.
+  void end_process(MachineId id);
+
   // Returns true now and then between begin() and finish().
   bool has_trouble();
 
@@ -47,6 +51,8 @@ class Workload {
   Ledger ledger{world};
   // Those of the nodes that are up.
   std::map<MachineId, Runtime*> runtimes;
+  // How often the others have lost their connections to each node.
+  std::map<MachineId, std::uint64_t> lost_connections;
 
  private:
   void take_step(std::uint64_t run);
@@ -60,6 +66,7 @@ class Workload {
   bool is_running_ = false;
   // Counts the calls of begin().
   std::uint64_t runs_ = 0;
+  std::uint64_t ended_processes_ = 0;
   std::vector<std::string> log_;
 };
 

@@ -31,6 +31,17 @@ TEST_CASE("an address is written with its direct parent only [5]") {
   CHECK(grandchild.parent_name() == "b");
 }
 
+TEST_CASE("an address on another node keeps the system and the names") {
+  const auto address = Address::parse("goakt://sys@a:1/parent/name", kLife);
+  const auto moved = address->on_node("node-2:9000");
+  REQUIRE(moved.has_value());
+  CHECK(moved->text() == "goakt://sys@node-2:9000/parent/name");
+  CHECK(moved->incarnation().is_none());
+  for (const char* node : {"", "b", "b:x", "[::1]:2", "a@b:2", "b:2/c"})
+    CHECK_FALSE(Address::parse("goakt://sys@a:1/name")->on_node(node).has_value());
+  CHECK_FALSE(Address().on_node("b:2").has_value());
+}
+
 TEST_CASE("the parts of an address are read back from its text") {
   const auto address = Address::parse("goakt://my.sys@node-1.example.org:9000/parent/name", kLife);
   REQUIRE(address.has_value());

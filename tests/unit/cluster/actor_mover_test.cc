@@ -7,7 +7,6 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
-#include "goakt/cluster/actor_queries.h"
 #include "goakt/cluster/core/memory_store.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/remoting/cable.h"
@@ -214,7 +213,9 @@ struct Member {
   // Asks as forwarders and the source of an uncertain move do.
   Result<bool> finds_actor_on(const Member& other) const {
     const auto x = *Address::parse("goakt://sys@" + other.meta.remoting_address() + "/x");
-    return begin_call<bool>([&](auto done) { directory->has_actor(x, std::move(done)); }).get();
+    return begin_call<bool>(
+               [&](auto done) { directory->locator_environment()->has_actor(x, std::move(done)); })
+        .get();
   }
 
   Status move(const Member& target, const MoveOptions& options = {kLong, kLong}) {
@@ -298,6 +299,7 @@ struct Trio {
   void disconnect(const Member& member) {
     cable->detach(member.meta.remoting_port);
     cable->cut();
+    cable->await_tasks();
   }
 
   std::int64_t total() const { return sent + a.sent + b.sent + c.sent; }
@@ -634,16 +636,51 @@ TEST_CASE_FIXTURE(Trio, "asks that a forwarder cannot send yet remain in its mai
 }
 
 TEST_CASE_FIXTURE(
-    Trio, "a forwarder whose receiver has failed keeps further messages for the next actor") {
+    Trio, "a forwarder whose receiver has crashed keeps further messages for the next actor") {
   REQUIRE(a.move(b));
   REQUIRE(count() == 0);
   disconnect(b);
-  // The first 256 are sent without a question.
   send(1000);
   REQUIRE(eventually([&] { return a.directory->holds_messages(); }));
   remove_record();
   c.spawn("x");
+  CHECK(count() == 1000);
+}
+
+TEST_CASE_FIXTURE(Trio, "a forwarder sends at most 256 messages to a node that does not respond") {
+  REQUIRE(a.move(b));
+  REQUIRE(count() == 0);
+  cable->discard_sent(true);
+  send(1000);
+  REQUIRE(eventually([&] { return x.mailbox_depth() <= 1000 - 256; }));
+  disconnect(b);
+  cable->discard_sent(false);
+  remove_record();
+  c.spawn("x");
   await_handled(1000 - 256);
+}
+
+TEST_CASE_FIXTURE(Trio, "a forwarder holds messages while only other requests reach its receiver") {
+  REQUIRE(a.move(b));
+  // The connections of the move remain.
+  cable->detach(b.meta.remoting_port);
+  const int dialled = cable->dialled();
+  send(1000);
+  REQUIRE(eventually([&] { return cable->dialled() > dialled + 2; }));
+  REQUIRE(a.system->dead_letters_count() == 0);
+  cable->attach(b.meta.remoting_port, *b.service);
+  CHECK(count() == 1000);
+}
+
+TEST_CASE_FIXTURE(Trio, "messages that a forwarder holds when its node stops become dead letters") {
+  REQUIRE(a.move(b));
+  disconnect(b);
+  auto ask = AskFuture::ask(x, Message::make<Empty>(), kLong);
+  send(999);
+  REQUIRE(eventually([&] { return x.mailbox_depth() == 1000 - 257; }));
+  REQUIRE(a.system->stop());
+  REQUIRE(a.system->dead_letters_count() == 1000);
+  CHECK(ask->get().error().is(ErrorCode::system_shutting_down));
 }
 
 TEST_CASE_FIXTURE(Trio,
@@ -654,7 +691,7 @@ TEST_CASE_FIXTURE(Trio,
   CHECK((!reply && reply.error().is(ErrorCode::actor_not_found)));
 }
 
-TEST_CASE_FIXTURE(Trio, "many questions to one node share a few connections, and all of them end") {
+TEST_CASE_FIXTURE(Trio, "many questions to one node share a connection, and all of them end") {
   bool responds = true;
   SUBCASE("the node responds") {}
   SUBCASE("it does not") {
@@ -664,11 +701,13 @@ TEST_CASE_FIXTURE(Trio, "many questions to one node share a few connections, and
   std::vector<std::future<Result<bool>>> answers;
   const Address address = *Address::parse(x.path());
   for (int i = 0; i < 1000; ++i)
-    answers.push_back(
-        begin_call<bool>([&](auto done) { b.directory->has_actor(address, std::move(done)); }));
+    answers.push_back(begin_call<bool>([&](auto done) {
+      b.directory->locator_environment()->has_actor(address, std::move(done));
+    }));
   CHECK(std::ranges::all_of(
       answers, [&](auto& answer) { return answer.get().value_or(false) == responds; }));
-  CHECK(std::cmp_less_equal(cable->dialled(), 2 * ActorQueries::kMaxOpenPerNode));
+  // A second one after the timeout of tells.
+  CHECK(cable->dialled() <= (responds ? 1 : 2));
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {

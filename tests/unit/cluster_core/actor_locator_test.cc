@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -71,6 +72,7 @@ struct Forwarder {
   std::map<std::string, std::optional<bool>> has_actor{
       {"a:1", false}, {"b:1", false}, {"c:1", false}};
   std::function<void(const std::string& node)> on_answer = [](const std::string&) {};
+  std::map<std::string, std::uint64_t> lost_connections;
   int questions = 0;
   std::vector<std::shared_ptr<Registry>> others;
   std::function<void()> retry;
@@ -81,7 +83,10 @@ struct Forwarder {
           clock,
           {[this] { return members; }, [this] { return is_settled; }},
           [this](Duration, std::function<void()> task) { retry = std::move(task); },
-          std::bind_front(&Forwarder::answer, this)}),
+          std::bind_front(&Forwarder::answer, this),
+          [this](const Address& actor) {
+            return lost_connections[std::string(actor.host_port())];
+          }}),
       x_on("b:1"));
 };
 
@@ -100,9 +105,26 @@ TEST_CASE_FIXTURE(Forwarder, "the confirmation of a node is valid for 5 seconds"
   CHECK(locate() == "(waits)");
 }
 
+TEST_CASE_FIXTURE(Forwarder, "a confirmation ends when a connection to its node is lost") {
+  write_record("b:1");
+  has_actor["b:1"] = true;
+  CHECK(locate() == "b:1");
+  ++lost_connections["c:1"];
+  CHECK(locator->is_confirmed());
+  ++lost_connections["b:1"];
+  CHECK_FALSE(locator->is_confirmed());
+  CHECK(locate() == "b:1");
+  CHECK(questions == 2);
+}
+
 TEST_CASE_FIXTURE(Forwarder, "a confirmation that arrives too late does not count") {
   has_actor["b:1"] = true;
-  on_answer = [this](const std::string&) { clock.advance(questions == 1 ? 5s : 0s); };
+  SUBCASE("this process has been frozen") {
+    on_answer = [this](const std::string&) { clock.advance(questions == 1 ? 5s : 0s); };
+  }
+  SUBCASE("the other one has ended") {
+    on_answer = [this](const std::string& node) { lost_connections[node] = 1; };
+  }
   CHECK(locate() == "(waits)");
   CHECK(retry_after(1s) == "b:1");
 }

@@ -46,6 +46,11 @@ class Cable final : public Dialer {
     });
   }
 
+  // Returns when the thread has done what it was asked to do so far.
+  void await_tasks() {
+    run_there([] {});
+  }
+
   // Discards all bytes that are sent, until it is called with false.
   void discard_sent(bool on) {
     run_there([this, on] { discards_sent_ = on; });

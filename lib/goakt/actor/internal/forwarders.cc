@@ -53,6 +53,8 @@ class Forwarder final : public Actor {
     route_->command(address_, what, cell_.system->options.ask_timeout, std::move(done));
   }
 
+  void reject_waiting(const Error& why) { route_->reject_waiting(why); }
+
   // Calls `done` when all messages that have left the mailbox have arrived.
   void flush(std::function<void(Status)> done) {
     if (next_) return flushes_.push_back(std::move(done));
@@ -92,7 +94,12 @@ class Forwarder final : public Actor {
 
 CompletionPtr stop_forwarder(const Pid& forwarder) {
   auto stopped = std::make_shared<Completion>();
-  post(forwarder, [waiter = Waiter(stopped)](Cell& cell) { end_forwarder(cell); });
+  post(forwarder, [waiter = Waiter(stopped)](Cell& cell) {
+    // In a running system, the route continues to search for the actor.
+    if (!cell.system->running())
+      Forwarder::of(cell).reject_waiting(Error(ErrorCode::system_shutting_down));
+    end_forwarder(cell);
+  });
   return stopped;
 }
 

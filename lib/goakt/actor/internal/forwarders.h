@@ -47,7 +47,7 @@ class Forwarders {
   // See is_forwarding().
   bool is_busy(Duration period) const;
 
-  // Stops all forwarders and waits for that until `deadline`.
+  // Stops all forwarders and waits for that until `deadline`. Their messages become dead letters.
   void stop(TimePoint deadline);
   // Returns those that have not stopped.
   std::vector<Pid> running() const;

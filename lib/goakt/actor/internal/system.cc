@@ -284,8 +284,8 @@ Status System::stop() {
       stopped = unexpected(Error(ErrorCode::request_timeout)
                                .while_doing("stopping the actor system: " + stuck_actors()));
     shutdown.add(std::move(stopped));
-    if (!all_stopped) break;
     if (guardian == user) forwarders.stop(deadline);
+    if (!all_stopped) break;
   }
   shutdown.run(ShutdownPhase::after_actors_stop, ShutdownPhase::after_actors_stop,
                std::max(deadline, time_after(clock.now(), timeout / 10)));

@@ -8,7 +8,7 @@
 namespace goakt::cluster {
 
 ActorLocator::ActorLocator(std::shared_ptr<const Environment> environment, Address expected)
-    : environment_(std::move(environment)), name_(expected.name()), last_(std::move(expected)) {}
+    : environment_(std::move(environment)), name_(expected.name()), last_{std::move(expected)} {}
 
 void ActorLocator::locate(Done done) {
   look_up(false, std::move(done));
@@ -16,12 +16,18 @@ void ActorLocator::locate(Done done) {
 
 bool ActorLocator::is_confirmed() const {
   MutexLock lock(mutex_);
-  return environment_->clock.now() < confirmed_until_;
+  return environment_->clock.now() < last_.valid_until &&
+         environment_->lost_connections(last_.actor) == last_.lost_connections;
 }
 
 void ActorLocator::forget_confirmation() {
   MutexLock lock(mutex_);
-  confirmed_until_ = TimePoint::min();
+  last_.valid_until = TimePoint::min();
+}
+
+Address ActorLocator::last_confirmed() const {
+  MutexLock lock(mutex_);
+  return last_.actor;
 }
 
 void ActorLocator::look_up(bool was_denied, Done done) {
@@ -41,7 +47,7 @@ void ActorLocator::on_record(const Result<Address>& record, bool was_denied, con
   const bool is_missing = record.error().is(ErrorCode::actor_not_found);
   if (is_missing && was_denied) return finish(unexpected(errors::actor_not_found(name_)), done);
   // The last node comes first, because it probably has the actor.
-  ask(last_, done, [this, is_missing, done](bool) {
+  ask(last_confirmed(), done, [this, is_missing, done](bool) {
     const Members& members = environment_->members;
     ask_nodes(members.present(), is_missing && members.are_complete(), done);
   });
@@ -50,8 +56,7 @@ void ActorLocator::on_record(const Result<Address>& record, bool was_denied, con
 void ActorLocator::ask_nodes(std::vector<std::string> nodes, bool may_have_ended,
                              const Done& done) {
   if (nodes.empty()) return may_have_ended ? look_up(true, done) : retry(done);
-  const auto actor =
-      Address::parse("goakt://" + std::string(last_.system()) + "@" + nodes.back() + "/" + name_);
+  const auto actor = last_confirmed().on_node(nodes.back());
   nodes.pop_back();
   if (!actor) return ask_nodes(std::move(nodes), may_have_ended, done);
   ask(*actor, done,
@@ -60,16 +65,16 @@ void ActorLocator::ask_nodes(std::vector<std::string> nodes, bool may_have_ended
 
 void ActorLocator::ask(const Address& actor, const Done& done,
                        std::function<void(bool)> otherwise) {
-  if (actor == last_ && is_confirmed()) return finish(actor, done);
-  const TimePoint valid_until = environment_->clock.now() + kConfirmationTime;
+  if (actor == last_confirmed() && is_confirmed()) return finish(actor, done);
+  const Confirmation confirmation{actor, environment_->clock.now() + kConfirmationTime,
+                                  environment_->lost_connections(actor)};
   environment_->has_actor(actor, [=, this, self = shared_from_this()](const Result<bool>& answer) {
     if (!answer.value_or(false)) return otherwise(answer.has_value());
-    last_ = actor;
     {
       MutexLock lock(mutex_);
-      confirmed_until_ = valid_until;
+      last_ = confirmation;
     }
-    // This process may have been frozen while the answer was on its way.
+    // While the answer was on its way, this process may have been frozen, or the other one ended.
     if (!is_confirmed()) return retry(done);
     finish(actor, done);
   });

@@ -8,6 +8,7 @@
 #include "goakt/cluster/core/registry.h"
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -28,7 +29,8 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
  public:
   using Done = Registry::Callback<Address>;
 
-  // For how long a confirmation is valid, from the time of the question.
+  // For how long a confirmation is valid, from the time of the question. It ends earlier if the
+  // connection to the node is lost.
   static constexpr Duration kConfirmationTime = std::chrono::seconds(5);
   // If the actor has not been found for this time, further searches end after their first attempt.
   static constexpr Duration kSearchTimeout = std::chrono::minutes(5);
@@ -43,7 +45,7 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     std::function<bool()> are_complete = [] { return true; };
   };
 
-  // What the locators of a node share.
+  // What the locators and the uncertain moves of a node share.
   struct Environment {
     std::shared_ptr<Registry> registry;
     Clock& clock;
@@ -53,6 +55,8 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
     // there for the end of a move. An error means that this is not known yet.
     std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
+    // Counts how often the connection has ended that questions and tells to that node take.
+    std::function<std::uint64_t(const Address& actor)> lost_connections;
   };
 
   // `expected` is the target of the move, or its source if the actor has failed to move here.
@@ -68,6 +72,14 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
   void forget_confirmation();
 
  private:
+  struct Confirmation {
+    Address actor;
+    TimePoint valid_until = TimePoint::min();
+    // At the time of the question.
+    std::uint64_t lost_connections = 0;
+  };
+
+  Address last_confirmed() const;
   // `was_denied`: all members have just denied having the actor.
   void look_up(bool was_denied, Done done);
   void on_record(const Result<Address>& record, bool was_denied, const Done& done);
@@ -82,15 +94,14 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
   const std::shared_ptr<const Environment> environment_;
   const std::string name_;
 
-  // Only the current search uses these.
-  Address last_;
-  // The first and the last of a series of attempts that have failed.
+  // The first and the last of a series of attempts that have failed. Only the current search uses
+  // them.
   std::optional<TimePoint> first_miss_;
   TimePoint last_miss_{};
 
   mutable Mutex mutex_;
-  // Of `last_`.
-  TimePoint confirmed_until_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
+  // At first it names the expected node, and is not valid.
+  Confirmation last_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::cluster

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/address.h"
-#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/core/actor_locator.h"
 #include "goakt/cluster/core/registry.h"
 
 #include <functional>
@@ -14,12 +14,8 @@ namespace goakt::cluster {
 // A move whose target has refused the actor or has not responded. The request may still arrive
 // there, so only the store can tell where the actor continues.
 struct UncertainMove {
-  std::shared_ptr<Registry> registry;
+  std::shared_ptr<const ActorLocator::Environment> environment;
   MovingName name;
-  // Runs the task after the delay.
-  std::function<void(Duration delay, std::function<void()> task)> after;
-  // Asks the node of the address whether the actor has started there.
-  std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
   // Gets the new address of the actor, or nothing if the name belongs to this node again.
   std::function<void(std::optional<Address>)> done;
 };

@@ -112,13 +112,14 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
 }
 
 cluster::ActorLocator::Members locator_members(
-    std::shared_ptr<const cluster::Membership> membership,
+    const Remoting& remoting, std::shared_ptr<const cluster::Membership> membership,
     std::shared_ptr<cluster::SplitBrainResolver> resolver) {
   cluster::ActorLocator::Members members;
-  members.present = [membership = std::move(membership)] {
-    std::vector<std::string> nodes;
-    for (const auto& member : membership->members())
-      if (member.is_present() && member.node) nodes.push_back(member.node->remoting_address());
+  members.present = [self = join_host_port(remoting.host(), remoting.port()),
+                     membership = std::move(membership)] {
+    std::vector<std::string> nodes{self};
+    for (const cluster::NodeMeta& peer : membership->peers())
+      nodes.push_back(peer.remoting_address());
     return nodes;
   };
   if (resolver)
@@ -251,7 +252,7 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
                           {.has_quorum = [membership] { return membership->has_quorum(); },
                            .is_relocatable = std::move(is_relocatable),
                            .store = names->store_,
-                           .members = locator_members(membership, shared.resolver)});
+                           .members = locator_members(remoting, membership, shared.resolver)});
   return names;
 }
 
