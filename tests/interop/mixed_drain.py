@@ -15,6 +15,9 @@ from goakt_nodes import daemon
 from mixed_cluster import GoMember, actors_here, cluster
 from run import Failed, Node, contains, equal, eventually, free_ports
 
+sys.path.append(str(goakt_nodes.INTEGRATION))
+from remoting.run import field, frame, tell_at  # noqa: E402
+
 
 def ask_during(work, go, names):
     """The Go node asks the actors by name while work() runs. Returns the errors, and the longest time between two replies."""
@@ -65,6 +68,18 @@ def test_a_goaktd_is_drained_to_a_go_node(folder):
         contains("live move", node.ctl("actor", "move", "a0", code=13), "--allow-stop-start")
         node.ctl("actor", "move", "a0", "--allow-stop-start")
         equal("moved back", actors_here(node), ["a0"])
+
+
+def test_tells_to_the_former_address_reach_a_go_node_in_order(folder):
+    with cluster(folder, "goaktd") as (node, go):
+        settle(node)
+        node.ctl("spawn", "moved", "--kind", "main.echo")
+        former = go.finds("moved").split("@")[1].split("/")[0]
+        node.ctl("drain", "self", "-y")
+        # More than a forwarder sends between two flushes.
+        for text in ("first", "second"):
+            tell_at("mixed", former, "moved", frame("google.protobuf.StringValue", field(1, text.encode())), 300)
+        equal("received", [go.wait("received")["text"] for _ in range(600)], 300 * ["first"] + 300 * ["second"])
 
 
 def test_three_goaktd_are_replaced_among_two_go_nodes(folder):

@@ -6,14 +6,13 @@ import json
 import os
 import pathlib
 import signal
-import socket
 import sys
 import threading
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 from cluster.run import CRASH_DETECTION, Cluster, daemon, etcd, members, rows, three_nodes  # noqa: E402
-from remoting.run import field, frame  # noqa: E402
+from remoting.run import frame, tell_at  # noqa: E402
 from run import contains, equal, eventually  # noqa: E402
 
 ANY_AGE = ("--min-age", "0s")
@@ -327,12 +326,7 @@ def test_a_move_and_a_restarted_node_report_the_actors_of_a_failed_source(folder
 
 
 def increment_at(port, name, count):
-    """Sends tells to an address, as a peer does that keeps a handle."""
-    receiver = f"goakt://orders@127.0.0.1:{port}/{name}".encode()
-    one = frame("google.protobuf.Int64Value", b"\x08\x01")
-    with socket.create_connection(("127.0.0.1", port), daemon.DEADLINE) as peer:
-        peer.sendall(frame("internalpb.RemoteTellRequest", count * field(1, field(2, receiver) + field(3, one))))
-        contains("response", peer.recv(4096).decode("latin-1"), "RemoteTellResponse")
+    tell_at("orders", f"127.0.0.1:{port}", name, frame("google.protobuf.Int64Value", b"\x08\x01"), count)
 
 
 def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folder):

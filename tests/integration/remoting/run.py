@@ -240,6 +240,14 @@ def field(number, content):
     return bytes([number << 3 | 2, len(content)]) + content
 
 
+def tell_at(system, node, name, payload, count):
+    """Sends tells to the address of an actor on the node HOST:PORT, as a peer does that keeps a handle."""
+    message = field(1, field(2, f"goakt://{system}@{node}/{name}".encode()) + field(3, payload))
+    with socket.create_connection(node.rsplit(":", 1), daemon.DEADLINE) as peer:
+        peer.sendall(frame("internalpb.RemoteTellRequest", count * message))
+        contains("response", peer.recv(4096).decode("latin-1"), "RemoteTellResponse")
+
+
 def test_malformed_requests_write_nothing_to_stderr(folder):
     with start(folder, "here") as node:
         host, port = address(node).rsplit(":", 1)
