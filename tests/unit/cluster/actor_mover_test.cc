@@ -7,6 +7,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/actor_queries.h"
 #include "goakt/cluster/core/memory_store.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/remoting/cable.h"
@@ -708,6 +709,7 @@ TEST_CASE_FIXTURE(Trio, "many questions to one node share a connection, and all 
       answers, [&](auto& answer) { return answer.get().value_or(false) == responds; }));
   // A second one after the timeout of tells.
   CHECK(cable->dialled() <= (responds ? 1 : 2));
+  CHECK(cable->discarded() <= 2 * ActorQueries::kMaxOpenPerNode);
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {

@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include <condition_variable>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <future>
@@ -54,6 +55,13 @@ class Cable final : public Dialer {
   // Discards all bytes that are sent, until it is called with false.
   void discard_sent(bool on) {
     run_there([this, on] { discards_sent_ = on; });
+  }
+
+  // The number of frames that have been discarded.
+  std::size_t discarded() {
+    std::size_t number = 0;
+    run_there([&] { number = discarded_; });
+    return number;
   }
 
   // The number of connections that nodes have opened.
@@ -152,7 +160,10 @@ class Cable final : public Dialer {
 
     Status send(net::Bytes bytes) override {
       if (!end_->handler) return fail(ErrorCode::connection_lost);
-      if (end_->cable.discards_sent_) return {};
+      if (end_->cable.discards_sent_) {
+        ++end_->cable.discarded_;
+        return {};
+      }
       end_->cable.post([peer = end_->peer, sent = std::string(bytes.view())] {
         if (const auto far = peer.lock()) far->receive(sent);
       });
@@ -212,6 +223,7 @@ class Cable final : public Dialer {
   // Used on the thread only.
   std::vector<std::shared_ptr<End>> ends_;
   bool discards_sent_ = false;
+  std::size_t discarded_ = 0;
   std::thread thread_;
 };
 
