@@ -2,6 +2,7 @@
 """run.py GOAKTD GOAKTCTL PLUGIN.so: tests cordons, drains, moves and rebalances in clusters on loopback."""
 
 import collections
+import contextlib
 import json
 import os
 import pathlib
@@ -329,12 +330,19 @@ def increment_at(port, name, count):
     tell_at("orders", f"127.0.0.1:{port}", name, frame("google.protobuf.Int64Value", b"\x08\x01"), count)
 
 
-def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folder):
+@contextlib.contextmanager
+def first_drained_to_third(folder, count):
+    """Yields a cluster and its three nodes. The first one forwards to `count` actors that have moved to the third."""
     cluster, ids = trio(folder, "--system.name=orders")
     with three_nodes(cluster) as (first, second, third):
         settle(first, second, third)
-        spawn(first, "n", 2)
+        spawn(first, "n", count)
         first.ctl("drain", "self", "--to", ids[2], "-y")
+        yield cluster, first, second, third
+
+
+def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folder):
+    with first_drained_to_third(folder, 2) as (cluster, first, second, third):
         first.ctl("kill", "n1", "-y")
         increment_at(cluster.remoting[0], "n1", 1)
         eventually("the dead letter of an actor that has ended", lambda: "n1" in first.ctl("dead-letters"))
@@ -348,17 +356,13 @@ def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folde
 
 
 def test_a_former_node_sends_no_message_to_a_process_that_has_just_been_killed(folder):
-    cluster, ids = trio(folder, "--system.name=orders")
-    with three_nodes(cluster) as (first, second, third):
-        settle(first, second, third)
-        spawn(first, "n", 1)
-        first.ctl("drain", "self", "--to", ids[2], "-y")
+    with first_drained_to_third(folder, 1) as (cluster, first, second, third):
         increment_at(cluster.remoting[0], "n0", 1)
         eventually("a forwarded message", lambda: third.ctl("ask", "n0", "--int", "0").strip() == '"1"')
 
-        healthy = state(first, ids[2])
+        healthy = state(first, cluster.id(2))
         third.process.kill()
-        eventually("the suspicion", lambda: state(first, ids[2]) != healthy, CRASH_DETECTION)
+        eventually("the suspicion", lambda: state(first, cluster.id(2)) != healthy, CRASH_DETECTION)
         increment_at(cluster.remoting[0], "n0", 1000)
         eventually("the relocation", lambda: actors(second) == {"n0"}, CRASH_DETECTION)
         eventually("all messages", lambda: second.ctl("ask", "n0", "--int", "0").strip() == '"1000"')

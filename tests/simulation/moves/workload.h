@@ -51,7 +51,7 @@ class Workload {
   Ledger ledger{world};
   // Those of the nodes that are up.
   std::map<MachineId, Runtime*> runtimes;
-  // How often the others have lost their connections to each node.
+  // For each node, the number of process exits that the other nodes have noticed.
   std::map<MachineId, std::uint64_t> lost_connections;
 
  private:

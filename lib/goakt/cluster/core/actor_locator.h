@@ -55,7 +55,7 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
     // there for the end of a move. An error means that this is not known yet.
     std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
-    // Counts how often the connection has ended that questions and tells to that node take.
+    // Returns the number of times that the connection of tells to that node has been lost.
     std::function<std::uint64_t(const Address& actor)> lost_connections;
   };
 
