@@ -294,10 +294,10 @@ std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& actor,
 }
 
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {
-  if (const auto names = this->names())
-    names->add_offer(std::move(name), std::move(done));
-  else
-    done(unexpected(not_joined()));
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  names->resolver().registry().prepare_offer(name);
+  names->add_offer(std::move(name), std::move(done));
 }
 
 void ActorDirectory::claim_run(Run run, std::function<void(bool)> done) {

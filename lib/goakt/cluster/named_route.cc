@@ -43,7 +43,8 @@ NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client
       others_(std::move(others)) {}
 
 void NameResolver::resolve(const std::string& name, std::function<void(Result<Pid>)> done) const {
-  if (const Pid local = runtime_.find({}, name)) return done(local);
+  // An actor may be stopping here because another node has it or will get it.
+  if (const Pid local = runtime_.find({}, name); local && !local.is_stopping()) return done(local);
   resolve_until(runtime_.clock().now() + kRelocationTimeout, name, std::move(done));
 }
 

@@ -51,6 +51,21 @@ class Late final : public goakt::Actor {
   }
 };
 
+// Creates the file $PING_STOPPING when it stops, and does not finish until that has been removed.
+class Lingerer final : public goakt::Actor {
+  void ignore(const cliping::Ping&) {}
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Lingerer::ignore);
+
+  goakt::Status post_stop(goakt::Context&) override {
+    const char* const path = std::getenv("PING_STOPPING");
+    ::close(::open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    while (::access(path, F_OK) == 0) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    return {};
+  }
+};
+
 // Never done with its first message, and has room for one more.
 class Narrow final : public goakt::Actor {
   goakt::Task<> wait(const cliping::Ping&, goakt::ReceiveContext& ctx) {
@@ -141,5 +156,6 @@ GOAKT_PLUGIN("ping", plugin) {
   plugin.actor<Stuck>("ping.stuck");
   plugin.actor<Late>("ping.late");
   plugin.actor<Ender>("ping.ender");
+  if (std::getenv("PING_STOPPING") != nullptr) plugin.actor<Lingerer>("ping.lingerer");
   if (std::getenv("PING_START") != nullptr) plugin.on_start(start);
 }

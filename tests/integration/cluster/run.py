@@ -38,14 +38,15 @@ class Cluster:
         self.gossip, self.peers, self.remoting = ports[:size], ports[size:2 * size], ports[2 * size:]
         self.seeds = self.gossip
         self.flags = flags
+        self.environment = {}
 
-    def start(self, number, *flags, **more):
+    def start(self, number, *flags, environment=None, **more):
         home = self.folder / str(number)
         home.mkdir(exist_ok=True)
         return Node(home, "--cluster.enabled=true", f"--cluster.discovery-port={self.gossip[number]}",
                     f"--cluster.peers-port={self.peers[number]}", f"--remoting.port={self.remoting[number]}",
                     "--discovery.static.hosts=" + ",".join(f"127.0.0.1:{port}" for port in self.seeds),
-                    *self.flags, *flags, **more)
+                    *self.flags, *flags, environment={**self.environment, **(environment or {})}, **more)
 
     def id(self, number):
         return f"127.0.0.1:{self.peers[number]}"
@@ -177,6 +178,23 @@ def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(fol
                 raise Failed(f"a running actor is missing: {body}")
             return status == 200 and json.loads(body)["node"] != json.loads(third.ctl("node", "get", "self", "-o", "json"))["id"]
         eventually("it finds the actor", is_found_elsewhere, CRASH_DETECTION)
+
+
+def test_an_actor_that_is_stopping_after_a_lost_split_is_not_reported_as_missing(folder):
+    cluster = Cluster(folder, 3, f"--plugin={daemon.PLUGIN}")
+    stopping = pathlib.Path(folder) / "stopping"
+    cluster.environment = {"PING_STOPPING": str(stopping)}
+    with three_nodes(cluster) as (first, _, third):
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        third.ctl("spawn", "one", "--kind", "ping.lingerer")
+        third.send(signal.SIGSTOP)
+        eventually("the relocation", lambda: first.complete_lines("relocation finished"), CRASH_DETECTION)
+        third.send(signal.SIGCONT)
+        eventually("its stop", stopping.exists, CRASH_DETECTION)
+        for method, path in (("GET", "/v1/actors/one"), ("DELETE", "/v1/actors/one?ifExists=true&dryRun=true")):
+            status, body = daemon.UnixConnection(f"{third.folder}/admin.sock").ask(method, path)
+            if status == 404 or "does not exist" in body:
+                raise Failed(f"{method} reports a running actor as missing: {body}")
 
 
 def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):

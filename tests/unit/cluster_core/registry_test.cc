@@ -680,6 +680,17 @@ TEST_CASE("an actor that its node offers can be started by another node at once"
   CHECK(b.resolve("stays") == "actor_not_found");
 }
 
+TEST_CASE("an actor that is stopping for an offer is no longer resolved to its node") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  a.claim("moves", true);
+  a.claim("stays");
+  a.registry->prepare_offer("moves");
+  a.registry->prepare_offer("stays");
+  CHECK(a.resolve("moves") == "relocation_in_progress");
+  CHECK(a.resolve("stays") == "10.0.0.1:1");
+}
+
 TEST_CASE("an offer whose response was lost is repeated") {
   World world;
   Node a(world, "10.0.0.1:1");

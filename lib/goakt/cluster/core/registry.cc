@@ -390,12 +390,20 @@ void Registry::hand_over(const std::string& name) {
   release(name);
 }
 
+void Registry::prepare_offer(const std::string& name) {
+  MutexLock lock(mutex_);
+  const auto found = names_.find(name);
+  if (found != names_.end() && found->second.phase != Phase::claiming)
+    found->second.is_leaving = ActorRecord::decode(found->second.value)->relocatable;
+}
+
 void Registry::offer(const std::string& name, Callback<std::optional<std::string>> done) {
+  prepare_offer(name);
   std::optional<std::string> offered;
   {
     MutexLock lock(mutex_);
     const auto found = names_.find(name);
-    if (found != names_.end() && ActorRecord::decode(found->second.value)->relocatable) {
+    if (found != names_.end() && found->second.is_leaving) {
       offered = ownerless(found->second.value);
       found->second.is_offered = true;
       has_handed_over_ = true;

@@ -23,9 +23,9 @@ constexpr Duration kMaxWatchedCacheAge = std::chrono::minutes(10);
 
 void Registry::resolve(const std::string& name, Callback<Address> done) {
   const StateChange change(mutex_, calls_);
-  // An actor that this node has offered to others may run on one of them by now.
+  // An actor that is leaving this node may already run on another one, after a split.
   if (const auto own = names_.find(name);
-      own != names_.end() && own->second.phase != Phase::claiming && !own->second.is_offered)
+      own != names_.end() && own->second.phase != Phase::claiming && !own->second.is_leaving)
     return calls_.complete<Address>(std::move(done),
                                     ActorRecord::decode(own->second.value)->address);
   if (const auto* found = find_cached(name))
@@ -73,8 +73,11 @@ void Registry::on_found(const std::string& name, Result<std::optional<StoreEntry
   auto record = ActorRecord::decode(restored != nullptr ? *restored : (*entry)->value);
   if (!record) return on_missing(name);
   const NodeSession owner = record->owner;
-  // Left of a claim whose outcome was unknown.
-  if (owner == session_ && !names_.contains(name)) return on_missing(name);
+  if (owner == session_) {
+    const auto own = names_.find(name);
+    if (own == names_.end()) return on_missing(name);  // left of a claim whose outcome was unknown
+    if (own->second.is_leaving) return finish_lookup(name, fail(ErrorCode::relocation_in_progress));
+  }
   NameCache::Entry found{.address = std::move(record->address),
                          .owner = owner.to_string(),
                          .version = (*entry)->version,
