@@ -2,6 +2,7 @@
 """run.py GOAKTD GOAKTCTL PLUGIN.so: tests cordons, drains, moves and rebalances in clusters on loopback."""
 
 import collections
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -207,6 +208,49 @@ def test_no_ask_fails_while_nodes_are_drained_and_leave(folder):
 def test_no_ask_fails_while_nodes_are_drained_with_etcd(folder):
     with etcd(folder) as (endpoint, _):
         check_moves_under_load(*trio(folder, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoint}"))
+
+
+def test_an_actor_that_moves_is_never_reported_as_missing(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as nodes:
+        settle(*nodes)
+        nodes[0].ctl("spawn", "one", "--kind", "demo.counter")
+        paths = ("/v1/actors/one", "/v1/tree?root=one", "/v1/partitions/lookup?actor=one")
+        has_ended = threading.Event()
+
+        def read(node, path):
+            responses = []
+            while not has_ended.is_set():
+                responses.append(daemon.UnixConnection(f"{node.folder}/admin.sock").ask("GET", path))
+            return responses
+
+        with concurrent.futures.ThreadPoolExecutor(len(nodes) * len(paths)) as pool:
+            readers = [pool.submit(read, node, path) for node in nodes for path in paths]
+            try:
+                for number in range(1, 21):
+                    nodes[0].ctl("actor", "move", "one", "--to", ids[number % 3], "-y")
+            finally:
+                has_ended.set()
+        responses = [response for reader in readers for response in reader.result()]
+        contains("statuses", {status for status, _ in responses}, 200)
+        equal("missing", [body for status, body in responses if status == 404][:3], [])
+        contains("a child that does not exist", nodes[0].ctl("get", "one/nobody", code=3), "not found")
+
+
+def test_a_watch_follows_an_actor_that_moves(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        second.ctl("spawn", "one", "--kind", "demo.counter")
+        connection = daemon.UnixConnection(f"{first.folder}/admin.sock")
+        connection.request("GET", "/v1/actors/one?watch=true&intervalMs=100")
+        changes = (json.loads(line) for line in connection.getresponse() if line.strip())
+        places = ((change["type"], change["object"]["node"]) for change in changes if change["type"] != "changed")
+        equal("first node", next(places), ("added", ids[1]))
+        for source, target in ((1, 2), (2, 0), (0, 1)):
+            first.ctl("actor", "move", "one", "--to", ids[target], "-y")
+            equal("next node", next(places), ("added", ids[target]))
+            equal("former node", next(places), ("removed", ids[source]))
 
 
 def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder):

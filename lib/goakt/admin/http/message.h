@@ -30,6 +30,7 @@ struct Request {
   std::string path;         // as sent, without the query
   std::string route;        // the matching route, "/v1/actors/{name}"; set by the router
   std::string target_node;  // remoting address of another node that the request is about, or empty
+  std::string actor;        // the top-level actor by whose name the node was chosen, or empty
   StringMap params;         // the values of "{name}" in the route, decoded
   StringMap query;          // decoded; the first value if a name occurs several times
   StringMap headers;        // only those that some handler reads; names in lower case

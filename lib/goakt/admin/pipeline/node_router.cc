@@ -12,14 +12,23 @@
 #include "goakt/net/endpoint.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/peer.h"
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace goakt::admin {
 
 namespace {
+
+// How often one request follows an actor to another node.
+constexpr int kMaxFollowedMoves = 4;
+// Longer than the other node waits for an actor that is starting.
+constexpr std::chrono::seconds kLookupTimeout{5};
 
 // The node that the request names in its query, or in its path if that node must handle it. Empty
 // if it names none. GET /v1/nodes/{node} is handled here, because it also describes members that do
@@ -98,6 +107,32 @@ std::optional<std::string> find_failed(std::string_view remoting_address, node::
   return std::nullopt;
 }
 
+bool reports_missing_actor(const Response& response) {
+  if (response.status != http_status(Problem::actor_not_found)) return false;
+  const auto details = Json::parse(response.body);
+  return details && details->peek("code") == problem_code(Problem::actor_not_found);
+}
+
+// Asks the request's node where its actor is now, because this node may have cached an old address.
+// Returns a value for `target_node`.
+tl::expected<std::string, ProblemDetails> find_current_node(const Request& request,
+                                                            node::Node& node) {
+  if (request.target_node.empty()) {
+    const auto other = node.find_other_node(request.actor);
+    if (!other) return problem(other.error());
+    return other->value_or("");
+  }
+  node::Remoting& remoting = *node.remoting();
+  const HostPort asked = parse_host_port(request.target_node).value_or(HostPort());
+  const auto found = remoting::Peer(remoting.client(), asked.host, asked.port,
+                                    time_for_peer(request, kLookupTimeout))
+                         .find(request.actor);
+  if (!found && found.error().is(ErrorCode::address_not_found)) return problem(found.error());
+  if (!found) return problem(no_response(request.target_node, found.error()));
+  const bool is_here = found->host_port() == join_host_port(remoting.host(), remoting.port());
+  return std::string(is_here ? "" : found->host_port());
+}
+
 }  // namespace
 
 std::optional<std::string> find_peer(const std::string& name, node::Node& node) {
@@ -115,11 +150,11 @@ NodeRouter::NodeRouter(node::Node& node, const Router& here, AdminMetrics& admin
   add_member_routes(member_routes_, here, node, admin_metrics);
 }
 
-tl::expected<const Router*, ProblemDetails> NodeRouter::route(Request& request) const {
+tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
   if (request.has_query("nodes")) {
     if (!request.is_safe() || query_flag(request, "watch"))
       return problem(Problem::invalid_argument, "nodes is for GET requests without watch");
-    return &member_routes_;
+    return {};
   }
   const std::string name = named_node(request);
   auto address = find_peer(name, node_);
@@ -138,10 +173,11 @@ tl::expected<const Router*, ProblemDetails> NodeRouter::route(Request& request) 
     auto other = node_.find_other_node(actor);
     if (!other) return problem(other.error());
     address = *std::move(other);
+    if (node_.cluster() != nullptr) request.actor = actor;
   }
   if (!address) {
     if (auto details = check_scope(request, node_)) return problem(*std::move(details));
-    return &here_;
+    return {};
   }
   if (node_.remoting() == nullptr && request.role != Role::none) {
     return problem(
@@ -152,7 +188,32 @@ tl::expected<const Router*, ProblemDetails> NodeRouter::route(Request& request) 
   if (const auto failed = find_failed(*address, node_); failed && request.role != Role::none)
     return problem(Problem::node_unreachable, *failed + " has failed");
   request.target_node = *address;
-  return request.is_safe() && find_goaktd(node_, *address) ? &member_routes_ : &peer_routes_;
+  return {};
+}
+
+Response NodeRouter::dispatch(Request& request) const {
+  Response response = routes_for(request).dispatch(request);
+  // A change is not repeated, because the error may be that of the actor's own code.
+  if (request.actor.empty() || !request.is_safe()) return response;
+  for (int moves = 0; moves < kMaxFollowedMoves && reports_missing_actor(response); ++moves) {
+    auto current = find_current_node(request, node_);
+    if (!current)
+      return current.error().code() == Problem::actor_not_found
+                 ? response
+                 : current.error().to_response(request);
+    const std::string former = std::exchange(request.target_node, *std::move(current));
+    // The same node is asked once more, because the actor may have been starting there.
+    response = routes_for(request).dispatch(request);
+    if (request.target_node == former) break;
+  }
+  return response;
+}
+
+const Router& NodeRouter::routes_for(const Request& request) const {
+  if (request.has_query("nodes")) return member_routes_;
+  if (request.target_node.empty()) return here_;
+  return request.is_safe() && find_goaktd(node_, request.target_node) ? member_routes_
+                                                                      : peer_routes_;
 }
 
 }  // namespace goakt::admin

@@ -30,11 +30,17 @@ class NodeRouter {
   // `node`, `here` and `admin_metrics` must outlive it.
   NodeRouter(node::Node& node, const Router& here, AdminMetrics& admin_metrics);
 
-  // Returns the routes and sets the request's `target_node`. Errors: node_not_found,
-  // feature_disabled if remoting is disabled, and those of check_scope().
-  tl::expected<const Router*, ProblemDetails> route(Request& request) const;
+  // Sets the request's `target_node` and `actor`. Errors: node_not_found, feature_disabled if
+  // remoting is disabled, and those of check_scope().
+  tl::expected<void, ProblemDetails> route(Request& request) const;
+
+  // Handles a request after route(). If it only reads and its actor has moved since, it follows the
+  // actor, and `target_node` changes.
+  Response dispatch(Request& request) const;
 
  private:
+  const Router& routes_for(const Request& request) const;
+
   node::Node& node_;
   const Router& here_;
   Router peer_routes_;

@@ -74,14 +74,14 @@ Response RequestPipeline::process(Request& request) {
   }
   // Requests with invalid credentials continue without a role, so that health checks still work.
   if (!known) request.role = Role::none;
-  const auto router = node_router_.route(request);
-  if (!router) return router.error().to_response(request);
+  if (const auto routed = node_router_.route(request); !routed)
+    return routed.error().to_response(request);
   if (const auto details = read_dry_run(request)) return details->to_response(request);
   if (request.method == "GET" && query_flag(request, "watch")) {
-    HandlerResult reply = watch(request, **router, admin_metrics_);
+    HandlerResult reply = watch(request, node_router_, admin_metrics_);
     return reply ? *std::move(reply) : reply.error().to_response(request);
   }
-  const auto run = [&] { return (*router)->dispatch(request); };
+  const auto run = [&] { return node_router_.dispatch(request); };
   // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
   // stored: the same key must work for the change itself.
   Response response = request.method == "POST" && request.role >= Role::viewer && !request.dry_run

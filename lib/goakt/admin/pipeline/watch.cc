@@ -26,7 +26,7 @@ struct WatchedObject {
 
 class WatchStream final : public ObjectStream {
  public:
-  WatchStream(Request request, const Router& router, std::chrono::milliseconds interval)
+  WatchStream(Request request, const NodeRouter& router, std::chrono::milliseconds interval)
       : request_(std::move(request)), router_(router), interval_(interval) {}
 
  protected:
@@ -85,7 +85,7 @@ class WatchStream final : public ObjectStream {
   }
 
   Request request_;
-  const Router& router_;
+  const NodeRouter& router_;
   const std::chrono::milliseconds interval_;
   std::chrono::steady_clock::time_point next_{};
   std::map<std::string, WatchedObject> known_;
@@ -93,7 +93,7 @@ class WatchStream final : public ObjectStream {
 
 }  // namespace
 
-HandlerResult watch(const Request& request, const Router& router, AdminMetrics& admin_metrics) {
+HandlerResult watch(const Request& request, const NodeRouter& router, AdminMetrics& admin_metrics) {
   const auto interval = query_number(request, "intervalMs", 2'000, 100, 3'600'000);
   if (!interval) return problem(interval.error());
   Request asked = request;

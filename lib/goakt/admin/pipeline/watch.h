@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/pipeline/node_router.h"
 #include "goakt/admin/router.h"
 
 namespace goakt::admin {
@@ -9,6 +10,6 @@ namespace goakt::admin {
 // {"type": "added|changed|removed", "object": {...}}. The request is repeated every `intervalMs`
 // (2000), and the differences are sent. Of a list only the first page is watched. The router must
 // outlive the stream.
-HandlerResult watch(const Request& request, const Router& router, AdminMetrics& admin_metrics);
+HandlerResult watch(const Request& request, const NodeRouter& router, AdminMetrics& admin_metrics);
 
 }  // namespace goakt::admin

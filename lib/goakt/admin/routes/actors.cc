@@ -140,6 +140,12 @@ Prepared spawn_actor(const Request& request, node::Node& node) {
 // Finds an actor that operators may change: system actors are rejected.
 tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request, node::Node& node) {
   const auto pid = node.find(request.param("name"));
+  if (!pid && !request.actor.empty()) {
+    // It may have left this node since the request was routed.
+    const auto other = node.find_other_node(request.actor);
+    if (!other) return problem(other.error());
+    if (*other) return problem(Error(ErrorCode::relocation_in_progress));
+  }
   if (!pid) return problem(pid.error());
   if (pid->is_system())
     return problem(Problem::system_actor, std::string(pid->name()) + " belongs to the runtime");

@@ -194,7 +194,8 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
   if (node.cluster() == nullptr) return problem(not_clustered());
   const std::string_view name = request.query_value("actor");
   if (name.empty()) return problem(Problem::invalid_argument, "the parameter actor is required");
-  const auto owner = node.find_other_node(name.substr(0, name.find('/')));
+  const std::string_view top = name.substr(0, name.find('/'));
+  auto owner = node.find_other_node(top);
   if (!owner) return problem(owner.error());
   std::vector<cluster::MemberInfo> asked = present_members(node);
   if (*owner)
@@ -217,6 +218,9 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
       failures += (failures.empty() ? "" : "; ") +
                   (document ? document->peek("detail") : member.id + ": invalid response");
   }
+  // The actor may have left this node while the members were asked.
+  if (items.size() == 0 && !*owner) owner = node.find_other_node(top);
+  if (!owner) return problem(owner.error());
   if (items.size() == 0 && *owner) items.add(registered_place(name, **owner, node));
   if (items.size() != 0) return json_response(list_json(std::move(items)));
   if (!failures.empty()) return problem(Problem::node_unreachable, std::move(failures));
