@@ -197,6 +197,20 @@ def test_an_actor_that_is_stopping_after_a_lost_split_is_not_reported_as_missing
                 raise Failed(f"{method} reports a running actor as missing: {body}")
 
 
+def test_a_singleton_that_is_stopping_for_another_node_is_not_reported_as_missing(folder):
+    cluster = Cluster(folder, 3, f"--plugin={daemon.PLUGIN}", "--remoting.insecure=true", NO_DRAIN)
+    stopping = pathlib.Path(folder) / "stopping"
+    cluster.environment = {"PING_STOPPING": str(stopping)}
+    with three_nodes(cluster) as (first, second, _):
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        first.ctl("spawn", "one", "--kind", "ping.lingerer", "--singleton")
+        first.send(signal.SIGTERM)
+        eventually("its stop", stopping.exists)
+        status, body = daemon.UnixConnection(f"{second.folder}/admin.sock").ask("GET", "/v1/actors/one")
+        if status == 404:
+            raise Failed(f"the singleton is missing: {body}")
+
+
 def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first, cluster.start(1, "--remoting.compression=zstd") as second:

@@ -237,20 +237,33 @@ def test_an_actor_that_moves_is_never_reported_as_missing(folder):
         contains("a child that does not exist", nodes[0].ctl("get", "one/nobody", code=3), "not found")
 
 
-def test_a_watch_follows_an_actor_that_moves(folder):
+def watch_nodes(node, actor):
+    """Yields the type and the node of each change of a watch that adds or removes the actor."""
+    connection = daemon.UnixConnection(f"{node.folder}/admin.sock")
+    connection.request("GET", f"/v1/actors/{actor}?watch=true&intervalMs=100")
+    deadline = time.monotonic() + CRASH_DETECTION
+    for change in map(json.loads, connection.getresponse()):
+        if change["type"] in ("added", "removed"):
+            yield change["type"], change["object"]["node"]
+        elif time.monotonic() > deadline:
+            break
+    raise daemon.Failed("the watch reports no further node")
+
+
+def test_a_watch_follows_an_actor_that_moves_or_is_relocated(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as (first, second, third):
         settle(first, second, third)
         second.ctl("spawn", "one", "--kind", "demo.counter")
-        connection = daemon.UnixConnection(f"{first.folder}/admin.sock")
-        connection.request("GET", "/v1/actors/one?watch=true&intervalMs=100")
-        changes = (json.loads(line) for line in connection.getresponse() if line.strip())
-        places = ((change["type"], change["object"]["node"]) for change in changes if change["type"] != "changed")
+        places = watch_nodes(first, "one")
         equal("first node", next(places), ("added", ids[1]))
         for source, target in ((1, 2), (2, 0), (0, 1)):
             first.ctl("actor", "move", "one", "--to", ids[target], "-y")
             equal("next node", next(places), ("added", ids[target]))
             equal("former node", next(places), ("removed", ids[source]))
+        second.process.kill()
+        # The map may lack the record for a while, which removes the actor first.
+        contains("node after a crash", (ids[0], ids[2]), next(node for change, node in places if change == "added"))
 
 
 def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder):

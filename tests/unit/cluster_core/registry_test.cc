@@ -689,6 +689,10 @@ TEST_CASE("an actor that is stopping for an offer is no longer resolved to its n
   a.registry->prepare_offer("stays");
   CHECK(a.resolve("moves") == "relocation_in_progress");
   CHECK(a.resolve("stays") == "10.0.0.1:1");
+  a.registry->offer("moves", [](const auto&) {});
+  a.registry->offer("stays", [](const auto&) {});
+  CHECK(a.resolve("moves") == "relocation_in_progress");
+  CHECK(a.resolve("stays") == "actor_not_found");
 }
 
 TEST_CASE("an offer whose response was lost is repeated") {

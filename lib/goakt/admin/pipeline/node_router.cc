@@ -7,6 +7,7 @@
 #include "goakt/admin/routes/member_routes.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/peer_routes.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
@@ -26,7 +27,7 @@ namespace goakt::admin {
 namespace {
 
 // How often one request follows an actor to another node.
-constexpr int kMaxFollowedMoves = 4;
+constexpr int kMaxFollowedMoves = 3;
 // Longer than the other node waits for an actor that is starting.
 constexpr std::chrono::seconds kLookupTimeout{5};
 
@@ -120,7 +121,9 @@ tl::expected<std::string, ProblemDetails> find_current_node(const Request& reque
   if (request.target_node.empty()) {
     const auto other = node.find_other_node(request.actor);
     if (!other) return problem(other.error());
-    return other->value_or("");
+    if (*other) return **other;
+    if (!node.find(request.actor)) return problem(errors::actor_not_found(request.actor));
+    return std::string();
   }
   node::Remoting& remoting = *node.remoting();
   const HostPort asked = parse_host_port(request.target_node).value_or(HostPort());
@@ -163,7 +166,8 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
   if (name.empty() && !address && !is_leaving(node_)) {
     auto elsewhere = route_to_datacenter(request, node_);
     if (!elsewhere) return problem(std::move(elsewhere).error());
-    address = *std::move(elsewhere);
+    // The actors of this cluster are routed by their names.
+    if (*elsewhere && !find_goaktd(node_, **elsewhere)) address = *std::move(elsewhere);
   }
   if (const std::string actor = named_actor(request);
       !actor.empty() && name.empty() && !address && request.role != Role::none) {
@@ -197,16 +201,19 @@ Response NodeRouter::dispatch(Request& request) const {
   if (request.actor.empty() || !request.is_safe()) return response;
   for (int moves = 0; moves < kMaxFollowedMoves && reports_missing_actor(response); ++moves) {
     auto current = find_current_node(request, node_);
-    if (!current)
-      return current.error().code() == Problem::actor_not_found
-                 ? response
-                 : current.error().to_response(request);
-    const std::string former = std::exchange(request.target_node, *std::move(current));
-    // The same node is asked once more, because the actor may have been starting there.
+    if (!current && current.error().code() == Problem::actor_not_found) break;
+    if (!current) return current.error().to_response(request);
+    // It may be the same node, if the actor was starting there.
+    request.target_node = *std::move(current);
     response = routes_for(request).dispatch(request);
-    if (request.target_node == former) break;
   }
   return response;
+}
+
+void NodeRouter::route_again(Request& request) const {
+  if (request.actor.empty()) return;
+  if (const auto other = node_.find_other_node(request.actor))
+    request.target_node = other->value_or("");
 }
 
 const Router& NodeRouter::routes_for(const Request& request) const {

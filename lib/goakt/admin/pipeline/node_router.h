@@ -38,6 +38,10 @@ class NodeRouter {
   // actor, and `target_node` changes.
   Response dispatch(Request& request) const;
 
+  // Updates the `target_node` of a request that is repeated, because the node of its actor may have
+  // ended. Keeps it if the name cannot be resolved now.
+  void route_again(Request& request) const;
+
  private:
   const Router& routes_for(const Request& request) const;
 

@@ -39,6 +39,7 @@ class WatchStream final : public ObjectStream {
       return true;
     }
     next_ = now + interval_;
+    router_.route_again(request_);
     const Response response = router_.dispatch(request_);
     std::map<std::string, WatchedObject> seen;
     if (response.status == 200) {

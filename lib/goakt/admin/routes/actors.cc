@@ -7,6 +7,7 @@
 #include "goakt/admin/api/rates.h"
 #include "goakt/admin/api/spawn_body.h"
 #include "goakt/admin/api/spawn_plan.h"
+#include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 
@@ -139,13 +140,7 @@ Prepared spawn_actor(const Request& request, node::Node& node) {
 
 // Finds an actor that operators may change: system actors are rejected.
 tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request, node::Node& node) {
-  const auto pid = node.find(request.param("name"));
-  if (!pid && !request.actor.empty()) {
-    // It may have left this node since the request was routed.
-    const auto other = node.find_other_node(request.actor);
-    if (!other) return problem(other.error());
-    if (*other) return problem(Error(ErrorCode::relocation_in_progress));
-  }
+  const auto pid = find_named_actor(request, node);
   if (!pid) return problem(pid.error());
   if (pid->is_system())
     return problem(Problem::system_actor, std::string(pid->name()) + " belongs to the runtime");

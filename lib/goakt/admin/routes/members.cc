@@ -128,6 +128,14 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text, nod
                      .with_hint("use an endpoint of that node: goaktctl --endpoint"));
 }
 
+Result<Pid> find_named_actor(const Request& request, node::Node& node) {
+  auto here = node.find(request.param("name"));
+  if (here || request.actor.empty()) return here;
+  GOAKT_TRY(const auto other, node.find_other_node(request.actor));
+  if (other) return fail(ErrorCode::relocation_in_progress);
+  return node.find(request.param("name"));
+}
+
 tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name, node::Node& node,
                                                    std::string remedy) {
   auto here = node.find(name);

@@ -37,6 +37,10 @@ std::optional<cluster::MemberInfo> find_member(node::Node& node, std::string_vie
 // node_not_found, and peer_unsupported for another member.
 tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text, node::Node& node);
 
+// Finds the actor {name} of the request on this node. Errors: those of Node::find and
+// Node::find_other_node; relocation_in_progress if it has left since the request was routed.
+Result<Pid> find_named_actor(const Request& request, node::Node& node);
+
 // Finds an actor for a request that only the actor's own node can handle. Errors: those of
 // Node::find. If another member runs the actor, the problem says which one, and its hint is
 // `remedy` followed by the id of that member.

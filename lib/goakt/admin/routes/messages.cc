@@ -4,6 +4,7 @@
 #include "goakt/admin/api/message_body.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/tell_and_ask.h"
+#include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/address.h"
 #include "goakt/base/text.h"
@@ -144,7 +145,7 @@ Result<Pid> find_receiver(const Request& request, node::Node& node) {
   auto here = node.find(name);
   if (here) return here;
   const Pid moved = RemoteAccess(node.system()).find_moved(name);
-  if (!moved || !node.find_on_any_node(name)) return here;
+  if (!moved || !node.find_on_any_node(name)) return find_named_actor(request, node);
   return moved;
 }
 

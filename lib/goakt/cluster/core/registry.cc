@@ -393,8 +393,9 @@ void Registry::hand_over(const std::string& name) {
 void Registry::prepare_offer(const std::string& name) {
   MutexLock lock(mutex_);
   const auto found = names_.find(name);
-  if (found != names_.end() && found->second.phase != Phase::claiming)
-    found->second.is_leaving = ActorRecord::decode(found->second.value)->relocatable;
+  if (found == names_.end()) return;
+  found->second.is_leaving = true;
+  forget_resolved(name);
 }
 
 void Registry::offer(const std::string& name, Callback<std::optional<std::string>> done) {
@@ -403,7 +404,7 @@ void Registry::offer(const std::string& name, Callback<std::optional<std::string
   {
     MutexLock lock(mutex_);
     const auto found = names_.find(name);
-    if (found != names_.end() && found->second.is_leaving) {
+    if (found != names_.end() && ActorRecord::decode(found->second.value)->relocatable) {
       offered = ownerless(found->second.value);
       found->second.is_offered = true;
       has_handed_over_ = true;
@@ -450,6 +451,7 @@ void Registry::on_removed(const std::string& name, Result<StoreWrite> written) {
 
 void Registry::erase(const std::string& name) {
   auto item = names_.extract(name);
+  if (item.mapped().is_leaving) forget_resolved(name);
   for (auto& done : item.mapped().waiting) calls_.complete<void>(std::move(done), {});
 }
 

@@ -134,8 +134,8 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   // remains, and any node can start it as soon as `done` has got the record. If the actor is not
   // relocatable, its name is released, and `done` gets nothing. Error: that of the store.
   void offer(const std::string& name, Callback<std::optional<std::string>> done);
-  // Announces offer() for an actor that is about to stop. From now on, resolve() does not return
-  // this node for it, if it is relocatable.
+  // Announces offer() for an actor that is about to stop. From now on, resolve() asks the store,
+  // and does not return this node for an actor that is relocatable.
   void prepare_offer(const std::string& name);
 
   // Returns true if RegistryOptions::members has that node.
@@ -189,7 +189,7 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
     bool is_released = false;
     // The record remains when the name has been released.
     bool is_offered = false;
-    // The actor is stopping or has stopped, so that another node can run it.
+    // prepare_offer() was called.
     bool is_leaving = false;
     // The claim replaces the record of an actor that waits for its relocation.
     bool is_relocated = false;
@@ -351,6 +351,7 @@ class GOAKT_API Registry : public std::enable_shared_from_this<Registry> {
   void on_missing(const std::string& name) GOAKT_REQUIRES(mutex_);
   void finish_lookup(const std::string& name, Result<NameCache::Entry> found)
       GOAKT_REQUIRES(mutex_);
+  void forget_resolved(const std::string& name) GOAKT_REQUIRES(mutex_);
   // All resolved names may be outdated.
   void forget_resolved() GOAKT_REQUIRES(mutex_);
   void on_change(const StoreChange& change);

@@ -75,8 +75,11 @@ void Registry::on_found(const std::string& name, Result<std::optional<StoreEntry
   const NodeSession owner = record->owner;
   if (owner == session_) {
     const auto own = names_.find(name);
-    if (own == names_.end()) return on_missing(name);  // left of a claim whose outcome was unknown
-    if (own->second.is_leaving) return finish_lookup(name, fail(ErrorCode::relocation_in_progress));
+    // The record is left of a claim whose outcome was unknown, or has been replaced since.
+    if (own == names_.end())
+      return lookups_.at(name).is_outdated ? look_up(name) : on_missing(name);
+    if (own->second.is_leaving && record->relocatable)
+      return finish_lookup(name, fail(ErrorCode::relocation_in_progress));
   }
   NameCache::Entry found{.address = std::move(record->address),
                          .owner = owner.to_string(),
@@ -147,6 +150,12 @@ void Registry::forget_node(std::string_view host_port) {
   cache_.erase_if([&](const auto& entry) { return entry.address.host_port() == host_port; });
   const std::string prefix = std::string(host_port) + "/";
   std::erase_if(live_, [&](const auto& session) { return session.first.starts_with(prefix); });
+}
+
+void Registry::forget_resolved(const std::string& name) {
+  cache_.erase(name);
+  if (const auto lookup = lookups_.find(name); lookup != lookups_.end())
+    lookup->second.is_outdated = true;
 }
 
 void Registry::forget_resolved() {

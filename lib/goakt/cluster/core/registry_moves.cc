@@ -77,9 +77,7 @@ void Registry::end_move(const std::string& name) {
 
 void Registry::forget_name(const std::string& name) {
   MutexLock lock(mutex_);
-  cache_.erase(name);
-  if (const auto lookup = lookups_.find(name); lookup != lookups_.end())
-    lookup->second.is_outdated = true;
+  forget_resolved(name);
 }
 
 }  // namespace goakt::cluster

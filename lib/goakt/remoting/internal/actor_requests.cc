@@ -146,15 +146,16 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
                                             Error(ErrorCode::datacenter_record_not_found)));
     const auto found = named_actor(node, query, request, kContext);
     if (query.flush()) return flush(node, found, time_left(node, request), std::move(responder));
-    if (found && *found != node.runtime.find_moved(query.name()))
+    const auto& directory = node.runtime.options().directory;
+    const bool has_cluster_name = directory && names::check_user_actor(query.name());
+    // The directory knows whether an actor stops in order to run on another node.
+    if (found && *found != node.runtime.find_moved(query.name()) &&
+        !(has_cluster_name && found->is_stopping()))
       return send_result(responder, location_of(*found));
     const wire::RemoteError missing =
         found ? wire::to_remote(RemoteCode::not_found, errors::address_not_found(found->path()))
               : found.error();
-    const auto& directory = node.runtime.options().directory;
-    if (!directory || missing.code != RemoteCode::not_found ||
-        !names::check_user_actor(query.name()))
-      return responder.fail(missing);
+    if (!has_cluster_name || missing.code != RemoteCode::not_found) return responder.fail(missing);
     directory->resolve(query.name(), [not_found = missing,
                                       shared = std::make_shared<Responder>(std::move(responder))](
                                          const Result<Pid>& resolved) {
