@@ -234,7 +234,7 @@ def test_an_actor_that_moves_is_never_reported_as_missing(folder):
         responses = [response for reader in readers for response in reader.result()]
         contains("statuses", {status for status, _ in responses}, 200)
         equal("missing", [body for status, body in responses if status == 404][:3], [])
-        contains("a child that does not exist", nodes[0].ctl("get", "one/nobody", code=3), "not found")
+        contains("error for a missing child", nodes[0].ctl("get", "one/missing", code=3), "not found")
 
 
 def watch_nodes(node, actor):

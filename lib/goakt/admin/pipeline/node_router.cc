@@ -13,11 +13,8 @@
 #include "goakt/net/endpoint.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
-#include "goakt/remoting/peer.h"
 
 #include <algorithm>
-#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
@@ -28,8 +25,6 @@ namespace {
 
 // How often one request follows an actor to another node.
 constexpr int kMaxFollowedMoves = 3;
-// Longer than the other node waits for an actor that is starting.
-constexpr std::chrono::seconds kLookupTimeout{5};
 
 // The node that the request names in its query, or in its path if that node must handle it. Empty
 // if it names none. GET /v1/nodes/{node} is handled here, because it also describes members that do
@@ -125,14 +120,10 @@ tl::expected<std::string, ProblemDetails> find_current_node(const Request& reque
     if (!node.find(request.actor)) return problem(errors::actor_not_found(request.actor));
     return std::string();
   }
-  node::Remoting& remoting = *node.remoting();
-  const HostPort asked = parse_host_port(request.target_node).value_or(HostPort());
-  const auto found = remoting::Peer(remoting.client(), asked.host, asked.port,
-                                    time_for_peer(request, kLookupTimeout))
-                         .find(request.actor);
+  const auto found = peer_of(request, node).find(request.actor);
   if (!found && found.error().is(ErrorCode::address_not_found)) return problem(found.error());
   if (!found) return problem(no_response(request.target_node, found.error()));
-  const bool is_here = found->host_port() == join_host_port(remoting.host(), remoting.port());
+  const bool is_here = found->host_port() == own_remoting_address(node);
   return std::string(is_here ? "" : found->host_port());
 }
 

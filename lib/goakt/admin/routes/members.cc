@@ -18,13 +18,6 @@ namespace {
 
 using gossip::State;
 
-// A member can also be identified by its remoting address.
-std::string own_remoting_address(node::Node& node) {
-  const auto* remoting = node.remoting();
-  if (remoting == nullptr) return {};
-  return join_host_port(remoting->host(), remoting->port());
-}
-
 void add_status(Json& json, const cluster::MemberStatus& status) {
   if (!status.app_version.empty()) json.set("appVersion", status.app_version);
   if (status.state == cluster::NodeState::active) return;
@@ -90,6 +83,12 @@ Json member_json(const cluster::MemberInfo& view, node::Node& node) {
   if (node.maintenance() != nullptr)
     add_status(json, node.maintenance()->placement().states()->of(view));
   return json;
+}
+
+std::string own_remoting_address(node::Node& node) {
+  const auto* remoting = node.remoting();
+  if (remoting == nullptr) return {};
+  return join_host_port(remoting->host(), remoting->port());
 }
 
 std::optional<cluster::MemberInfo> find_member(node::Node& node, std::string_view text) {

@@ -29,6 +29,9 @@ void add_membership(Json& json, const cluster::MemberInfo& view);
 // The document Node of a member, from the data that it broadcasts.
 Json member_json(const cluster::MemberInfo& view, node::Node& node);
 
+// Returns HOST:PORT, by which a member can also be identified. Empty if remoting is disabled.
+std::string own_remoting_address(node::Node& node);
+
 // Finds a member by "leader", its id, or the beginning of its id if that is unambiguous. Members
 // that are dead or have left are found by their full id only. Returns nothing without a cluster.
 std::optional<cluster::MemberInfo> find_member(node::Node& node, std::string_view text);

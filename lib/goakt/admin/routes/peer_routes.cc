@@ -29,18 +29,11 @@ using remoting::Peer;
 
 namespace {
 
-constexpr std::chrono::seconds kCallTimeout{5};
 // For commands that wait for an actor to start or stop.
 constexpr std::chrono::seconds kCommandTimeout{60};
 // Each actor in a tree needs several calls.
 constexpr std::int64_t kMaxTreeNodes = 2'000;
 constexpr std::int64_t kLargestPeerPage = 1'000;
-
-Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout) {
-  auto address = parse_host_port(request.target_node).value_or(HostPort());
-  return {node.remoting()->client(), std::move(address.host), address.port,
-          time_for_peer(request, timeout)};
-}
 
 // The actor's name as the other node takes it, which requires exact names: without the leading
 // slash that this node takes for the same purpose.
@@ -333,6 +326,12 @@ tl::expected<Handle, ProblemDetails> handle_of(const Request& request, node::Nod
 }
 
 }  // namespace
+
+Peer peer_of(const Request& request, node::Node& node, Duration timeout) {
+  auto address = parse_host_port(request.target_node).value_or(HostPort());
+  return {node.remoting()->client(), std::move(address.host), address.port,
+          time_for_peer(request, timeout)};
+}
 
 void add_peer_routes(Router& router, const Router& here, node::Node& node,
                      AdminMetrics& admin_metrics) {

@@ -1,6 +1,9 @@
 #pragma once
 
 #include "goakt/admin/router.h"
+#include "goakt/remoting/peer.h"
+
+#include <chrono>
 
 namespace goakt::node {
 class Node;
@@ -9,6 +12,12 @@ class Node;
 namespace goakt::admin {
 
 class AdminMetrics;
+
+// Longer than the other node waits in a lookup for an actor that is starting.
+inline constexpr std::chrono::seconds kCallTimeout{5};
+
+// Returns the request's `target_node`, which must be set, for calls with that timeout.
+remoting::Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout);
 
 // Adds the routes of `here` for requests about another node. Those about actors use only remoting
 // calls that every GoAkt node supports. The others are forwarded if that node is a goaktd of this
