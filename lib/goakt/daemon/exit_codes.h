@@ -31,7 +31,7 @@ struct ExitMeaning {
   const char* meaning;
 };
 
-// Describes each exit code, for the man page and docs/operations-checklist.md.
+// Describes each exit code, for the man page.
 std::span<const ExitMeaning> exit_meanings();
 
 }  // namespace goakt::daemon
