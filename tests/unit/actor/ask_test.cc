@@ -104,7 +104,7 @@ std::string text(const Result<R>& result) {
 
 }  // namespace
 
-TEST_CASE("a tell to a dead actor is an error, and no dead letter if the caller gets it [93]") {
+TEST_CASE("a tell to a dead actor is an error, and no dead letter if the caller gets it") {
   Temple t;
   REQUIRE(t.oracle.stop_blocking());
   t.system.dead_letters();
@@ -115,7 +115,7 @@ TEST_CASE("a tell to a dead actor is an error, and no dead letter if the caller 
   CHECK(t.system.dead_letters().empty());
 }
 
-TEST_CASE("what a handler tells an actor that is gone becomes a dead letter [93]") {
+TEST_CASE("what a handler tells an actor that is gone becomes a dead letter") {
   Temple t;
   REQUIRE(t.oracle.stop_blocking());
   t.system.dead_letters();
@@ -148,13 +148,13 @@ TEST_CASE("what a handler tells an actor that is gone becomes a dead letter [93]
             "GoAktNoSender -> oracle: actor is not alive"});
 }
 
-TEST_CASE("an empty message is refused [93]") {
+TEST_CASE("an empty message is refused") {
   Temple t;
   CHECK(t.oracle.tell(Message()).error().code() == ErrorCode::invalid_message);
   CHECK(t.oracle.ask(Message(), 1s).error().code() == ErrorCode::invalid_message);
 }
 
-TEST_CASE("an ask gets the reply, with the type that the target lists [94]") {
+TEST_CASE("an ask gets the reply, with the type that the target lists") {
   Temple t;
   auto reply = t.oracle.ask(Question{21}, 1s);
   static_assert(std::same_as<decltype(reply), Result<Answer>>);
@@ -165,7 +165,7 @@ TEST_CASE("an ask gets the reply, with the type that the target lists [94]") {
   CHECK(wrong.error().code() == ErrorCode::invalid_response);
 }
 
-TEST_CASE("an ask without a reply in time fails with a dead letter [95]") {
+TEST_CASE("an ask without a reply in time fails with a dead letter") {
   Temple t;
   t.system.dead_letters();
   auto reply = t.oracle.ask(Late{}, 10ms);
@@ -178,7 +178,7 @@ TEST_CASE("an ask without a reply in time fails with a dead letter [95]") {
                                  "handle the message"});
 }
 
-TEST_CASE("an ask fails as soon as its message has been handled without a reply [95]") {
+TEST_CASE("an ask fails as soon as its message has been handled without a reply") {
   const std::string no_reply = "the actor handled the message without a reply";
   SUBCASE("by a handler or a coroutine that returns nothing") {
     Temple t;
@@ -209,7 +209,7 @@ TEST_CASE("an ask fails as soon as its message has been handled without a reply 
   }
 }
 
-TEST_CASE("open asks do not hold up the stop of the system [95]") {
+TEST_CASE("open asks do not hold up the stop of the system") {
   Journal journal;
   auto system = threaded_system();
   auto oracle = system->spawn<Oracle>("oracle", {}, std::ref(journal));
@@ -243,7 +243,7 @@ class Asker final : public Actor {
 
 }  // namespace
 
-TEST_CASE("an actor's ask times out with a dead letter from that actor [95]") {
+TEST_CASE("an actor's ask times out with a dead letter from that actor") {
   Temple t;
   auto asker = t.system->spawn<Asker>("asker", {}, t.oracle, std::ref(t.journal));
   CHECK(asker->tell(Ask{}));
@@ -258,7 +258,7 @@ TEST_CASE("an actor's ask times out with a dead letter from that actor [95]") {
             "asker -> oracle: request timed out; the actor may still handle the message"});
 }
 
-TEST_CASE("an ask that its caller cancels fails with the joined text [96]") {
+TEST_CASE("an ask that its caller cancels fails with the joined text") {
   Journal journal;
   auto system = threaded_system();
   auto oracle = system->spawn<Oracle>("oracle", {}, std::ref(journal));
@@ -277,13 +277,13 @@ TEST_CASE("an ask that its caller cancels fails with the joined text [96]") {
   CHECK(text(again) == "context canceled\nrequest timed out");
 }
 
-TEST_CASE("an ask with no time is refused [97]") {
+TEST_CASE("an ask with no time is refused") {
   Temple t;
   CHECK(text(t.oracle.ask(Question{1}, 0s)) == "invalid timeout");
   CHECK(t.oracle.ask(Question{1}, -1s).error().code() == ErrorCode::invalid_timeout);
 }
 
-TEST_CASE("the first reply wins [98]") {
+TEST_CASE("the first reply wins") {
   Temple t;
   auto reply = t.oracle.ask<Answer>(Twice{}, 1s);
   REQUIRE(reply);
@@ -291,7 +291,7 @@ TEST_CASE("the first reply wins [98]") {
   CHECK(t.system->internals().late_replies.load() == 0);
 }
 
-TEST_CASE("a late reply is dropped, counted and reported [99]") {
+TEST_CASE("a late reply is dropped, counted and reported") {
   Temple t;
   CHECK(text(t.oracle.ask(Late{}, 1s)) == "request timed out");
   t.system.seen<ActorWarning>();
@@ -305,7 +305,7 @@ TEST_CASE("a late reply is dropped, counted and reported [99]") {
   CHECK(next->value == 4);
 }
 
-TEST_CASE("a batch is told in order and stops at the first error [100]") {
+TEST_CASE("a batch is told in order and stops at the first error") {
   Temple t;
   std::vector<Message> batch;
   for (int i = 1; i <= 3; ++i) batch.push_back(Message::of(Note{i}));
@@ -327,7 +327,7 @@ TEST_CASE("a batch is told in order and stops at the first error [100]") {
   CHECK(handled == 2);
 }
 
-TEST_CASE("a batch of asks gives the replies in order, or the first error [100]") {
+TEST_CASE("a batch of asks gives the replies in order, or the first error") {
   Temple t;
   std::vector<Message> questions;
   for (int i = 1; i <= 3; ++i) questions.push_back(Message::of(Question{i}));
@@ -370,7 +370,7 @@ class BatchAsker final : public Actor {
 
 }  // namespace
 
-TEST_CASE("an actor asks a batch without blocking its thread [100]") {
+TEST_CASE("an actor asks a batch without blocking its thread") {
   Temple t;
   auto asker = t.system->spawn<BatchAsker>("asker", {}, Pid(t.oracle));
   auto sum = asker->ask(Ask{}, 1s);
@@ -378,7 +378,7 @@ TEST_CASE("an actor asks a batch without blocking its thread [100]") {
   CHECK(sum->value == 20);
 }
 
-TEST_CASE("tell and ask work by name [101]") {
+TEST_CASE("tell and ask work by name") {
   Temple t;
   CHECK(t.system->tell("oracle", Note{1}));
   auto reply = t.system->ask<Answer>("oracle", Question{4}, 1s);
@@ -399,7 +399,7 @@ TEST_CASE("tell and ask work by name [101]") {
         std::vector<std::string>{"sender -> nobody: (actor=nobody) actor not found"});
 }
 
-TEST_CASE("actor_of finds running and suspended user actors only [102]") {
+TEST_CASE("actor_of finds running and suspended user actors only") {
   Temple t;
   CHECK(*t.system->actor_of("oracle") == t.oracle);
   CHECK(t.system->actor_exists("oracle"));
@@ -419,7 +419,7 @@ TEST_CASE("actor_of finds running and suspended user actors only [102]") {
   CHECK(!t.system->actor_of("oracle"));
 }
 
-TEST_CASE("a forwarded message keeps its sender [103]") {
+TEST_CASE("a forwarded message keeps its sender") {
   Temple t;
   const Pid middle = t.actor("middle", [&](ReceiveContext& ctx) { ctx.forward(t.oracle); });
   const Pid first = t.actor("first", [&](ReceiveContext& ctx) { ctx.tell(middle, Note{5}); });
@@ -430,7 +430,7 @@ TEST_CASE("a forwarded message keeps its sender [103]") {
   CHECK((seen == "5<-first 6<-nobody" || seen == "6<-nobody 5<-first"));
 }
 
-TEST_CASE("the reply to a forwarded ask goes to the actor that asked [104]") {
+TEST_CASE("the reply to a forwarded ask goes to the actor that asked") {
   Temple t;
   const Pid middle = t.actor("middle", [&](ReceiveContext& ctx) { ctx.forward(t.oracle); });
   auto reply = middle.ask<Answer>(Question{3}, 1s);
@@ -438,7 +438,7 @@ TEST_CASE("the reply to a forwarded ask goes to the actor that asked [104]") {
   CHECK(reply->value == 6);
 }
 
-TEST_CASE("an ask forwarded to a dead actor fails at once [104]") {
+TEST_CASE("an ask forwarded to a dead actor fails at once") {
   Temple t;
   const Pid middle = t.actor("middle", [&](ReceiveContext& ctx) { ctx.forward(t.oracle); });
   REQUIRE(t.oracle.stop_blocking());
@@ -446,7 +446,7 @@ TEST_CASE("an ask forwarded to a dead actor fails at once [104]") {
   CHECK(middle.is_running());
 }
 
-TEST_CASE("a message is forwarded by name without a cluster [105]") {
+TEST_CASE("a message is forwarded by name without a cluster") {
   Temple t;
   const Pid middle = t.actor("middle", [&](ReceiveContext& ctx) { ctx.forward("oracle"); });
   auto reply = middle.ask<Answer>(Question{3}, 1s);
@@ -457,7 +457,7 @@ TEST_CASE("a message is forwarded by name without a cluster [105]") {
   CHECK(lost.is_running());
 }
 
-TEST_CASE("reject fails an ask at once, and the actor continues [106]") {
+TEST_CASE("reject fails an ask at once, and the actor continues") {
   Temple t;
   auto refused = t.oracle.ask(Refuse{"not today"}, 1s);
   REQUIRE(!refused);
@@ -470,7 +470,7 @@ TEST_CASE("reject fails an ask at once, and the actor continues [106]") {
   CHECK(t.system.dead_letters() == std::vector<std::string>{"GoAktNoSender -> oracle: told"});
 }
 
-TEST_CASE("an ask without a handler fails as unhandled [106]") {
+TEST_CASE("an ask without a handler fails as unhandled") {
   Temple t;
   t.system.dead_letters();
   CHECK(text(Pid(t.oracle).ask(Ask{}, 1s)) == "unhandled message");
@@ -498,7 +498,7 @@ class Link final : public Actor {
 
 }  // namespace
 
-TEST_CASE("a cyclic ask is reported at once with its cycle [107]") {
+TEST_CASE("a cyclic ask is reported at once with its cycle") {
   Temple t;
   const Pid a = *t.system->spawn<Link>("a");
   const Pid b = *t.system->spawn<Link>("b");
@@ -512,7 +512,7 @@ TEST_CASE("a cyclic ask is reported at once with its cycle [107]") {
   CHECK(text(a.ask<Answer>(Chain{{b, c}}, 1s)) == "ok");
 }
 
-TEST_CASE("a blocking ask of an actor to itself is reported, not waited for [107]") {
+TEST_CASE("a blocking ask of an actor to itself is reported, not waited for") {
   Temple t;
   Journal& journal = t.journal;
   const Pid self = t.actor(
@@ -522,7 +522,7 @@ TEST_CASE("a blocking ask of an actor to itself is reported, not waited for [107
   CHECK(journal.read() == "ask cycle: self -> self");
 }
 
-TEST_CASE("a thread outside the pool that asks an idle actor runs it itself [108]") {
+TEST_CASE("a thread outside the pool that asks an idle actor runs it itself") {
   std::thread::id ran;
   auto system = threaded_system();
   auto pid = system->spawn_function("target", [&](ReceiveContext& ctx) {
@@ -552,7 +552,7 @@ TEST_CASE("a thread outside the pool that asks an idle actor runs it itself [108
   }
 }
 
-TEST_CASE("a thread that runs an idle actor gets its answer before others are served [108]") {
+TEST_CASE("a thread that runs an idle actor gets its answer before others are served") {
   auto system = threaded_system({.workers = 1});
   std::atomic<bool> open{false};
   std::atomic<int> handled{0};
@@ -580,7 +580,7 @@ TEST_CASE("a thread that runs an idle actor gets its answer before others are se
   CHECK(eventually([&] { return handled == 10; }));
 }
 
-TEST_CASE("a handler that outlasts the ask of the thread it runs on is reported as stalled [108]") {
+TEST_CASE("a handler that outlasts the ask of the thread it runs on is reported as stalled") {
   auto clock = std::make_shared<FakeClock>();
   auto system = threaded_system({.clock = clock});
   auto events = system->subscribe();
@@ -603,7 +603,7 @@ TEST_CASE("a handler that outlasts the ask of the thread it runs on is reported 
   }));
 }
 
-TEST_CASE("a coroutine's ask gets its answer while other actors run [109]") {
+TEST_CASE("a coroutine's ask gets its answer while other actors run") {
   Temple t;
   const Pid a = *t.system->spawn<Link>("a");
   auto reply = a.ask<Answer>(Chain{{}}, 1s);
@@ -611,7 +611,7 @@ TEST_CASE("a coroutine's ask gets its answer while other actors run [109]") {
   CHECK(reply->value == 1);
 }
 
-TEST_CASE("user messages wait, in order, while a coroutine handler waits [109]") {
+TEST_CASE("user messages wait, in order, while a coroutine handler waits") {
   Temple t;
   auto asker = t.system->spawn<Asker>("asker", {}, t.oracle, std::ref(t.journal));
   CHECK(asker->tell(Ask{}));
@@ -623,7 +623,7 @@ TEST_CASE("user messages wait, in order, while a coroutine handler waits [109]")
   CHECK(t.journal.read() == "request timed out 1 2");
 }
 
-TEST_CASE("a coroutine that waits is cancelled when its actor stops [109]") {
+TEST_CASE("a coroutine that waits is cancelled when its actor stops") {
   Temple t;
   auto asker = t.system->spawn<Asker>("asker", {}, t.oracle, std::ref(t.journal));
   CHECK(asker->tell(Ask{}));
@@ -634,7 +634,7 @@ TEST_CASE("a coroutine that waits is cancelled when its actor stops [109]") {
   CHECK(!asker->is_running());
 }
 
-TEST_CASE("a typed handle takes messages built in place and fill functions [94]") {
+TEST_CASE("a typed handle takes messages built in place and fill functions") {
   Temple t;
   CHECK(t.oracle.tell(Note{1}));
   CHECK(t.oracle.tell(PoisonPill{}));
@@ -645,7 +645,7 @@ TEST_CASE("a typed handle takes messages built in place and fill functions [94]"
   CHECK(u.system.dead_letters() == std::vector<std::string>{"GoAktNoSender -> oracle: filled"});
 }
 
-TEST_CASE("context values reach the handler and travel with what it sends [196]") {
+TEST_CASE("context values reach the handler and travel with what it sends") {
   Temple t;
   Journal& journal = t.journal;
   const auto write = [&](ReceiveContext& ctx, std::string who) {

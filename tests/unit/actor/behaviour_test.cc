@@ -75,14 +75,14 @@ struct Terrarium {
 
 }  // namespace
 
-TEST_CASE("become replaces the behaviour for the next message [91]") {
+TEST_CASE("become replaces the behaviour for the next message") {
   Terrarium t;
   CHECK(t.after() == "red");
   CHECK(t.after(Become{'b'}) == "become blue");
   CHECK(t.after(Become{'g'}) == "become green");
 }
 
-TEST_CASE("become_stacked and unbecome_stacked push and pop behaviours [91]") {
+TEST_CASE("become_stacked and unbecome_stacked push and pop behaviours") {
   Terrarium t;
   CHECK(t.after(Push{'b'}) == "blue");
   CHECK(t.after(Push{'g'}) == "green");
@@ -90,7 +90,7 @@ TEST_CASE("become_stacked and unbecome_stacked push and pop behaviours [91]") {
   CHECK(t.after(Pop{}) == "red");
 }
 
-TEST_CASE("unbecome returns to the original behaviour and forgets the stack [91]") {
+TEST_CASE("unbecome returns to the original behaviour and forgets the stack") {
   Terrarium t;
   CHECK(t.after(Push{'b'}, Push{'g'}) == "green");
   CHECK(t.after(Back{}) == "red");
@@ -98,14 +98,14 @@ TEST_CASE("unbecome returns to the original behaviour and forgets the stack [91]
   CHECK(t.pid.is_suspended());
 }
 
-TEST_CASE("become forgets what was stacked [91]") {
+TEST_CASE("become forgets what was stacked") {
   Terrarium t;
   CHECK(t.after(Push{'b'}, Become{'g'}) == "become green");
   CHECK(t.after(Pop{}) == "");
   CHECK(t.pid.is_suspended());
 }
 
-TEST_CASE("the last behaviour cannot be popped: an error, no silent drop [92]") {
+TEST_CASE("the last behaviour cannot be popped: an error, no silent drop") {
   Terrarium t;
   CHECK(t.pid.tell(Pop{}));
   CHECK(t.pid.tell(Say{}));
@@ -119,7 +119,7 @@ TEST_CASE("the last behaviour cannot be popped: an error, no silent drop [92]") 
   CHECK(t.journal.read() == "red");
 }
 
-TEST_CASE("a message that the current behaviour does not list is unhandled [92]") {
+TEST_CASE("a message that the current behaviour does not list is unhandled") {
   Terrarium t;
 
   struct Strange {};
@@ -132,7 +132,7 @@ TEST_CASE("a message that the current behaviour does not list is unhandled [92]"
   CHECK(t.after() == "red");
 }
 
-TEST_CASE("a restart returns to the original behaviour [91]") {
+TEST_CASE("a restart returns to the original behaviour") {
   Terrarium t;
   CHECK(t.after(Push{'b'}) == "blue");
   REQUIRE(t.pid.restart_blocking());

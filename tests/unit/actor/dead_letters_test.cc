@@ -59,7 +59,7 @@ std::string path(std::string_view name) {
 
 }  // namespace
 
-TEST_CASE("dead letters are counted, all of them and per receiver [181]") {
+TEST_CASE("dead letters are counted, all of them and per receiver") {
   SeededSystem system;
   const auto a = spawn(system, "a");
   const auto b = spawn(system, "b");
@@ -74,7 +74,7 @@ TEST_CASE("dead letters are counted, all of them and per receiver [181]") {
   CHECK(system->metric()->dead_letters == 4);
 }
 
-TEST_CASE("dead letters are counted by a few causes, whatever a handler says [181]") {
+TEST_CASE("dead letters are counted by a few causes, whatever a handler says") {
   internal::DeadLetters letters(1);
   const auto body = std::make_shared<const Message>(Message::make<Unknown>(1));
   for (const std::string reason :
@@ -87,7 +87,7 @@ TEST_CASE("dead letters are counted by a few causes, whatever a handler says [18
   CHECK(text == "dead 2 unhandled 1 mailbox-full 1 timeout 1 refused 2 ");
 }
 
-TEST_CASE("dead letters are counted beyond those kept, for a bounded number of receivers [181]") {
+TEST_CASE("dead letters are counted beyond those kept, for a bounded number of receivers") {
   internal::DeadLetters letters(10);
   const auto body = std::make_shared<const Message>(Message::make<Unknown>(1));
   for (std::size_t i = 0; i < internal::DeadLetters::kMaxReceivers + 100; ++i)
@@ -100,8 +100,7 @@ TEST_CASE("dead letters are counted beyond those kept, for a bounded number of r
   CHECK(letters.kept().back().receiver == "r0");
 }
 
-TEST_CASE(
-    "kept letters are found by receiver, sender, type and reason, the newest first to stay [182]") {
+TEST_CASE("kept letters are found by receiver, sender, type and reason, the newest first to stay") {
   SeededSystem system;
   const auto a = spawn(system, "a");
   const auto b = spawn(system, "b");
@@ -134,7 +133,7 @@ TEST_CASE(
   CHECK(newest[1].message->as<Known>()->value == 4);
 }
 
-TEST_CASE("a large message is kept without its body [182]") {
+TEST_CASE("a large message is kept without its body") {
   SeededSystem system;
   const auto a = spawn(system, "a");
   REQUIRE(a.tell(Huge{}));
@@ -145,7 +144,7 @@ TEST_CASE("a large message is kept without its body [182]") {
   CHECK(letters[0].message->is<NoMessage>());
 }
 
-TEST_CASE("the number of kept dead letters is limited [182]") {
+TEST_CASE("the number of kept dead letters is limited") {
   SeededSystem system({.dead_letters_kept = 3});
   const auto a = spawn(system, "a");
   for (int i = 0; i < 10; ++i) REQUIRE(a.tell(Unknown{i}));
@@ -160,7 +159,7 @@ TEST_CASE("the number of kept dead letters is limited [182]") {
   CHECK(none->dead_letters_count() == 1);
 }
 
-TEST_CASE("letters can be sent again to an actor that has come back [182]") {
+TEST_CASE("letters can be sent again to an actor that has come back") {
   Journal journal;
   SeededSystem system;
   auto a = spawn(system, "a", &journal);
@@ -179,7 +178,7 @@ TEST_CASE("letters can be sent again to an actor that has come back [182]") {
   CHECK(system->dead_letters_count() == 3);
 }
 
-TEST_CASE("letters return to their own receiver if a later actor has the same short name [182]") {
+TEST_CASE("letters return to their own receiver if a later actor has the same short name") {
   Journal journal;
   Journal journal_of_child;
   SeededSystem system;
@@ -198,7 +197,7 @@ TEST_CASE("letters return to their own receiver if a later actor has the same sh
   CHECK(journal_of_child.read() == "");
 }
 
-TEST_CASE("PostStart, Terminated and the runtime's own messages make no letter [183]") {
+TEST_CASE("PostStart, Terminated and the runtime's own messages make no letter") {
   SeededSystem system;
   auto watcher = system->spawn<Watcher>("watcher", {.long_lived = true});
   auto function = system->spawn_function("function", [](ReceiveContext& ctx) -> Status {

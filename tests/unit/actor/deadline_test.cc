@@ -79,14 +79,14 @@ struct Scene {
 
 }  // namespace
 
-TEST_CASE("a tell has no deadline [196]") {
+TEST_CASE("a tell has no deadline") {
   Scene s;
   REQUIRE(s.target.tell(Look{}));
   s.system.run();
   CHECK(s.left == Left{std::nullopt});
 }
 
-TEST_CASE("a handler sees the deadline of an ask from outside the system [196]") {
+TEST_CASE("a handler sees the deadline of an ask from outside the system") {
   Scene s;
   CHECK(!s.target.ask(Look{}, 3s));
   CHECK(!s.target.ask(Look{}, Duration::max()));  // no overflow
@@ -99,7 +99,7 @@ TEST_CASE("a handler sees the deadline of an ask from outside the system [196]")
   CHECK(s.left[2].has_value());  // by the real clock, as the timeout itself
 }
 
-TEST_CASE("a coroutine's deadline comes nearer, and has passed after its timeout [196]") {
+TEST_CASE("a coroutine's deadline comes nearer, and has passed after its timeout") {
   Scene s;
   auto asker = s.system->spawn<Asker>("asker", {}, s.target);
   REQUIRE(asker->tell(Ask{s.target}));
@@ -109,7 +109,7 @@ TEST_CASE("a coroutine's deadline comes nearer, and has passed after its timeout
   CHECK(s.left == Left{2s, 1500ms, 0s});
 }
 
-TEST_CASE("a request has the deadline of its timeout, and none without one [196]") {
+TEST_CASE("a request has the deadline of its timeout, and none without one") {
   Scene s;
   auto asker = s.system->spawn<Asker>(
       "asker", {.reentrancy = Reentrancy{ReentrancyMode::allow_all}}, s.target);
@@ -118,7 +118,7 @@ TEST_CASE("a request has the deadline of its timeout, and none without one [196]
   CHECK(s.left == Left{7s, std::nullopt});
 }
 
-TEST_CASE("a thread that runs the target of its ask waits no longer than others [196]") {
+TEST_CASE("a thread that runs the target of its ask waits no longer than others") {
   // The message is forwarded within the inline turn: its second handler sees the same deadline.
   TimePoint first;
   TimePoint second;

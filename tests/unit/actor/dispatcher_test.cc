@@ -77,7 +77,7 @@ struct Gate {
 
 }  // namespace
 
-TEST_CASE("one actor never runs on two workers, and each sender's order is kept [63, 64, 72]") {
+TEST_CASE("one actor never runs on two workers, and each sender's order is kept") {
   std::atomic<int> errors{0};
   auto system = threaded_system({.workers = 3});
   auto strict = system->spawn<Strict>("strict", {}, &errors);
@@ -101,7 +101,7 @@ TEST_CASE("one actor never runs on two workers, and each sender's order is kept 
   CHECK(errors == 0);
 }
 
-TEST_CASE("a turn ends after its quantum of messages [65]") {
+TEST_CASE("a turn ends after its quantum of messages") {
   Stage stage({.throughput_budget = 4});
   const Pid pid = stage.spawn("a");
   stage.journal.read();
@@ -114,7 +114,7 @@ TEST_CASE("a turn ends after its quantum of messages [65]") {
   CHECK(stage.journal.read() == "n n");
 }
 
-TEST_CASE("control messages come before user messages, also in the middle of a turn [66]") {
+TEST_CASE("control messages come before user messages, also in the middle of a turn") {
   Stage stage;
   const Pid target = stage.spawn("target");
   const Pid watcher = stage.spawn("watcher");
@@ -129,7 +129,7 @@ TEST_CASE("control messages come before user messages, also in the middle of a t
   CHECK(stage.after(watcher, Note{"two"}) == "one post:watcher");
 }
 
-TEST_CASE("as many busy actors as workers do not starve the others [67]") {
+TEST_CASE("as many busy actors as workers do not starve the others") {
   std::atomic<bool> stop{false};
   auto system = threaded_system({.workers = 2});
   for (const char* name : {"busy-1", "busy-2"}) {
@@ -145,7 +145,7 @@ TEST_CASE("as many busy actors as workers do not starve the others [67]") {
   stop = true;
 }
 
-TEST_CASE("blocking actors have threads of their own [68]") {
+TEST_CASE("blocking actors have threads of their own") {
   Gate gate;
   auto system = threaded_system({.workers = 1});
   std::vector<Pid> blocked;
@@ -161,7 +161,7 @@ TEST_CASE("blocking actors have threads of their own [68]") {
   for (const Pid& pid : blocked) CHECK(pid.ask<Answer>(Question{}, 20s));
 }
 
-TEST_CASE("with all workers blocked, system actors still run [69]") {
+TEST_CASE("with all workers blocked, system actors still run") {
   Gate gate;
   Journal journal;
   auto system = threaded_system({.workers = 2});
@@ -177,7 +177,7 @@ TEST_CASE("with all workers blocked, system actors still run [69]") {
   gate.open = true;
 }
 
-TEST_CASE("actors queued behind a handler that does not return run on other workers [69]") {
+TEST_CASE("actors queued behind a handler that does not return run on other workers") {
   Gate gate;
   auto system = threaded_system({.workers = 2});
   const Pid one = spawn_scripted(*system, "one", {});
@@ -192,7 +192,7 @@ TEST_CASE("actors queued behind a handler that does not return run on other work
   gate.open = true;
 }
 
-TEST_CASE("an idle system uses no processor time [70]") {
+TEST_CASE("an idle system uses no processor time") {
   auto system = threaded_system({.workers = 2});
   const Pid pid = spawn_scripted(*system, "a", {});
   for (int i = 0; i < 100; ++i) CHECK(pid.ask<Answer>(Question{}, 20s));
@@ -206,7 +206,7 @@ TEST_CASE("an idle system uses no processor time [70]") {
   CHECK(least <= 0.01);
 }
 
-TEST_CASE("a turn that takes too long is reported with actor and message type [71]") {
+TEST_CASE("a turn that takes too long is reported with actor and message type") {
   Gate gate;
   auto system = threaded_system({.workers = 2, .stall_warning = 60ms});
   auto events = *system->subscribe();
@@ -260,7 +260,7 @@ TEST_CASE("a stall of an actor that has just been spawned is reported") {
   stall.open = true;
 }
 
-TEST_CASE("a seed gives one order of turns, other seeds give others [74]") {
+TEST_CASE("a seed gives one order of turns, other seeds give others") {
   const auto order = [](std::uint64_t seed) {
     Stage stage({.seed = seed});
     std::vector<Pid> pids;

@@ -62,7 +62,7 @@ Event stopped(std::string path) {
 
 }  // namespace
 
-TEST_CASE("start, stop and restart of an actor are events with path and time [178]") {
+TEST_CASE("start, stop and restart of an actor are events with path and time") {
   SeededSystem system;
   auto pid = system->spawn<Worker>("worker", {.long_lived = true});
   REQUIRE(pid);
@@ -108,7 +108,7 @@ TEST_CASE("start, stop and restart of an actor are events with path and time [17
   CHECK(ended[1].stopped_at == system.clock->wall());
 }
 
-TEST_CASE("a passivation and an unhandled message are events, too [178]") {
+TEST_CASE("a passivation and an unhandled message are events, too") {
   SeededSystem system;
   auto pid = system->spawn<Worker>("worker", {.passivation = Passivation::time_based(1s)});
   auto sender = system->spawn<Worker>("sender", {.long_lived = true});
@@ -127,7 +127,7 @@ TEST_CASE("a passivation and an unhandled message are events, too [178]") {
   CHECK(passivated.passivated_at == system.clock->wall());
 }
 
-TEST_CASE("a supervised restart publishes the start before the restart [178]") {
+TEST_CASE("a supervised restart publishes the start before the restart") {
   Supervisor supervisor;
   supervisor.any_error(Directive::restart);
   SeededSystem system;
@@ -140,7 +140,7 @@ TEST_CASE("a supervised restart publishes the start before the restart [178]") {
   CHECK(names(*system.events) == "ActorSuspended ActorStarted ActorRestarted");
 }
 
-TEST_CASE("events of the cluster reach the same subscribers [178]") {
+TEST_CASE("events of the cluster reach the same subscribers") {
   EventStream stream;
   const auto subscriber = stream.subscribe();
   const WallTime now(7s);
@@ -164,7 +164,7 @@ TEST_CASE("events of the cluster reach the same subscribers [178]") {
   CHECK(std::get<RelocationFailed>(events[5]).error == "no room");
 }
 
-TEST_CASE("subscribers come and go, and a stopped system takes none [179]") {
+TEST_CASE("subscribers come and go, and a stopped system takes none") {
   SeededSystem system;
   auto first = system->subscribe();
   auto second = system->subscribe();
@@ -186,7 +186,7 @@ TEST_CASE("subscribers come and go, and a stopped system takes none [179]") {
   CHECK(system->unsubscribe(**second).error().code() == ErrorCode::actor_system_not_started);
 }
 
-TEST_CASE("a stream that was closed ends those who wait and takes no others [179]") {
+TEST_CASE("a stream that was closed ends those who wait and takes no others") {
   EventStream stream;
   const auto subscriber = stream.subscribe();
   std::atomic<bool> ended{false};
@@ -202,7 +202,7 @@ TEST_CASE("a stream that was closed ends those who wait and takes no others [179
   CHECK(subscriber->drain().empty());
 }
 
-TEST_CASE("a full subscriber drops its oldest events and counts them [180]") {
+TEST_CASE("a full subscriber drops its oldest events and counts them") {
   EventStream stream;
   const auto slow = stream.subscribe({.capacity = 3});
   const auto quick = stream.subscribe({.capacity = 10});
@@ -216,7 +216,7 @@ TEST_CASE("a full subscriber drops its oldest events and counts them [180]") {
   CHECK_FALSE(slow->next());
 }
 
-TEST_CASE("next waits for an event that another thread publishes [180]") {
+TEST_CASE("next waits for an event that another thread publishes") {
   EventStream stream;
   const auto subscriber = stream.subscribe();
   std::thread publisher([&] { stream.publish(stopped("a")); });
@@ -226,7 +226,7 @@ TEST_CASE("next waits for an event that another thread publishes [180]") {
   CHECK(std::get<ActorStopped>(*event).actor_path == "a");
 }
 
-TEST_CASE("a filter lets only its types through [180]") {
+TEST_CASE("a filter lets only its types through") {
   SeededSystem system;
   auto some = system->subscribe({.filter = only_events<ActorStopped, Deadletter>()});
   REQUIRE(some);
@@ -239,7 +239,7 @@ TEST_CASE("a filter lets only its types through [180]") {
   CHECK(names(**some) == "Deadletter ActorStopped");
 }
 
-TEST_CASE("a callback gets each event in order, outside the publishing turn [180]") {
+TEST_CASE("a callback gets each event in order, outside the publishing turn") {
   std::string seen;
   SeededSystem system;
   auto listener = system->subscribe({.callback = [&](const Event& event) {
@@ -261,8 +261,7 @@ TEST_CASE("a callback gets each event in order, outside the publishing turn [180
 }
 
 TEST_CASE(
-    "a callback that blocks does not block others, and gets the remaining events at the end "
-    "[180]") {
+    "a callback that blocks does not block others, and gets the remaining events at the end") {
   std::atomic<int> calls{0};
   std::atomic<bool> open{false};
   auto system = threaded_system();

@@ -56,7 +56,7 @@ std::string left(const SeededSystem& system) {
 
 }  // namespace
 
-TEST_CASE("a strategy needs a limit and a policy, its percentage is brought into range [152]") {
+TEST_CASE("a strategy needs a limit and a policy, its percentage is brought into range") {
   CHECK_FALSE(EvictionStrategy::create(0, EvictionPolicy::lru, 10));
   CHECK(EvictionStrategy::create(1, static_cast<EvictionPolicy>(3), 10).error().message() ==
         "invalid eviction policy");
@@ -64,7 +64,7 @@ TEST_CASE("a strategy needs a limit and a policy, its percentage is brought into
   CHECK(EvictionStrategy::create(1, EvictionPolicy::lfu, -1)->percentage() == 0);
 }
 
-TEST_CASE("above the limit, the excess or the percentage is evicted, whichever is more [152]") {
+TEST_CASE("above the limit, the excess or the percentage is evicted, whichever is more") {
   const auto strategy = *EvictionStrategy::create(10, EvictionPolicy::lru, 25);
   CHECK(strategy.count_to_evict(10) == 0);
   CHECK(strategy.count_to_evict(11) == 2);
@@ -73,7 +73,7 @@ TEST_CASE("above the limit, the excess or the percentage is evicted, whichever i
   CHECK(EvictionStrategy::create(1, EvictionPolicy::lru, 100)->count_to_evict(7) == 7);
 }
 
-TEST_CASE("LRU stops those that have been idle for longest, then those with less work [152]") {
+TEST_CASE("LRU stops those that have been idle for longest, then those with less work") {
   SeededSystem system(with(4, EvictionPolicy::lru, 0));
   populate(system, {{"c", 1}, {"a", 3}, {"e", 1}, {"b", 1}, {"d", 9}});
   REQUIRE(system->tell("c", Work{}));  // no longer the oldest
@@ -89,35 +89,35 @@ TEST_CASE("LRU stops those that have been idle for longest, then those with less
   CHECK(left(system) == "bcde");
 }
 
-TEST_CASE("a node within its limit keeps all its actors [152]") {
+TEST_CASE("a node within its limit keeps all its actors") {
   SeededSystem system(with(5, EvictionPolicy::lru, 100));
   populate(system, {{"a", 1}, {"b", 1}, {"c", 1}, {"d", 1}, {"e", 1}});
   system.advance(1min);
   CHECK(left(system) == "abcde");
 }
 
-TEST_CASE("LFU stops those with the fewest messages, then the older ones [153]") {
+TEST_CASE("LFU stops those with the fewest messages, then the older ones") {
   SeededSystem system(with(3, EvictionPolicy::lfu, 0));
   populate(system, {{"a", 5}, {"b", 1}, {"c", 2}, {"d", 1}, {"e", 7}});
   system.advance(5s);
   CHECK(left(system) == "ace");
 }
 
-TEST_CASE("of actors with equally few messages LFU stops the older one [153]") {
+TEST_CASE("of actors with equally few messages LFU stops the older one") {
   SeededSystem system(with(4, EvictionPolicy::lfu, 20));
   populate(system, {{"a", 5}, {"b", 1}, {"c", 2}, {"d", 1}, {"e", 7}});
   system.advance(5s);
   CHECK(left(system) == "acde");
 }
 
-TEST_CASE("MRU stops those that worked last, then those with more work [154]") {
+TEST_CASE("MRU stops those that worked last, then those with more work") {
   SeededSystem system(with(4, EvictionPolicy::mru, 40));
   populate(system, {{"a", 1}, {"b", 1}, {"c", 9}, {"d", 2}, {"e", 1}});
   system.advance(5s);
   CHECK(left(system) == "abc");
 }
 
-TEST_CASE("when memory is short, a share of the actors is evicted, at least one [155]") {
+TEST_CASE("when memory is short, a share of the actors is evicted, at least one") {
   SystemOptions options;
   int usage = 79;
   options.memory_pressure = {.percent = 80, .evicted_percent = 40};
@@ -137,7 +137,7 @@ TEST_CASE("when memory is short, a share of the actors is evicted, at least one 
   CHECK(left(system) == "de");
 }
 
-TEST_CASE("without an injected figure the process' own memory counts [155]") {
+TEST_CASE("without an injected figure the process' own memory counts") {
   SystemOptions options;
   options.memory_pressure = {.percent = 100};
   options.eviction_interval = 10s;

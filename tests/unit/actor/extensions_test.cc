@@ -95,7 +95,7 @@ SystemOptions with(std::vector<std::shared_ptr<Extension>> extensions) {
 
 }  // namespace
 
-TEST_CASE("an extension is reached from every context, of one id the last wins [190]") {
+TEST_CASE("an extension is reached from every context, of one id the last wins") {
   Journal journal;
   SeededSystem system(
       with({std::make_shared<Cache>("cache", 1), std::make_shared<Cache>("other", 2),
@@ -111,7 +111,7 @@ TEST_CASE("an extension is reached from every context, of one id the last wins [
   CHECK(journal.read() == "start:3/- receive:3/- stop:3/-");
 }
 
-TEST_CASE("an extension with an invalid id fails the construction [190]") {
+TEST_CASE("an extension with an invalid id fails the construction") {
   for (const char* id : {"", "-x", "a b", "a.b"})
     CHECK_FALSE(ActorSystem::create("test", with({std::make_shared<Cache>(id, 1)})));
   CHECK_FALSE(
@@ -120,7 +120,7 @@ TEST_CASE("an extension with an invalid id fails the construction [190]") {
   CHECK(ActorSystem::create("test", with({std::make_shared<Cache>("a-b_1", 1)})));
 }
 
-TEST_CASE("a dependency is reached from every context of its actor, restarts included [191]") {
+TEST_CASE("a dependency is reached from every context of its actor, restarts included") {
   Journal journal;
   SeededSystem system;
   auto pid = system->spawn<User>(
@@ -135,7 +135,7 @@ TEST_CASE("a dependency is reached from every context of its actor, restarts inc
   CHECK(journal.read() == "stop:-/db1 start:-/db1");
 }
 
-TEST_CASE("a dependency with an invalid id fails the spawn [191]") {
+TEST_CASE("a dependency with an invalid id fails the spawn") {
   Journal journal;
   SeededSystem system;
   CHECK_FALSE(
@@ -145,7 +145,7 @@ TEST_CASE("a dependency with an invalid id fails the spawn [191]") {
   CHECK(system->num_actors() == 0);
 }
 
-TEST_CASE("an injected type is made again from its bytes, an unknown one is refused [191]") {
+TEST_CASE("an injected type is made again from its bytes, an unknown one is refused") {
   SeededSystem system;
   CHECK(system->make_dependency("test.Database", "db").error().message() ==
         "dependency type is not registered");

@@ -64,21 +64,21 @@ const std::string kOneToTen = "1 2 3 4 5 6 7 8 9 10";
 
 }  // namespace
 
-TEST_CASE("an unbounded mailbox is handled in order of arrival [75]") {
+TEST_CASE("an unbounded mailbox is handled in order of arrival") {
   Box box(Mailbox::unbounded());
   fill(box.pid, 10);
   box.system.run();
   CHECK(box.journal.read() == kOneToTen);
 }
 
-TEST_CASE("a segmented mailbox is handled in order of arrival [76]") {
+TEST_CASE("a segmented mailbox is handled in order of arrival") {
   Box box(Mailbox::unbounded_segmented());
   fill(box.pid, 10);
   box.system.run();
   CHECK(box.journal.read() == kOneToTen);
 }
 
-TEST_CASE("a fair mailbox serves its senders in turn, each in order [77]") {
+TEST_CASE("a fair mailbox serves its senders in turn, each in order") {
   Box box(Mailbox::unbounded_fair());
   auto a = box.system->spawn_function("a", [](ReceiveContext&) { return Status(); });
   auto b = box.system->spawn_function("b", [](ReceiveContext&) { return Status(); });
@@ -90,14 +90,14 @@ TEST_CASE("a fair mailbox serves its senders in turn, each in order [77]") {
   CHECK(box.journal.read() == "1 11 21 2 12 3 4");
 }
 
-TEST_CASE("a priority mailbox gives the message that goes before all others first [78]") {
+TEST_CASE("a priority mailbox gives the message that goes before all others first") {
   Box box(Mailbox::unbounded_priority(lower_rank));
   for (int i : {7, 3, 9, 1, 8, 2, 6, 5, 4, 10}) CHECK(box.pid.tell(Item{i, i}));
   box.system.run();
   CHECK(box.journal.read() == kOneToTen);
 }
 
-TEST_CASE("a stable priority mailbox keeps the order of arrival among equals [79]") {
+TEST_CASE("a stable priority mailbox keeps the order of arrival among equals") {
   Box box(Mailbox::unbounded_stable_priority(lower_rank));
   for (int i = 1; i <= 30; ++i) CHECK(box.pid.tell(Item{i, i % 3}));
   box.system.run();
@@ -108,7 +108,7 @@ TEST_CASE("a stable priority mailbox keeps the order of arrival among equals [79
   CHECK(box.journal.read() == expected);
 }
 
-TEST_CASE("a priority function that throws has no effect on the worker [78]") {
+TEST_CASE("a priority function that throws has no effect on the worker") {
   Box box(Mailbox::unbounded_priority(
       [](const Envelope&, const Envelope&) -> bool { throw std::runtime_error("no order"); }));
   fill(box.pid, 10);
@@ -116,7 +116,7 @@ TEST_CASE("a priority function that throws has no effect on the worker [78]") {
   CHECK(box.journal.read() == kOneToTen);
 }
 
-TEST_CASE("a bounded mailbox rounds its capacity up to a power of two [80]") {
+TEST_CASE("a bounded mailbox rounds its capacity up to a power of two") {
   CHECK(Mailbox::bounded(1).capacity() == 1);
   CHECK(Mailbox::bounded(5).capacity() == 8);
   CHECK(Mailbox::bounded(64).capacity() == 64);
@@ -124,7 +124,7 @@ TEST_CASE("a bounded mailbox rounds its capacity up to a power of two [80]") {
   CHECK(Mailbox::bounded(5).overflow() == Overflow::block);
 }
 
-TEST_CASE("an outside thread waits for room in a full bounded mailbox [80]") {
+TEST_CASE("an outside thread waits for room in a full bounded mailbox") {
   Journal journal;
   std::mutex gate;
   auto system = threaded_system();
@@ -157,7 +157,7 @@ TEST_CASE("an outside thread waits for room in a full bounded mailbox [80]") {
   CHECK(journal.read() == kOneToTen);
 }
 
-TEST_CASE("a thread that waits for room returns when the actor stops [80]") {
+TEST_CASE("a thread that waits for room returns when the actor stops") {
   std::mutex gate;
   auto system = threaded_system();
   gate.lock();
@@ -188,7 +188,7 @@ TEST_CASE("a thread that waits for room returns when the actor stops [80]") {
   CHECK(refused);
 }
 
-TEST_CASE("a handler's tell into a full blocking mailbox is refused, not blocked [80]") {
+TEST_CASE("a handler's tell into a full blocking mailbox is refused, not blocked") {
   Box box(Mailbox::bounded(2));
   Journal results;
   auto sender = box.system->spawn_function("sender", [&](ReceiveContext& ctx) {
@@ -204,7 +204,7 @@ TEST_CASE("a handler's tell into a full blocking mailbox is refused, not blocked
   CHECK(box.journal.read() == "1 2");
 }
 
-TEST_CASE("a full non-blocking mailbox makes a dead letter of the new message [81]") {
+TEST_CASE("a full non-blocking mailbox makes a dead letter of the new message") {
   Box box(Mailbox::non_blocking_bounded(4));
   box.system.dead_letters();
   fill(box.pid, 6);
@@ -217,7 +217,7 @@ TEST_CASE("a full non-blocking mailbox makes a dead letter of the new message [8
   CHECK(box.journal.read() == "1 2 3 4");
 }
 
-TEST_CASE("a bounded priority mailbox holds exactly as many as it says [82]") {
+TEST_CASE("a bounded priority mailbox holds exactly as many as it says") {
   Box box(Mailbox::bounded_priority(3, lower_rank));
   for (int i : {3, 1, 2, 4}) CHECK(box.pid.tell(Item{i, i}));
   box.system.run();
@@ -225,7 +225,7 @@ TEST_CASE("a bounded priority mailbox holds exactly as many as it says [82]") {
   CHECK(box.system.dead_letters().size() == 1);
 }
 
-TEST_CASE("a bounded stable priority mailbox holds exactly as many, in stable order [83]") {
+TEST_CASE("a bounded stable priority mailbox holds exactly as many, in stable order") {
   Box box(Mailbox::bounded_stable_priority(5, lower_rank));
   for (int i : {1, 2, 3, 4, 5, 6}) CHECK(box.pid.tell(Item{i, i % 2}));
   box.system.run();
@@ -233,7 +233,7 @@ TEST_CASE("a bounded stable priority mailbox holds exactly as many, in stable or
   CHECK(box.system.dead_letters().size() == 1);
 }
 
-TEST_CASE("drop_new makes a dead letter of what does not fit [84]") {
+TEST_CASE("drop_new makes a dead letter of what does not fit") {
   Box box(Mailbox::bounded(4, Overflow::drop_new));
   fill(box.pid, 7);
   box.system.run();
@@ -241,7 +241,7 @@ TEST_CASE("drop_new makes a dead letter of what does not fit [84]") {
   CHECK(box.system.dead_letters().size() == 3);
 }
 
-TEST_CASE("drop_old makes a dead letter of the oldest message [84]") {
+TEST_CASE("drop_old makes a dead letter of the oldest message") {
   Box box(Mailbox::bounded(4, Overflow::drop_old));
   for (int round = 0; round < 3; ++round) {
     fill(box.pid, 10);
@@ -258,7 +258,7 @@ TEST_CASE("drop_old makes a dead letter of the oldest message [84]") {
   }
 }
 
-TEST_CASE("fail makes tell return that the mailbox is full [84]") {
+TEST_CASE("fail makes tell return that the mailbox is full") {
   Box box(Mailbox::bounded(2, Overflow::fail));
   fill(box.pid, 2);
   const Status third = box.pid.tell(Item{3});
@@ -271,7 +271,7 @@ TEST_CASE("fail makes tell return that the mailbox is full [84]") {
   CHECK(box.journal.read() == "1 2 4");
 }
 
-TEST_CASE("with Overflow::block, a deterministic system runs the receiver to make room [84]") {
+TEST_CASE("with Overflow::block, a deterministic system runs the receiver to make room") {
   Box box(Mailbox::bounded(2, Overflow::block));
   fill(box.pid, 10);
   box.system.run();
@@ -335,7 +335,7 @@ struct Queue {
 
 }  // namespace
 
-TEST_CASE("a coroutine waits for room in a full mailbox, and loses no worker by it [80, 84]") {
+TEST_CASE("a coroutine waits for room in a full mailbox, and loses no worker by it") {
   Queue q;
   q.fill(1, 4);
   q.fill(5, 6);  // waits behind the first
@@ -349,7 +349,7 @@ TEST_CASE("a coroutine waits for room in a full mailbox, and loses no worker by 
   CHECK(q.box.system.dead_letters().empty());
 }
 
-TEST_CASE("waiting for room ends with the target, and with the one that waits [80, 84]") {
+TEST_CASE("waiting for room ends with the target, and with the one that waits") {
   Queue q;
   q.fill(1, 4);
   SUBCASE("the target stops") {
@@ -363,7 +363,7 @@ TEST_CASE("waiting for room ends with the target, and with the one that waits [8
   }
 }
 
-TEST_CASE("with any other policy no sender waits for room [84]") {
+TEST_CASE("with any other policy no sender waits for room") {
   for (const Overflow overflow : {Overflow::fail, Overflow::drop_new, Overflow::drop_old}) {
     Queue q(overflow);
     q.fill(1, 4);
@@ -373,7 +373,7 @@ TEST_CASE("with any other policy no sender waits for room [84]") {
   }
 }
 
-TEST_CASE("a mailbox that drops its oldest messages loses only those that it reports [84]") {
+TEST_CASE("a mailbox that drops its oldest messages loses only those that it reports") {
   std::atomic<int> handled{0};
   auto system = threaded_system();
   auto events = system->internals().events.subscribe({.capacity = 1'000'000});
@@ -399,7 +399,7 @@ TEST_CASE("a mailbox that drops its oldest messages loses only those that it rep
   CHECK(pid->mailbox_depth() == 0);
 }
 
-TEST_CASE("the depth of a mailbox can be read from any thread [85]") {
+TEST_CASE("the depth of a mailbox can be read from any thread") {
   Box box(std::nullopt);
   CHECK(box.pid.mailbox_depth() == 0);
   fill(box.pid, 1000);
@@ -410,7 +410,7 @@ TEST_CASE("the depth of a mailbox can be read from any thread [85]") {
   CHECK(box.pid.mailbox_depth() == 0);
 }
 
-TEST_CASE("a mailbox beyond the soft limit is reported once per crossing [85]") {
+TEST_CASE("a mailbox beyond the soft limit is reported once per crossing") {
   SystemOptions options;
   options.mailbox_soft_limit = 100;
   Journal journal;
@@ -480,7 +480,7 @@ class Watcher final : public Actor {
 
 }  // namespace
 
-TEST_CASE("a mailbox of one's own orders user messages, and control messages bypass it [86]") {
+TEST_CASE("a mailbox of one's own orders user messages, and control messages bypass it") {
   Journal journal;
   SeededSystem system;
   auto other = system->spawn_function("other", [](ReceiveContext&) { return Status(); });
@@ -503,7 +503,7 @@ TEST_CASE("a mailbox of one's own orders user messages, and control messages byp
   CHECK(!pid->is_running());
 }
 
-TEST_CASE("PostStart comes first whatever the mailbox's order [86]") {
+TEST_CASE("PostStart comes first whatever the mailbox's order") {
   std::string first;
   SeededSystem system;
   SpawnOptions options;
@@ -528,7 +528,7 @@ TEST_CASE("PostStart comes first whatever the mailbox's order [86]") {
   CHECK(first == "PostStart");
 }
 
-TEST_CASE("a bounded mailbox has its whole room again after a restart [84]") {
+TEST_CASE("a bounded mailbox has its whole room again after a restart") {
   Box box(Mailbox::non_blocking_bounded(4));
   fill(box.pid, 4);
   box.system.run();

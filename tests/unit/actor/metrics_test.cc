@@ -74,7 +74,7 @@ KindMetric of_kind(const SeededSystem& system, std::string_view part) {
 
 }  // namespace
 
-TEST_CASE("a running system has metrics: dead letters, actors, uptime, memory [186]") {
+TEST_CASE("a running system has metrics: dead letters, actors, uptime, memory") {
   SeededSystem system;
   for (int i = 0; i < 3; ++i)
     REQUIRE(system->spawn<Worker>("w" + std::to_string(i), {.long_lived = true}));
@@ -92,7 +92,7 @@ TEST_CASE("a running system has metrics: dead letters, actors, uptime, memory [1
   CHECK(system->metric().error().code() == ErrorCode::actor_system_not_started);
 }
 
-TEST_CASE("a running actor has metrics of what it did [187]") {
+TEST_CASE("a running actor has metrics of what it did") {
   SeededSystem system;
   auto pid = system->spawn<Worker>("worker", {.long_lived = true});
   REQUIRE(pid);
@@ -127,7 +127,7 @@ TEST_CASE("a running actor has metrics of what it did [187]") {
   CHECK(pid->metric().error().code() == ErrorCode::dead);
 }
 
-TEST_CASE("metrics are summed per kind and include stopped actors [189]") {
+TEST_CASE("metrics are summed per kind and include stopped actors") {
   SeededSystem system;
   auto a = system->spawn<Worker>("a", {.long_lived = true});
   auto b = system->spawn<Worker>("b", {.long_lived = true});
@@ -151,7 +151,7 @@ TEST_CASE("metrics are summed per kind and include stopped actors [189]") {
   CHECK(workers.failures == 1);
 }
 
-TEST_CASE("the depths of the mailboxes are distributed per kind [189]") {
+TEST_CASE("the depths of the mailboxes are distributed per kind") {
   SeededSystem system;
   auto a = system->spawn<Worker>("a", {.long_lived = true});
   auto b = system->spawn<Worker>("b", {.long_lived = true});
@@ -166,7 +166,7 @@ TEST_CASE("the depths of the mailboxes are distributed per kind [189]") {
   CHECK(PowerHistogram::upper_end(PowerHistogram::bucket_of(5)) == 7);
 }
 
-TEST_CASE("processing time is measured per kind, only where metrics are on [189]") {
+TEST_CASE("processing time is measured per kind, only where metrics are on") {
   for (const bool on : {true, false}) {
     SystemOptions options;
     options.metrics = on;
@@ -188,7 +188,7 @@ TEST_CASE("processing time is measured per kind, only where metrics are on [189]
   }
 }
 
-TEST_CASE("passivations are counted per kind, stops are not [189]") {
+TEST_CASE("passivations are counted per kind, stops are not") {
   SeededSystem system;
   REQUIRE(system->spawn<Worker>("idle", {.passivation = Passivation::time_based(1s)}));
   auto stopped = system->spawn<Worker>("stopped", {.passivation = Passivation::time_based(1h)});
@@ -201,7 +201,7 @@ TEST_CASE("passivations are counted per kind, stops are not [189]") {
   CHECK(of_kind(system, "Worker").actors == 0);
 }
 
-TEST_CASE("actors that wait for a thread are counted [189]") {
+TEST_CASE("actors that wait for a thread are counted") {
   SystemOptions options;
   options.workers = 1;
   auto system = threaded_system(std::move(options));

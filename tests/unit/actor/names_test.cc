@@ -7,14 +7,14 @@ namespace names_test {
 using namespace goakt;
 using namespace goakt::testing;
 
-TEST_CASE("a system needs a name of word characters [1]") {
+TEST_CASE("a system needs a name of word characters") {
   CHECK(ActorSystem::create("").error().code() == ErrorCode::name_required);
   for (const char* bad : {"-a", "_a", "a b", "a/b", "a.b", " a"})
     CHECK(ActorSystem::create(bad).error().code() == ErrorCode::invalid_actor_system_name);
   CHECK(ActorSystem::create("a-B_9"));
 }
 
-TEST_CASE("an actor's name has 1 to 255 word characters and no leading mark [2]") {
+TEST_CASE("an actor's name has 1 to 255 word characters and no leading mark") {
   Stage stage;
   const Script script{&stage.journal, {}, {}};
   for (const std::string& bad :
@@ -32,7 +32,7 @@ TEST_CASE("an actor's name has 1 to 255 word characters and no leading mark [2]"
   CHECK(stage.system->spawn<Scripted>("a.b-c_d", {}, script));
 }
 
-TEST_CASE("names with the prefix of the system's own actors are refused [3]") {
+TEST_CASE("names with the prefix of the system's own actors are refused") {
   Stage stage;
   auto pid = stage.system->spawn<Scripted>("GoAktMine", {}, Script{});
   REQUIRE(!pid);
@@ -40,13 +40,13 @@ TEST_CASE("names with the prefix of the system's own actors are refused [3]") {
   CHECK(stage.system->spawn<Scripted>("goaktMine", {}, Script{}));
 }
 
-TEST_CASE("spaces around a name are refused, not trimmed [4]") {
+TEST_CASE("spaces around a name are refused, not trimmed") {
   Stage stage;
   CHECK(!stage.system->spawn<Scripted>(" a", {}, Script{}));
   CHECK(!stage.system->spawn<Scripted>("a ", {}, Script{}));
 }
 
-TEST_CASE("a path holds the direct parent's name only [5]") {
+TEST_CASE("a path holds the direct parent's name only") {
   Stage stage;
   const Pid top = stage.spawn("top");
   const Pid middle = stage.child(top, "middle");
@@ -56,7 +56,7 @@ TEST_CASE("a path holds the direct parent's name only [5]") {
   CHECK(leaf.path() == "goakt://test@127.0.0.1:0/middle/leaf");
 }
 
-TEST_CASE("an incarnation is drawn per spawn and survives restarts [8]") {
+TEST_CASE("an incarnation is drawn per spawn and survives restarts") {
   Stage stage;
   const Pid first = stage.spawn("a");
   const std::string id = first.incarnation_id();

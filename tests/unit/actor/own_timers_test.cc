@@ -128,7 +128,7 @@ TEST_CASE("a cancelled timer has no effect although its message is in the mailbo
   CHECK(stage.journal.read() == "new");
 }
 
-TEST_CASE("a restart cancels the timers; a schedule of PostStart never runs twice [49]") {
+TEST_CASE("a restart cancels the timers; a schedule of PostStart never runs twice") {
   Stage stage;
   auto pid = stage.system->spawn<Shop>("shop", {.supervisor = restarts()}, &stage.journal);
   REQUIRE(pid);

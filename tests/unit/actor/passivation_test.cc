@@ -135,7 +135,7 @@ using Names = std::vector<std::string>;
 
 }  // namespace
 
-TEST_CASE("strategies are described in GoAkt's words; those that make no sense are refused [144]") {
+TEST_CASE("strategies are described in GoAkt's words; those that make no sense are refused") {
   CHECK(Passivation::time_based(2min).describe() == "Timed-Based of Duration=[2m]");
   CHECK(Passivation::time_based(90'500ms).describe() == "Timed-Based of Duration=[1m30.5s]");
   CHECK(Passivation::time_based(1h).describe() == "Timed-Based of Duration=[1h]");
@@ -152,7 +152,7 @@ TEST_CASE("strategies are described in GoAkt's words; those that make no sense a
             .is(ErrorCode::invalid_passivation_strategy));
 }
 
-TEST_CASE("an actor is passivated when it has been idle for its time [144]") {
+TEST_CASE("an actor is passivated when it has been idle for its time") {
   Idler a(1s);
   a.system.advance(999ms);
   CHECK(a.pid.is_running());
@@ -163,7 +163,7 @@ TEST_CASE("an actor is passivated when it has been idle for its time [144]") {
   CHECK(a.system->actor_of("worker").error().code() == ErrorCode::actor_not_found);
 }
 
-TEST_CASE("actors live until they are stopped, unless the system has a passivation timeout [144]") {
+TEST_CASE("actors live until they are stopped, unless the system has a passivation timeout") {
   SeededSystem never;
   const auto stays = spawn(never);
   spawn_parent(never, {}, false);
@@ -183,7 +183,7 @@ TEST_CASE("actors live until they are stopped, unless the system has a passivati
   CHECK(parent.is_running());
 }
 
-TEST_CASE("an actor is passivated after its number of messages, PostStart not counted [145]") {
+TEST_CASE("an actor is passivated after its number of messages, PostStart not counted") {
   SeededSystem system;
   const auto pid = spawn(system, {.passivation = Passivation::messages_count_based(3)});
   for (int i = 0; i < 2; ++i) REQUIRE(pid.tell(Work{}));
@@ -197,7 +197,7 @@ TEST_CASE("an actor is passivated after its number of messages, PostStart not co
   CHECK(passivated(system) == Names{"worker"});
 }
 
-TEST_CASE("a long-lived actor is not passivated [146]") {
+TEST_CASE("a long-lived actor is not passivated") {
   SeededSystem system;
   const auto a = spawn(system, {.long_lived = true});
   auto b = system->spawn<Worker>("b", {.passivation = Passivation::long_lived()});
@@ -207,7 +207,7 @@ TEST_CASE("a long-lived actor is not passivated [146]") {
   CHECK(system->internals().passivator.entries() == 0);
 }
 
-TEST_CASE("a paused passivation starts again from the last activity [147]") {
+TEST_CASE("a paused passivation starts again from the last activity") {
   Idler a(10s);
   a.tell(PausePassivation{});
   for (int i = 0; i < 5; ++i) a.system.advance(7s);
@@ -218,7 +218,7 @@ TEST_CASE("a paused passivation starts again from the last activity [147]") {
   CHECK(a.ends_after(6s));
 }
 
-TEST_CASE("a pause shorter than the time does not matter, its end after it passivates [147]") {
+TEST_CASE("a pause shorter than the time does not matter, its end after it passivates") {
   Idler brief(10s);
   for (int i = 0; i < 3; ++i) {
     brief.tell(PausePassivation{});
@@ -235,7 +235,7 @@ TEST_CASE("a pause shorter than the time does not matter, its end after it passi
   CHECK_FALSE(longer.pid.is_running());
 }
 
-TEST_CASE("a reinstated actor is spared once, a suspended one altogether [147]") {
+TEST_CASE("a reinstated actor is spared once, a suspended one altogether") {
   Idler a(10s);
   internal::post(a.pid, [](internal::Cell& cell) { internal::suspend(cell, "test"); });
   a.system.run();
@@ -249,7 +249,7 @@ TEST_CASE("a reinstated actor is spared once, a suspended one altogether [147]")
   CHECK_FALSE(a.pid.is_running());
 }
 
-TEST_CASE("an actor in a long handler is passivated after it, never during it [148]") {
+TEST_CASE("an actor in a long handler is passivated after it, never during it") {
   Journal journal;
   auto clock = std::make_shared<FakeClock>();
   Gate gate;
@@ -274,7 +274,7 @@ TEST_CASE("an actor in a long handler is passivated after it, never during it [1
   CHECK(journal.read() == "worked stopped");
 }
 
-TEST_CASE("an actor that waits in a coroutine, or has mail, is not idle [148]") {
+TEST_CASE("an actor that waits in a coroutine, or has mail, is not idle") {
   Journal journal;
   Idler a(1s, &journal);
   a.tell(Nap{5s});
@@ -287,7 +287,7 @@ TEST_CASE("an actor that waits in a coroutine, or has mail, is not idle [148]") 
   CHECK(a.system->dead_letters_count() == 0);
 }
 
-TEST_CASE("idle time begins when a handler ends [144]") {
+TEST_CASE("idle time begins when a handler ends") {
   for (const auto handler : {250ms, 150ms}) {
     SeededSystem system;
     auto pid = system->spawn<Worker>("worker", {.passivation = Passivation::time_based(200ms)});
@@ -302,7 +302,7 @@ TEST_CASE("idle time begins when a handler ends [144]") {
   }
 }
 
-TEST_CASE("an actor with a timer of its own is not idle [144]") {
+TEST_CASE("an actor with a timer of its own is not idle") {
   SeededSystem system;
   const auto pid = spawn(system, {.passivation = Passivation::time_based(1s)});
   REQUIRE(pid.tell(Alarm{5s}));
@@ -316,7 +316,7 @@ TEST_CASE("an actor with a timer of its own is not idle [144]") {
   CHECK_FALSE(pid.is_running());
 }
 
-TEST_CASE("children stop with a passivated parent, long-lived ones too [149]") {
+TEST_CASE("children stop with a passivated parent, long-lived ones too") {
   SeededSystem system;
   spawn_parent(system, {.passivation = Passivation::time_based(1s)});
   system.seen<ActorStarted>();
@@ -325,7 +325,7 @@ TEST_CASE("children stop with a passivated parent, long-lived ones too [149]") {
   CHECK(passivated(system) == Names{"parent"});
 }
 
-TEST_CASE("with the option keep, a parent stays while it has children [149]") {
+TEST_CASE("with the option keep, a parent stays while it has children") {
   SeededSystem system({.passivation_children = PassivationChildren::keep});
   const auto parent = spawn_parent(system, {.passivation = Passivation::time_based(1s)});
   system.advance(1s);
@@ -336,7 +336,7 @@ TEST_CASE("with the option keep, a parent stays while it has children [149]") {
   CHECK_FALSE(parent.is_running());
 }
 
-TEST_CASE("a passivation publishes ActorPassivated, not ActorStopped [150]") {
+TEST_CASE("a passivation publishes ActorPassivated, not ActorStopped") {
   Idler a(1s);
   a.system.events->drain();
   a.system.advance(1s);
@@ -348,7 +348,7 @@ TEST_CASE("a passivation publishes ActorPassivated, not ActorStopped [150]") {
   CHECK(event->passivated_at == a.system.clock->wall());
 }
 
-TEST_CASE("a busy actor costs one check per passivation timeout [151]") {
+TEST_CASE("a busy actor costs one check per passivation timeout") {
   SeededSystem system({.passivation_timeout = 2min});
   const auto pid = spawn(system);
   const auto& passivator = system->internals().passivator;
@@ -363,7 +363,7 @@ TEST_CASE("a busy actor costs one check per passivation timeout [151]") {
   CHECK_FALSE(pid.is_running());
 }
 
-TEST_CASE("actors that stopped early do not pile up in the manager [144]") {
+TEST_CASE("actors that stopped early do not pile up in the manager") {
   SeededSystem system({.passivation_timeout = 2min});
   const auto& passivator = system->internals().passivator;
   for (int round = 0; round < 20; ++round) {

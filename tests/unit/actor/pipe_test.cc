@@ -54,8 +54,7 @@ struct Plumbing {
 
 }  // namespace
 
-TEST_CASE(
-    "a piped task's value reaches the target, with the actor that piped it as the sender [110]") {
+TEST_CASE("a piped task's value reaches the target, with the actor that piped it as the sender") {
   Plumbing p([](ReceiveContext& ctx, const Pid& target) {
     ctx.pipe_to(target, [] { return Value{1}; });
     ctx.pipe_to(target, [] { return Result<Value>(Value{2}); });
@@ -65,7 +64,7 @@ TEST_CASE(
   CHECK(p.failure() == "");
 }
 
-TEST_CASE("a piped task that fails becomes a dead letter of the actor that piped it [110]") {
+TEST_CASE("a piped task that fails becomes a dead letter of the actor that piped it") {
   Plumbing p([](ReceiveContext& ctx, const Pid& target) {
     ctx.pipe_to(target, []() -> Result<Value> { return fail("test.Bad", "bad"); });
     ctx.pipe_to(target, []() -> Value { throw std::runtime_error("worse"); });
@@ -81,8 +80,7 @@ TEST_CASE("a piped task that fails becomes a dead letter of the actor that piped
   CHECK(p.piper.is_running());
 }
 
-TEST_CASE(
-    "a piped task that exceeds its timeout becomes a dead letter, and its value is dropped [110]") {
+TEST_CASE("a piped task that exceeds its timeout becomes a dead letter, and its value is dropped") {
   std::shared_ptr<FakeClock> clock;
   Plumbing p([&clock](ReceiveContext& ctx, const Pid& target) {
     if (!clock) return;
@@ -101,7 +99,7 @@ TEST_CASE(
         std::vector<std::string>{"piper -> piper: context deadline exceeded"});
 }
 
-TEST_CASE("a piped value in time is not followed by a timeout [110]") {
+TEST_CASE("a piped value in time is not followed by a timeout") {
   Plumbing p([](ReceiveContext& ctx, const Pid& target) {
     ctx.pipe_to(target, [] { return Value{1}; }, {.timeout = 2s});
   });
@@ -110,14 +108,14 @@ TEST_CASE("a piped value in time is not followed by a timeout [110]") {
   CHECK(p.system.dead_letters().empty());
 }
 
-TEST_CASE("piping to a dead target is an error at the call [110]") {
+TEST_CASE("piping to a dead target is an error at the call") {
   Plumbing p([](ReceiveContext&, const Pid&) {});
   REQUIRE(p.target.stop_blocking());
   auto dead = pipe_to(*p.system, p.piper, p.target, [] { return Value{1}; });
   CHECK(dead.error().code() == ErrorCode::dead);
 }
 
-TEST_CASE("a value whose target has died meanwhile becomes a dead letter [110]") {
+TEST_CASE("a value whose target has died meanwhile becomes a dead letter") {
   Plumbing p([](ReceiveContext& ctx, const Pid& target) {
     ctx.pipe_to(target, [target] {
       CHECK(target.stop());
@@ -134,7 +132,7 @@ TEST_CASE("a value whose target has died meanwhile becomes a dead letter [110]")
   CHECK(letters[0].receiver == p.target.path());
 }
 
-TEST_CASE("no task is an error [110]") {
+TEST_CASE("no task is an error") {
   Plumbing p([](ReceiveContext& ctx, const Pid& target) {
     ctx.pipe_to(target, std::function<Value()>());
   });
@@ -142,7 +140,7 @@ TEST_CASE("no task is an error [110]") {
   CHECK(pipe_to(*p.system, Pid(), p.target, nullptr).error().code() == ErrorCode::undefined_task);
 }
 
-TEST_CASE("a value piped by name has no sender; an unknown name makes a dead letter [111]") {
+TEST_CASE("a value piped by name has no sender; an unknown name makes a dead letter") {
   bool known = true;
   Plumbing p([&known](ReceiveContext& ctx, const Pid&) {
     ctx.pipe_to(known ? "target" : "nobody", [] { return Value{7}; });
@@ -157,7 +155,7 @@ TEST_CASE("a value piped by name has no sender; an unknown name makes a dead let
   CHECK(letters[0].reason == "(actor=nobody) actor not found");
 }
 
-TEST_CASE("an open breaker keeps a piped task from being started [112]") {
+TEST_CASE("an open breaker keeps a piped task from being started") {
   CircuitBreaker::Options options;
   options.min_requests = 2;
   auto breaker = std::make_shared<CircuitBreaker>(options);
@@ -181,7 +179,7 @@ TEST_CASE("an open breaker keeps a piped task from being started [112]") {
       std::vector<std::string>{"piper -> piper: circuit-breaker [open]: circuit breaker is open"});
 }
 
-TEST_CASE("tasks of a running system are piped from threads that may block [110]") {
+TEST_CASE("tasks of a running system are piped from threads that may block") {
   std::atomic<int> got{0};
   auto system = threaded_system();
   auto target = system->spawn_function("target", [&](ReceiveContext& ctx) {
@@ -213,7 +211,7 @@ class Offloader final : public Actor {
 
 }  // namespace
 
-TEST_CASE("a coroutine waits for work that runs elsewhere [110]") {
+TEST_CASE("a coroutine waits for work that runs elsewhere") {
   SeededSystem system;
   auto pid = system->spawn<Offloader>("offloader");
   auto reply = pid->ask(Go{}, 1s);

@@ -107,7 +107,7 @@ constexpr Reentrancy kStash{ReentrancyMode::stash_non_reentrant, 0};
 
 }  // namespace
 
-TEST_CASE("requests are refused unless the actor is reentrant [118]") {
+TEST_CASE("requests are refused unless the actor is reentrant") {
   for (std::optional<Reentrancy> off : {std::optional<Reentrancy>(), std::optional(Reentrancy{})}) {
     Office o(off);
     bool empty = false;
@@ -121,7 +121,7 @@ TEST_CASE("requests are refused unless the actor is reentrant [118]") {
   }
 }
 
-TEST_CASE("with allow_all other messages are handled before the reply [119]") {
+TEST_CASE("with allow_all other messages are handled before the reply") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     CHECK(ctx.request(o.oracle, Late{}).then(o.write()));
@@ -134,7 +134,7 @@ TEST_CASE("with allow_all other messages are handled before the reply [119]") {
   CHECK(o.journal.read() == "then1");
 }
 
-TEST_CASE("in stash mode user messages wait, in order, for the reply [120]") {
+TEST_CASE("in stash mode user messages wait, in order, for the reply") {
   Office o(kStash);
   o.step = [&](ReceiveContext& ctx, const Go& m) {
     ctx.request(o.oracle, Question{m.value}).then(o.write());
@@ -147,7 +147,7 @@ TEST_CASE("in stash mode user messages wait, in order, for the reply [120]") {
   CHECK(o.journal.read() == "then10 n100 then20 n101");
 }
 
-TEST_CASE("in stash mode notices wait like user messages [120]") {
+TEST_CASE("in stash mode notices wait like user messages") {
   Office o(kStash);
   auto other = o.system->spawn_function("other", [](ReceiveContext&) { return Status(); });
   o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -164,7 +164,7 @@ TEST_CASE("in stash mode notices wait like user messages [120]") {
   CHECK(o.journal.read() == "then1 n1 gone");
 }
 
-TEST_CASE("one request may hold messages back where others do not [120]") {
+TEST_CASE("one request may hold messages back where others do not") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     ctx.request(o.oracle, Late{}, {.mode = ReentrancyMode::stash_non_reentrant}).then(o.write());
@@ -175,7 +175,7 @@ TEST_CASE("one request may hold messages back where others do not [120]") {
   CHECK(o.journal.read() == "then1 n1");
 }
 
-TEST_CASE("requests beyond the limit in flight are refused [121]") {
+TEST_CASE("requests beyond the limit in flight are refused") {
   Office o(Reentrancy{ReentrancyMode::allow_all, 2});
   o.step = [&](ReceiveContext& ctx, const Go&) {
     CHECK(ctx.request(o.oracle, Late{}));
@@ -186,7 +186,7 @@ TEST_CASE("requests beyond the limit in flight are refused [121]") {
   CHECK(o.failure() == "reentrancy in-flight limit reached");
 }
 
-TEST_CASE("the callback of a request gets the error of its delivery; the actor continues [121]") {
+TEST_CASE("the callback of a request gets the error of its delivery; the actor continues") {
   Office o(kAllowAll);
   REQUIRE(o.oracle.stop_blocking());
   o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -200,7 +200,7 @@ TEST_CASE("the callback of a request gets the error of its delivery; the actor c
   CHECK(o.failure() == "");
 }
 
-TEST_CASE("a request with an invalid mode is refused [121]") {
+TEST_CASE("a request with an invalid mode is refused") {
   Office o(kAllowAll);
   bool refused = false;
   o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -211,7 +211,7 @@ TEST_CASE("a request with an invalid mode is refused [121]") {
   CHECK(o.failure() == "invalid reentrancy mode");
 }
 
-TEST_CASE("a request whose message is handled without a reply ends at once [122]") {
+TEST_CASE("a request whose message is handled without a reply ends at once") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     ctx.request(o.oracle, Silence{}, {.timeout = 2s}).then(o.write());
@@ -220,7 +220,7 @@ TEST_CASE("a request whose message is handled without a reply ends at once [122]
   CHECK(o.journal.read() == "the actor handled the message without a reply");
 }
 
-TEST_CASE("a request without a reply in time ends with its timeout [122]") {
+TEST_CASE("a request without a reply in time ends with its timeout") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     ctx.request(o.oracle, Question{3}, {.timeout = 2s}).then(o.write());
@@ -234,7 +234,7 @@ TEST_CASE("a request without a reply in time ends with its timeout [122]") {
   CHECK(o.journal.read() == "request timed out");
 }
 
-TEST_CASE("a cancelled request ends once, with that error [123]") {
+TEST_CASE("a cancelled request ends once, with that error") {
   Office o(kAllowAll);
   RequestCall call;
   o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -251,7 +251,7 @@ TEST_CASE("a cancelled request ends once, with that error [123]") {
   CHECK(o.journal.read() == "");
 }
 
-TEST_CASE("callbacks run in the actor's own turn and may send [124]") {
+TEST_CASE("callbacks run in the actor's own turn and may send") {
   Office o(kAllowAll);
   bool in_turn = false;
   o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -265,7 +265,7 @@ TEST_CASE("callbacks run in the actor's own turn and may send [124]") {
   CHECK(o.journal.read() == "n40");
 }
 
-TEST_CASE("a callback that throws is the actor's failure [124]") {
+TEST_CASE("a callback that throws is the actor's failure") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     ctx.request(o.oracle, Question{4}).then([](Result<Answer>) {
@@ -276,7 +276,7 @@ TEST_CASE("a callback that throws is the actor's failure [124]") {
   CHECK(o.failure() == "bad");
 }
 
-TEST_CASE("only the first callback counts [125]") {
+TEST_CASE("only the first callback counts") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     const RequestCall call = ctx.request(o.oracle, Question{5});
@@ -287,7 +287,7 @@ TEST_CASE("only the first callback counts [125]") {
   CHECK(o.journal.read() == "then50");
 }
 
-TEST_CASE("a callback set after the end runs at once [125]") {
+TEST_CASE("a callback set after the end runs at once") {
   Office o(kAllowAll);
   RequestCall call;
   o.step = [&](ReceiveContext& ctx, const Go& m) {
@@ -303,7 +303,7 @@ TEST_CASE("a callback set after the end runs at once [125]") {
   CHECK(o.journal.read() == "then60 after");
 }
 
-TEST_CASE("a big callback is kept too [125]") {
+TEST_CASE("a big callback is kept too") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     std::array<long, 40> numbers{};
@@ -316,7 +316,7 @@ TEST_CASE("a big callback is kept too [125]") {
   CHECK(o.journal.read() == "99");
 }
 
-TEST_CASE("reentrancy is enabled, retuned and disabled at run time [126]") {
+TEST_CASE("reentrancy is enabled, retuned and disabled at run time") {
   Office o(std::nullopt);
   o.step = [&](ReceiveContext& ctx, const Go& m) {
     switch (m.value) {
@@ -347,7 +347,7 @@ TEST_CASE("reentrancy is enabled, retuned and disabled at run time [126]") {
   CHECK(o.failure() == "");
 }
 
-TEST_CASE("a stop and a restart cancel open requests without calling back [127]") {
+TEST_CASE("a stop and a restart cancel open requests without calling back") {
   for (const bool restart : {false, true}) {
     Office o(kStash);
     o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -369,7 +369,7 @@ TEST_CASE("a stop and a restart cancel open requests without calling back [127]"
   }
 }
 
-TEST_CASE("the receiver of a request sees its correlation id [128]") {
+TEST_CASE("the receiver of a request sees its correlation id") {
   Office o(kAllowAll);
   std::string id;
   o.step = [&](ReceiveContext& ctx, const Go&) {
@@ -383,7 +383,7 @@ TEST_CASE("the receiver of a request sees its correlation id [128]") {
   CHECK(Oracle::correlation == id);
 }
 
-TEST_CASE("a response to a request that has ended is reported [128]") {
+TEST_CASE("a response to a request that has ended is reported") {
   Office o(kAllowAll);
   o.step = [&](ReceiveContext& ctx, const Go&) {
     ctx.request(o.oracle, Late{}, {.timeout = 1s}).then(o.write());

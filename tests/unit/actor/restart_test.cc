@@ -114,7 +114,7 @@ int count(const Pid& pid) {
 
 }  // namespace
 
-TEST_CASE("a restart makes a new object, then handles stash and mailbox in order [46, 47]") {
+TEST_CASE("a restart makes a new object, then handles stash and mailbox in order") {
   for (const bool by_supervision : {true, false}) {
     Stage stage;
     const Pid pid = stage.spawn("a", {.supervisor = any(Directive::restart), .stashing = true});
@@ -139,7 +139,7 @@ TEST_CASE("a restart makes a new object, then handles stash and mailbox in order
   }
 }
 
-TEST_CASE("no message is lost while a supervisor restarts its actor [46]") {
+TEST_CASE("no message is lost while a supervisor restarts its actor") {
   SUBCASE("in any order of turns") {
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
       Stage stage({.seed = seed});
@@ -175,7 +175,7 @@ TEST_CASE("no message is lost while a supervisor restarts its actor [46]") {
   }
 }
 
-TEST_CASE("messages wait during the delay before a restart [46]") {
+TEST_CASE("messages wait during the delay before a restart") {
   auto supervisor = any(Directive::restart);
   supervisor->exponential_backoff(100ms, 100ms);
   Stage stage;
@@ -256,7 +256,7 @@ struct Tree {
 
 }  // namespace
 
-TEST_CASE("a restart stops the children first, and does not notify the new object of it [48]") {
+TEST_CASE("a restart stops the children first, and does not notify the new object of it") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Tree tree(seed);
     if (seed % 2 == 0)
@@ -280,7 +280,7 @@ TEST_CASE("a restart stops the children first, and does not notify the new objec
   }
 }
 
-TEST_CASE("a restart that becomes a stop runs each post_stop once [48]") {
+TEST_CASE("a restart that becomes a stop runs each post_stop once") {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     Tree tree(seed);
     auto& [stage, top, middle, leaf, other, all] = tree;
@@ -309,7 +309,7 @@ TEST_CASE("a restart that becomes a stop runs each post_stop once [48]") {
   }
 }
 
-TEST_CASE("post_start comes again after a restart [49]") {
+TEST_CASE("post_start comes again after a restart") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   CHECK(pid.restart_blocking());
@@ -317,7 +317,7 @@ TEST_CASE("post_start comes again after a restart [49]") {
   CHECK(stage.journal.read() == "pre:a started:a post:a pre:a started:a");
 }
 
-TEST_CASE("counters survive a restart [50]") {
+TEST_CASE("counters survive a restart") {
   Stage stage;
   const Pid pid = stage.spawn("a", {.supervisor = any(Directive::restart)});
   stage.after(pid, Note{"x"});
@@ -329,7 +329,7 @@ TEST_CASE("counters survive a restart [50]") {
   CHECK(pid.processed_count() == 2);
 }
 
-TEST_CASE("dependencies survive a restart of either kind [51]") {
+TEST_CASE("dependencies survive a restart of either kind") {
   struct Database final : Dependency {
     explicit Database(std::string u) : url(std::move(u)) {}
 
@@ -372,7 +372,7 @@ TEST_CASE("dependencies survive a restart of either kind [51]") {
   CHECK(last.use_count() == 1);
 }
 
-TEST_CASE("options survive a restart [51]") {
+TEST_CASE("options survive a restart") {
   Stage stage;
   const Pid pid =
       stage.spawn("a", {.supervisor = any(Directive::resume), .stashing = true, .role = "api"});
@@ -385,7 +385,7 @@ TEST_CASE("options survive a restart [51]") {
   CHECK(pid.metric()->stash_size == 1);
 }
 
-TEST_CASE("uptime counts from the restart [52]") {
+TEST_CASE("uptime counts from the restart") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.system.advance(10s);
@@ -396,7 +396,7 @@ TEST_CASE("uptime counts from the restart [52]") {
   CHECK(pid.uptime() == 3s);
 }
 
-TEST_CASE("a stopped actor cannot be restarted [53]") {
+TEST_CASE("a stopped actor cannot be restarted") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   CHECK(pid.stop_blocking());
@@ -405,7 +405,7 @@ TEST_CASE("a stopped actor cannot be restarted [53]") {
   CHECK(stage.system->num_actors() == 0);
 }
 
-TEST_CASE("a bounded mailbox works after an explicit restart [54]") {
+TEST_CASE("a bounded mailbox works after an explicit restart") {
   Stage stage;
   const Pid pid = stage.spawn("a", {.mailbox = Mailbox::bounded(4, Overflow::fail)});
   for (int i = 0; i < 4; ++i) CHECK(pid.tell(Note{"kept"}));
@@ -422,7 +422,7 @@ TEST_CASE("a bounded mailbox works after an explicit restart [54]") {
   }
 }
 
-TEST_CASE("a restart that fails all its tries ends in a stop [55]") {
+TEST_CASE("a restart that fails all its tries ends in a stop") {
   bool fail_now = false;
   int tries = 0;
   Stage stage;
@@ -458,7 +458,7 @@ TEST_CASE("a restart that fails all its tries ends in a stop [55]") {
   CHECK(stage.system.seen<ActorStopped>().size() == 2);
 }
 
-TEST_CASE("an actor that waits for its next try to start can be stopped [55]") {
+TEST_CASE("an actor that waits for its next try to start can be stopped") {
   bool fail_now = false;
   Stage stage;
   const Pid pid =
@@ -479,7 +479,7 @@ TEST_CASE("an actor that waits for its next try to start can be stopped [55]") {
   CHECK(stage.system.dead_letters().size() == 1);
 }
 
-TEST_CASE("an actor can keep its object: a restart then only continues [56]") {
+TEST_CASE("an actor can keep its object: a restart then only continues") {
   Stage stage;
   for (const bool keeps : {false, true}) {
     const SpawnOptions options{.supervisor = any(Directive::restart), .keep_on_restart = keeps};
@@ -504,7 +504,7 @@ TEST_CASE("an actor can keep its object: a restart then only continues [56]") {
   }
 }
 
-TEST_CASE("an actor whose arguments cannot be copied must keep its object [56]") {
+TEST_CASE("an actor whose arguments cannot be copied must keep its object") {
   Stage stage;
   auto refused = stage.system->spawn<Owner>("a", {}, std::make_unique<int>(7));
   REQUIRE(!refused);
@@ -516,7 +516,7 @@ TEST_CASE("an actor whose arguments cannot be copied must keep its object [56]")
   CHECK(owner->ask(Question{}, 1s)->value == 7);
 }
 
-TEST_CASE("a restart does not use texts that the caller of the spawn owned [56]") {
+TEST_CASE("a restart does not use texts that the caller of the spawn owned") {
   Stage stage;
   auto pid = [&] {
     std::string text = "a text that is too long to be stored within the string itself";

@@ -63,7 +63,7 @@ std::vector<std::string> references(const SeededSystem& system) {
 
 }  // namespace
 
-TEST_CASE("a message scheduled once is delivered once, after its delay [168]") {
+TEST_CASE("a message scheduled once is delivered once, after its delay") {
   Fixture f;
   const auto reference = f.system->schedule_once(f.sink, Tick{"a"}, 500ms);
   REQUIRE(reference);
@@ -76,7 +76,7 @@ TEST_CASE("a message scheduled once is delivered once, after its delay [168]") {
   CHECK(f.after(1ms) == "7");
 }
 
-TEST_CASE("an interval fires first after one interval, then at a fixed rate [169]") {
+TEST_CASE("an interval fires first after one interval, then at a fixed rate") {
   Fixture f;
   REQUIRE(f.system->schedule(f.sink, Tick{"a"}, 300ms));
   CHECK(f.after(299ms) == "");
@@ -94,7 +94,7 @@ TEST_CASE("an interval fires first after one interval, then at a fixed rate [169
         ErrorCode::invalid_message);
 }
 
-TEST_CASE("ticks missed for more than a day are not made up for [169]") {
+TEST_CASE("ticks missed for more than a day are not made up for") {
   Fixture f;
   REQUIRE(f.system->schedule(f.sink, Tick{"a"}, 1h));
   f.system.advance(100h);
@@ -105,7 +105,7 @@ TEST_CASE("ticks missed for more than a day are not made up for [169]") {
   CHECK(f.journal.read() == "a");
 }
 
-TEST_CASE("a cron expression fires at its times, of the wall clock [170]") {
+TEST_CASE("a cron expression fires at its times, of the wall clock") {
   Fixture f;
   // 2023-11-14 22:13:20 UTC.
   REQUIRE(f.system->schedule_cron(f.sink, Tick{"a"}, "*/30 * * * * *", {.zone = Zone::utc}));
@@ -121,7 +121,7 @@ TEST_CASE("a cron expression fires at its times, of the wall clock [170]") {
   CHECK(f.system->list_schedules().size() == 2);
 }
 
-TEST_CASE("a cron schedule follows a wall clock that is set, within a minute [170]") {
+TEST_CASE("a cron schedule follows a wall clock that is set, within a minute") {
   Fixture f;
   REQUIRE(f.system->schedule_cron(f.sink, Tick{"a"}, "0 0 0 * * *", {.zone = Zone::utc}));
   f.after(10s);
@@ -134,7 +134,7 @@ TEST_CASE("a cron schedule follows a wall clock that is set, within a minute [17
   CHECK(f.after(2min) == "");
 }
 
-TEST_CASE("a cron schedule continues at once when the clock is set back by a day [170]") {
+TEST_CASE("a cron schedule continues at once when the clock is set back by a day") {
   Fixture f;
   f.system.clock->set_wall(f.system.clock->wall() + 24h);
   REQUIRE(f.system->schedule_cron(f.sink, Tick{"a"}, "0 * * * * *", {.zone = Zone::utc}));
@@ -149,7 +149,7 @@ TEST_CASE("a cron schedule continues at once when the clock is set back by a day
   CHECK(f.after(2h) == "b b");
 }
 
-TEST_CASE("a daily job runs once a day although the clock is corrected [170]") {
+TEST_CASE("a daily job runs once a day although the clock is corrected") {
   Fixture f;
   REQUIRE(f.system->schedule_cron(f.sink, Tick{"a"}, "0 0 23 * * *", {.zone = Zone::utc}));
   CHECK(f.after(1h) == "a");  // it is 23:13
@@ -161,7 +161,7 @@ TEST_CASE("a daily job runs once a day although the clock is corrected [170]") {
   CHECK(f.after(2h) == "a");
 }
 
-TEST_CASE("times that the wall clock jumps over cause one run [170]") {
+TEST_CASE("times that the wall clock jumps over cause one run") {
   Fixture f;
   REQUIRE(f.system->schedule_cron(f.sink, Tick{"a"}, "0 * * * * *", {.zone = Zone::utc}));
   CHECK(f.after(1min) == "a");
@@ -172,7 +172,7 @@ TEST_CASE("times that the wall clock jumps over cause one run [170]") {
   CHECK(f.after(2min) == "a a");
 }
 
-TEST_CASE("references name schedules: one each, none empty [171]") {
+TEST_CASE("references name schedules: one each, none empty") {
   Fixture f;
   CHECK(f.system->schedule_once(f.sink, Tick{"a"}, 1s, {.reference = "r"}) == "r");
   const auto again = f.system->schedule(f.sink, Tick{"b"}, 1s, {.reference = "r"});
@@ -191,7 +191,7 @@ TEST_CASE("references name schedules: one each, none empty [171]") {
   CHECK_FALSE(f.system->cancel_schedule("r"));
 }
 
-TEST_CASE("an interval that was paused begins anew when it is resumed [172]") {
+TEST_CASE("an interval that was paused begins anew when it is resumed") {
   Fixture f;
   REQUIRE(f.system->schedule(f.sink, Tick{"a"}, 1s, {.reference = "r"}));
   CHECK(f.after(1900ms) == "a");
@@ -205,7 +205,7 @@ TEST_CASE("an interval that was paused begins anew when it is resumed [172]") {
   CHECK(f.after(2s) == "a a");
 }
 
-TEST_CASE("a one-time schedule that was paused keeps its remaining delay [173]") {
+TEST_CASE("a one-time schedule that was paused keeps its remaining delay") {
   Fixture f;
   REQUIRE(f.system->schedule_once(f.sink, Tick{"a"}, 1s, {.reference = "r"}));
   CHECK(f.after(600ms) == "");
@@ -217,7 +217,7 @@ TEST_CASE("a one-time schedule that was paused keeps its remaining delay [173]")
   CHECK(f.system->list_schedules().empty());
 }
 
-TEST_CASE("the list shows what will still fire [174]") {
+TEST_CASE("the list shows what will still fire") {
   Fixture f;
   REQUIRE(f.system->schedule_once(f.sink, Tick{"a"}, 1s, {.reference = "a"}));
   REQUIRE(f.system->schedule(f.sink, Tick{"b"}, 400ms, {.reference = "b"}));
@@ -239,7 +239,7 @@ TEST_CASE("the list shows what will still fire [174]") {
   CHECK(references(f.system) == std::vector<std::string>{"b", "c"});
 }
 
-TEST_CASE("schedules end with their target, and survive its restart [175]") {
+TEST_CASE("schedules end with their target, and survive its restart") {
   Fixture f;
   auto other = f.system->spawn<Sink>("other", {}, &f.journal);
   REQUIRE(other);
@@ -258,7 +258,7 @@ TEST_CASE("schedules end with their target, and survive its restart [175]") {
   CHECK(references(f.system) == std::vector<std::string>{"s"});
 }
 
-TEST_CASE("nothing can be scheduled before the start or after the stop [176]") {
+TEST_CASE("nothing can be scheduled before the start or after the stop") {
   Fixture f;
   auto idle = ActorSystem::create("idle");
   REQUIRE(idle);
@@ -272,7 +272,7 @@ TEST_CASE("nothing can be scheduled before the start or after the stop [176]") {
         ErrorCode::scheduler_not_started);
 }
 
-TEST_CASE("a scheduled message is sent in the name of the given sender [177]") {
+TEST_CASE("a scheduled message is sent in the name of the given sender") {
   Fixture f;
   auto sender = f.system->spawn<Sink>("sender", {}, &f.journal);
   REQUIRE(sender);
@@ -281,7 +281,7 @@ TEST_CASE("a scheduled message is sent in the name of the given sender [177]") {
   CHECK(f.after(2s) == "a<sender b");
 }
 
-TEST_CASE("schedules fire on the machine's clock while threads come and go with others [168]") {
+TEST_CASE("schedules fire on the machine's clock while threads come and go with others") {
   Journal journal;
   auto system = threaded_system();
   auto sink = system->spawn<Sink>("sink", {}, &journal);

@@ -92,7 +92,7 @@ class Hanger final : public Actor {
 
 }  // namespace
 
-TEST_CASE("hooks run in the order of registration, before the actors stop [192]") {
+TEST_CASE("hooks run in the order of registration, before the actors stop") {
   Journal journal;
   SeededSystem system(with(Hook(journal, "a"), Hook(journal, "b"), Hook(journal, "c")));
   REQUIRE(system->spawn<Ender>("actor", {}, &journal));
@@ -100,7 +100,7 @@ TEST_CASE("hooks run in the order of registration, before the actors stop [192]"
   CHECK(journal.read() == "a+ b+ c+ actor");
 }
 
-TEST_CASE("phases come one after the other, within one the order of registration counts [192]") {
+TEST_CASE("phases come one after the other, within one the order of registration counts") {
   Journal journal;
   const auto hook = [&](std::string name, ShutdownPhase phase) {
     return Hook(journal, std::move(name), 0, {}, phase);
@@ -116,7 +116,7 @@ TEST_CASE("phases come one after the other, within one the order of registration
   CHECK(journal.read() == "unbind1+ unbind2+ service+ leave+ stop+ actor after");
 }
 
-TEST_CASE("a hook that should fail ends the hooks, not the shutdown [192]") {
+TEST_CASE("a hook that should fail ends the hooks, not the shutdown") {
   Journal journal;
   SeededSystem system(with(Hook(journal, "a", 1), Hook(journal, "b")));
   REQUIRE(system->spawn<Ender>("actor", {}, &journal));
@@ -127,7 +127,7 @@ TEST_CASE("a hook that should fail ends the hooks, not the shutdown [192]") {
   CHECK_FALSE(system->is_running());
 }
 
-TEST_CASE("a hook is retried three times more by default, a second apart [192]") {
+TEST_CASE("a hook is retried three times more by default, a second apart") {
   Journal journal;
   SeededSystem system(with(Hook(journal, "a", 9, {.strategy = Strategy::should_retry_and_fail}),
                            Hook(journal, "b")));
@@ -139,7 +139,7 @@ TEST_CASE("a hook is retried three times more by default, a second apart [192]")
   CHECK(system.clock->now() - before == 3s);
 }
 
-TEST_CASE("a hook that succeeds in a retry counts as successful [192]") {
+TEST_CASE("a hook that succeeds in a retry counts as successful") {
   Journal journal;
   SeededSystem system(with(
       Hook(journal, "a", 2,
@@ -149,7 +149,7 @@ TEST_CASE("a hook that succeeds in a retry counts as successful [192]") {
   CHECK(journal.read() == "a a a b");
 }
 
-TEST_CASE("errors of skipped hooks are reported, and the other hooks run [192]") {
+TEST_CASE("errors of skipped hooks are reported, and the other hooks run") {
   Journal journal;
   SeededSystem system(
       with(Hook(journal, "a", 9, {.strategy = Strategy::should_skip}),
@@ -161,7 +161,7 @@ TEST_CASE("errors of skipped hooks are reported, and the other hooks run [192]")
   CHECK(stopped.error().message() == "a failed\nb failed");
 }
 
-TEST_CASE("a hook that throws ends the hooks as a panic, whatever its strategy [192]") {
+TEST_CASE("a hook that throws ends the hooks as a panic, whatever its strategy") {
   Journal journal;
   SeededSystem system(with(Hook(journal, "a", 1, {.strategy = Strategy::should_retry_and_skip},
                                 ShutdownPhase::before_actors_stop, true),
@@ -173,7 +173,7 @@ TEST_CASE("a hook that throws ends the hooks as a panic, whatever its strategy [
   CHECK(stopped.error().message().find("a threw") != std::string::npos);
 }
 
-TEST_CASE("all errors of hooks are reported, also when a later one fails for good [193]") {
+TEST_CASE("all errors of hooks are reported, also when a later one fails for good") {
   Journal journal;
   SeededSystem system(with(Hook(journal, "a", 1, {.strategy = Strategy::should_skip}),
                            Hook(journal, "b", 1, {.strategy = Strategy::should_skip}),
@@ -185,7 +185,7 @@ TEST_CASE("all errors of hooks are reported, also when a later one fails for goo
   CHECK(journal.read() == "a b c");
 }
 
-TEST_CASE("a stop names the actors that have not stopped, and returns [192]") {
+TEST_CASE("a stop names the actors that have not stopped, and returns") {
   std::atomic<bool> entered{false};
   std::atomic<bool> open{false};
   auto system = threaded_system({.shutdown_timeout = 50ms});
@@ -228,7 +228,7 @@ class Stuck final : public ShutdownHook {
 
 }  // namespace
 
-TEST_CASE("a hook that does not return is abandoned, and the actors still stop [192]") {
+TEST_CASE("a hook that does not return is abandoned, and the actors still stop") {
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop}) {
     Journal journal;
     auto stuck = std::make_shared<Stuck>(journal, phase);
@@ -252,7 +252,7 @@ TEST_CASE("a hook that does not return is abandoned, and the actors still stop [
   }
 }
 
-TEST_CASE("run starts, waits for a signal and stops, with its hooks [194]") {
+TEST_CASE("run starts, waits for a signal and stops, with its hooks") {
   for (const int signal : {SIGTERM, SIGINT}) {
     Journal journal;
     std::atomic<bool> ready{false};
@@ -307,7 +307,7 @@ TEST_CASE("the start hook of run can start the system to spawn actors") {
   CHECK_FALSE((*second)->is_running());
 }
 
-TEST_CASE("run gives exit code 1 for hooks that fail [194]") {
+TEST_CASE("run gives exit code 1 for hooks that fail") {
   auto system = ActorSystem::create("test");
   REQUIRE(system);
   const auto broken = [] { return Status(fail(ErrorCode::internal)); };
@@ -332,7 +332,7 @@ TEST_CASE("run gives exit code 1 for hooks that fail [194]") {
   CHECK_FALSE((*system)->is_running());
 }
 
-TEST_CASE("options out of range are refused when the system is made [192]") {
+TEST_CASE("options out of range are refused when the system is made") {
   const auto refused = [](auto change) {
     SystemOptions options;
     change(options);

@@ -25,7 +25,7 @@ class Other final : public Actor {
 
 }  // namespace
 
-TEST_CASE("nothing is spawned before the start nor after the stop [14]") {
+TEST_CASE("nothing is spawned before the start nor after the stop") {
   auto system = ActorSystem::create("test");
   REQUIRE(system);
   CHECK((*system)->spawn<Scripted>("a", {}, Script{}).error().code() ==
@@ -37,7 +37,7 @@ TEST_CASE("nothing is spawned before the start nor after the stop [14]") {
         ErrorCode::actor_system_not_started);
 }
 
-TEST_CASE("a stopped system does not start again [200]") {
+TEST_CASE("a stopped system does not start again") {
   auto system = ActorSystem::create("test");
   REQUIRE((*system)->start());
   CHECK((*system)->start().error().code() == ErrorCode::actor_system_already_started);
@@ -48,7 +48,7 @@ TEST_CASE("a stopped system does not start again [200]") {
   CHECK((*system)->stop().error().code() == ErrorCode::actor_system_not_started);
 }
 
-TEST_CASE("a spawn does not return a running actor of another class [15]") {
+TEST_CASE("a spawn does not return a running actor of another class") {
   Stage stage;
   const Pid first = stage.spawn("a");
   const auto other = stage.system->spawn<Other>("a");
@@ -76,7 +76,7 @@ TEST_CASE("an actor is of the kind as which its class is registered, also as a c
   CHECK(metrics[1].kind.ends_with("::Other"));
 }
 
-TEST_CASE("a second spawn of a running name returns the running actor [15]") {
+TEST_CASE("a second spawn of a running name returns the running actor") {
   Stage stage;
   const Pid first = stage.spawn("a");
   CHECK(stage.spawn("a") == first);
@@ -88,7 +88,7 @@ TEST_CASE("a second spawn of a running name returns the running actor [15]") {
   CHECK(stage.system->num_actors() == 1);
 }
 
-TEST_CASE("concurrent spawns of one name yield one actor [16]") {
+TEST_CASE("concurrent spawns of one name yield one actor") {
   Journal journal;
   auto system = threaded_system();
   for (int round = 0; round < 20; ++round) {
@@ -112,7 +112,7 @@ TEST_CASE("concurrent spawns of one name yield one actor [16]") {
   CHECK(system->num_actors() == 0);
 }
 
-TEST_CASE("a spawn waits for an actor of that name that is stopping, also in a handler [16]") {
+TEST_CASE("a spawn waits for an actor of that name that is stopping, also in a handler") {
   // There is one worker: the stop can only continue if the waiting handler runs other actors.
   Journal journal;
   std::atomic<bool> done{false};
@@ -144,7 +144,7 @@ TEST_CASE("a spawn waits for an actor of that name that is stopping, also in a h
   CHECK(!old.is_running());
 }
 
-TEST_CASE("a spawn does not turn a restart of that name into a stop [16]") {
+TEST_CASE("a spawn does not turn a restart of that name into a stop") {
   int starts = 0;
   Stage stage;
   const Pid pid = spawn_scripted(
@@ -162,7 +162,7 @@ TEST_CASE("a spawn does not turn a restart of that name into a stop [16]") {
   CHECK(starts == 3);
 }
 
-TEST_CASE("an actor that spawns itself while it starts gets an error [16]") {
+TEST_CASE("an actor that spawns itself while it starts gets an error") {
   ErrorCode code{};
   Stage stage;
   ActorSystem& system = *stage.system;
@@ -177,7 +177,7 @@ TEST_CASE("an actor that spawns itself while it starts gets an error [16]") {
   CHECK(pid.is_running());
 }
 
-TEST_CASE("options are checked before anything happens [17]") {
+TEST_CASE("options are checked before anything happens") {
   Stage stage;
   const auto code = [&](SpawnOptions options) {
     auto pid =
@@ -198,7 +198,7 @@ TEST_CASE("options are checked before anything happens [17]") {
         ErrorCode::invalid_tcp_address);
 }
 
-TEST_CASE("a failing pre_start is tried five times, with growing delays [18]") {
+TEST_CASE("a failing pre_start is tried five times, with growing delays") {
   std::vector<TimePoint> tries;
   Stage stage;
   auto pid = stage.system->spawn<Scripted>("a", {},
@@ -217,7 +217,7 @@ TEST_CASE("a failing pre_start is tried five times, with growing delays [18]") {
   }
 }
 
-TEST_CASE("the init timeout is checked between tries [19]") {
+TEST_CASE("the init timeout is checked between tries") {
   int tries = 0;
   Stage stage;
   const auto slow = [&]() -> Status {
@@ -238,7 +238,7 @@ TEST_CASE("the init timeout is checked between tries [19]") {
                                              {}}));
 }
 
-TEST_CASE("a failed start names its cause and leaves nothing behind [20]") {
+TEST_CASE("a failed start names its cause and leaves nothing behind") {
   Stage stage;
   auto pid = stage.system->spawn<Scripted>("a", {}, Script{&stage.journal, no, {}});
   REQUIRE(!pid);
@@ -251,7 +251,7 @@ TEST_CASE("a failed start names its cause and leaves nothing behind [20]") {
   CHECK(stage.journal.read().empty());
 }
 
-TEST_CASE("what pre_start throws counts as a failed try [21]") {
+TEST_CASE("what pre_start throws counts as a failed try") {
   int tries = 0;
   Stage stage;
   auto pid = stage.system->spawn<Scripted>("a", {},
@@ -267,7 +267,7 @@ TEST_CASE("what pre_start throws counts as a failed try [21]") {
   CHECK(pid.error().message().find("panic: boom") != std::string::npos);
 }
 
-TEST_CASE("post_start is the first user message, before any that was sent [22]") {
+TEST_CASE("post_start is the first user message, before any that was sent") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Stage stage({.seed = seed});
     const Pid pid = spawn_scripted(*stage.system, "a", {&stage.journal, {}, {}});
@@ -278,7 +278,7 @@ TEST_CASE("post_start is the first user message, before any that was sent [22]")
   }
 }
 
-TEST_CASE("a start is an event [23]") {
+TEST_CASE("a start is an event") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   const auto events = stage.system.seen<ActorStarted>();
@@ -287,7 +287,7 @@ TEST_CASE("a start is an event [23]") {
   CHECK(events[0].started_at == stage.system.clock->wall());
 }
 
-TEST_CASE("a function is an actor; its error goes to supervision [24]") {
+TEST_CASE("a function is an actor; its error goes to supervision") {
   int messages = 0;
   Stage stage;
   const auto function = [&](ReceiveContext& ctx) -> Status {
@@ -312,7 +312,7 @@ TEST_CASE("a function is an actor; its error goes to supervision [24]") {
   CHECK(!unnamed->is_suspended());
 }
 
-TEST_CASE("a child gets the system's defaults and what its parent was given [25]") {
+TEST_CASE("a child gets the system's defaults and what its parent was given") {
   auto supervisor = std::make_shared<Supervisor>();
   supervisor->any_error(Directive::stop);
   Stage stage({.default_supervisor = supervisor});
@@ -333,7 +333,7 @@ TEST_CASE("a child gets the system's defaults and what its parent was given [25]
   CHECK(options.stashing);
 }
 
-TEST_CASE("the spawn of a child is an event [26]") {
+TEST_CASE("the spawn of a child is an event") {
   Stage stage;
   const Pid parent = stage.spawn("parent");
   CHECK(stage.system.seen<ActorChildCreated>().empty());
@@ -344,7 +344,7 @@ TEST_CASE("the spawn of a child is an event [26]") {
   CHECK(events[0].parent == parent.path());
 }
 
-TEST_CASE("a child may not have its parent's name [27]") {
+TEST_CASE("a child may not have its parent's name") {
   std::string text;
   Stage stage;
   const Pid parent = stage.spawn("same");
@@ -355,7 +355,7 @@ TEST_CASE("a child may not have its parent's name [27]") {
   CHECK(text == "child name and parent name must be different");
 }
 
-TEST_CASE("a dead parent gets no children [28]") {
+TEST_CASE("a dead parent gets no children") {
   Stage stage;
   const Pid parent = stage.spawn("parent");
   CHECK(parent.stop_blocking());
@@ -365,7 +365,7 @@ TEST_CASE("a dead parent gets no children [28]") {
         ErrorCode::dead);
 }
 
-TEST_CASE("a unique spawn refuses a name that is taken [29]") {
+TEST_CASE("a unique spawn refuses a name that is taken") {
   Stage stage;
   stage.spawn("a");
   auto pid = stage.system->spawn<Scripted>("a", {.unique = true}, Script{});

@@ -86,7 +86,7 @@ struct House {
 
 }  // namespace
 
-TEST_CASE("unstash puts the oldest message at the tail of the mailbox [87]") {
+TEST_CASE("unstash puts the oldest message at the tail of the mailbox") {
   House house;
   house.tell(Item{1});
   house.tell(Item{2});
@@ -100,7 +100,7 @@ TEST_CASE("unstash puts the oldest message at the tail of the mailbox [87]") {
   CHECK(house.journal.read() == "2 3 1");
 }
 
-TEST_CASE("unstash_all keeps the order and goes behind what already waits [88]") {
+TEST_CASE("unstash_all keeps the order and goes behind what already waits") {
   House house;
   for (int i = 1; i <= 5; ++i) house.tell(Item{i});
   house.journal.read();
@@ -111,7 +111,7 @@ TEST_CASE("unstash_all keeps the order and goes behind what already waits [88]")
   CHECK(house.door.metric()->stash_size == 0);
 }
 
-TEST_CASE("a stashed ask is answered after it was unstashed [88]") {
+TEST_CASE("a stashed ask is answered after it was unstashed") {
   House house;
   auto pending = AskFuture::ask(house.door, Message::of(Question{21}), 1min);
   REQUIRE(pending);
@@ -123,7 +123,7 @@ TEST_CASE("a stashed ask is answered after it was unstashed [88]") {
   CHECK(reply->as<Answer>()->value == 42);
 }
 
-TEST_CASE("a stash without room for it fails the actor and makes a dead letter [89]") {
+TEST_CASE("a stash without room for it fails the actor and makes a dead letter") {
   House house(false);
   house.system.dead_letters();
   CHECK(house.door.tell(Item{1}));
@@ -143,7 +143,7 @@ TEST_CASE("a stash without room for it fails the actor and makes a dead letter [
   CHECK(house.door.is_suspended());
 }
 
-TEST_CASE("unstash of an empty stash is the actor's error [90]") {
+TEST_CASE("unstash of an empty stash is the actor's error") {
   House house;
   house.tell(OpenOne{});
   const auto suspended = house.system.seen<ActorSuspended>();
@@ -151,7 +151,7 @@ TEST_CASE("unstash of an empty stash is the actor's error [90]") {
   CHECK(suspended[0].reason == "stash buffer may be closed");
 }
 
-TEST_CASE("a bounded mailbox can refuse what comes back from the stash [88]") {
+TEST_CASE("a bounded mailbox can refuse what comes back from the stash") {
   House house(true, Mailbox::non_blocking_bounded(2));
   for (int i = 1; i <= 4; ++i) house.tell(Item{i});
   house.system.dead_letters();
@@ -161,7 +161,7 @@ TEST_CASE("a bounded mailbox can refuse what comes back from the stash [88]") {
   CHECK(house.system.dead_letters().size() == 2);
 }
 
-TEST_CASE("a coroutine handler stashes a copy, because it may still use its message [87]") {
+TEST_CASE("a coroutine handler stashes a copy, because it may still use its message") {
   House house;
   house.tell(Answer{7});
   CHECK(house.door.metric()->stash_size == 1);
@@ -171,7 +171,7 @@ TEST_CASE("a coroutine handler stashes a copy, because it may still use its mess
   CHECK(house.journal.read() == "answer7");
 }
 
-TEST_CASE("the stash becomes dead letters when its actor stops [87]") {
+TEST_CASE("the stash becomes dead letters when its actor stops") {
   House house;
   for (int i = 1; i <= 3; ++i) house.tell(Item{i});
   house.system.dead_letters();

@@ -18,7 +18,7 @@ Script quiet(Journal& journal) {
 
 }  // namespace
 
-TEST_CASE("children stop before their parents, depth first [30]") {
+TEST_CASE("children stop before their parents, depth first") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Stage stage({.seed = seed});
     const Pid o = stage.spawn("o");
@@ -39,7 +39,7 @@ TEST_CASE("children stop before their parents, depth first [30]") {
   }
 }
 
-TEST_CASE("post_stop runs once, in the actor's turn, never beside a handler [31]") {
+TEST_CASE("post_stop runs once, in the actor's turn, never beside a handler") {
   std::atomic<int> inside{0};
   std::atomic<int> overlaps{0};
   std::atomic<int> stops{0};
@@ -69,7 +69,7 @@ TEST_CASE("post_stop runs once, in the actor's turn, never beside a handler [31]
   }
 }
 
-TEST_CASE("what waits when an actor stops becomes dead letters, in order [32]") {
+TEST_CASE("what waits when an actor stops becomes dead letters, in order") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   const Pid sender = stage.spawn("sender");
@@ -84,7 +84,7 @@ TEST_CASE("what waits when an actor stops becomes dead letters, in order [32]") 
   CHECK(stage.system.dead_letters().empty());
 }
 
-TEST_CASE("what is stashed when an actor stops becomes dead letters [33]") {
+TEST_CASE("what is stashed when an actor stops becomes dead letters") {
   Stage stage;
   const Pid pid = stage.spawn("a", {.stashing = true});
   CHECK(pid.tell(Do{[](ReceiveContext& ctx) { ctx.stash(); }}));
@@ -94,7 +94,7 @@ TEST_CASE("what is stashed when an actor stops becomes dead letters [33]") {
         std::vector<std::string>{"GoAktNoSender -> a: actor is not alive"});
 }
 
-TEST_CASE("running watchers get one Terminated whose sender is the dead [34]") {
+TEST_CASE("running watchers get one Terminated whose sender is the dead") {
   Stage stage;
   const Pid target = stage.spawn("target");
   const Pid watcher = stage.spawn("watcher");
@@ -114,7 +114,7 @@ TEST_CASE("running watchers get one Terminated whose sender is the dead [34]") {
   CHECK(stage.journal.read() == "post:target gone:target@watcher");
 }
 
-TEST_CASE("watch and unwatch: one Terminated per watch, also for a second incarnation [184]") {
+TEST_CASE("watch and unwatch: one Terminated per watch, also for a second incarnation") {
   Stage stage;
   const Pid watcher = stage.spawn("watcher");
   for (int life = 0; life < 2; ++life) {
@@ -137,7 +137,7 @@ TEST_CASE("watch and unwatch: one Terminated per watch, also for a second incarn
   CHECK(stage.journal.read() == "post:target gone:target@watcher");
 }
 
-TEST_CASE("a watch of a stopped actor is notified at once, unless disabled [185]") {
+TEST_CASE("a watch of a stopped actor is notified at once, unless disabled") {
   for (const bool notify : {true, false}) {
     Stage stage({.notify_watch_of_dead = notify});
     const Pid target = stage.spawn("target");
@@ -149,7 +149,7 @@ TEST_CASE("a watch of a stopped actor is notified at once, unless disabled [185]
   }
 }
 
-TEST_CASE("a watch that arrives after the target's end is notified [185]") {
+TEST_CASE("a watch that arrives after the target's end is notified") {
   Journal journal;
   auto system = threaded_system();
   const Pid watcher = spawn_scripted(*system, "watcher", quiet(journal));
@@ -162,7 +162,7 @@ TEST_CASE("a watch that arrives after the target's end is notified [185]") {
   CHECK(eventually([&] { return journal.size() == kRounds; }));
 }
 
-TEST_CASE("a parent is notified only of a child that it did not stop itself [35]") {
+TEST_CASE("a parent is notified only of a child that it did not stop itself") {
   Stage stage;
   const Pid parent = stage.spawn("parent");
   const Pid child = stage.child(parent, "child");
@@ -175,7 +175,7 @@ TEST_CASE("a parent is notified only of a child that it did not stop itself [35]
   CHECK(stage.journal.read() == "post:other post:parent");
 }
 
-TEST_CASE("a suspended actor stops with its post_stop [36]") {
+TEST_CASE("a suspended actor stops with its post_stop") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.after(pid, fails("test.Unknown"));
@@ -185,7 +185,7 @@ TEST_CASE("a suspended actor stops with its post_stop [36]") {
   CHECK(!pid.is_suspended());
 }
 
-TEST_CASE("to stop a stopped actor is no error [37]") {
+TEST_CASE("to stop a stopped actor is no error") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   CHECK(pid.stop_blocking());
@@ -195,7 +195,7 @@ TEST_CASE("to stop a stopped actor is no error [37]") {
   CHECK(stage.journal.read() == "pre:a started:a post:a");
 }
 
-TEST_CASE("an empty handle and actors of another system cannot be stopped [38]") {
+TEST_CASE("an empty handle and actors of another system cannot be stopped") {
   Stage stage;
   Stage other;
   const Pid pid = stage.spawn("a");
@@ -209,7 +209,7 @@ TEST_CASE("an empty handle and actors of another system cannot be stopped [38]")
   CHECK(stranger.is_running());
 }
 
-TEST_CASE("system actors cannot be stopped while the system runs [39]") {
+TEST_CASE("system actors cannot be stopped while the system runs") {
   Stage stage;
   for (const Pid& pid : {stage.system->user_guardian(), stage.system->root_guardian()}) {
     CHECK(pid.stop().error().code() == ErrorCode::shutdown_forbidden);
@@ -220,7 +220,7 @@ TEST_CASE("system actors cannot be stopped while the system runs [39]") {
   }
 }
 
-TEST_CASE("a poison pill overtakes what is queued [40]") {
+TEST_CASE("a poison pill overtakes what is queued") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.journal.read();
@@ -230,7 +230,7 @@ TEST_CASE("a poison pill overtakes what is queued [40]") {
   CHECK(stage.system.dead_letters().size() == 2);
 }
 
-TEST_CASE("actors are killed by name [41]") {
+TEST_CASE("actors are killed by name") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   CHECK(stage.system->kill("a"));
@@ -238,7 +238,7 @@ TEST_CASE("actors are killed by name [41]") {
   CHECK(stage.system->kill("a").error().code() == ErrorCode::actor_not_found);
 }
 
-TEST_CASE("an actor that stops itself ends after its handler [42]") {
+TEST_CASE("an actor that stops itself ends after its handler") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.journal.read();
@@ -249,7 +249,7 @@ TEST_CASE("an actor that stops itself ends after its handler [42]") {
   CHECK(stage.after(pid, Note{"too late"}) == "still here post:a");
 }
 
-TEST_CASE("an actor cannot wait for its own end [42]") {
+TEST_CASE("an actor cannot wait for its own end") {
   ErrorCode code{};
   Stage stage;
   const Pid pid = stage.spawn("a");
@@ -259,7 +259,7 @@ TEST_CASE("an actor cannot wait for its own end [42]") {
   CHECK(pid.is_running());
 }
 
-TEST_CASE("an actor stopped with a bounded backlog leaves the scheduler [43]") {
+TEST_CASE("an actor stopped with a bounded backlog leaves the scheduler") {
   Stage stage;
   const Pid pid = stage.spawn("a", {.mailbox = Mailbox::bounded(8)});
   stage.journal.read();
@@ -271,7 +271,7 @@ TEST_CASE("an actor stopped with a bounded backlog leaves the scheduler [43]") {
 }
 
 // In GoAkt each of these actors occupies a worker for ever; with as many as workers the node hangs.
-TEST_CASE("as many actors stopped with a bounded backlog as workers do not hang the node [43]") {
+TEST_CASE("as many actors stopped with a bounded backlog as workers do not hang the node") {
   std::atomic<int> inside{0};
   std::atomic<bool> open{false};
   auto system = threaded_system({.workers = 2});
@@ -306,7 +306,7 @@ TEST_CASE("as many actors stopped with a bounded backlog as workers do not hang 
   CHECK(eventually([&] { return system->internals().dispatcher.normal().is_idle(); }));
 }
 
-TEST_CASE("a stop is an event [44]") {
+TEST_CASE("a stop is an event") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   const std::string path = pid.path();
@@ -316,7 +316,7 @@ TEST_CASE("a stop is an event [44]") {
   CHECK(events[0].actor_path == path);
 }
 
-TEST_CASE("an error of post_stop is returned and logged, and the actor is gone [45]") {
+TEST_CASE("an error of post_stop is returned and logged, and the actor is gone") {
   bool throws_it = false;
   Stage stage;
   const auto post_stop = [&]() -> Status {
@@ -337,7 +337,7 @@ TEST_CASE("an error of post_stop is returned and logged, and the actor is gone [
   }
 }
 
-TEST_CASE("a stop of the system that times out names the stuck actors and stops all others [31]") {
+TEST_CASE("a stop of the system that times out names the stuck actors and stops all others") {
   // Never destroyed, because the stuck handler outlives its system.
   static auto& release = *new std::atomic<bool>(false);
   static auto& busy = *new std::atomic<bool>(false);
@@ -368,7 +368,7 @@ TEST_CASE("a stop of the system that times out names the stuck actors and stops 
   CHECK(eventually([] { return journal.read().find("post:stuck") != std::string::npos; }));
 }
 
-TEST_CASE("user messages during the shutdown become dead letters [73]") {
+TEST_CASE("user messages during the shutdown become dead letters") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   CHECK(pid.tell(Do{[](ReceiveContext&) {}}));

@@ -63,7 +63,7 @@ struct Weak final : Actor {
 
 }  // namespace
 
-TEST_CASE("by default a thrown exception stops the actor [129]") {
+TEST_CASE("by default a thrown exception stops the actor") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.journal.read();
@@ -74,7 +74,7 @@ TEST_CASE("by default a thrown exception stops the actor [129]") {
   CHECK(!Supervisor().directive_for("errors.InternalError"));
 }
 
-TEST_CASE("a rule for any error replaces all others [130]") {
+TEST_CASE("a rule for any error replaces all others") {
   Supervisor supervisor;
   supervisor.directive("my.Error", Directive::stop).any_error(Directive::resume);
   for (const char* type : {"my.Error", "errors.PanicError", "what.ever"})
@@ -84,7 +84,7 @@ TEST_CASE("a rule for any error replaces all others [130]") {
   CHECK(star.directive_for("errors.PanicError") == Directive::escalate);
 }
 
-TEST_CASE("an error without a rule suspends [131]") {
+TEST_CASE("an error without a rule suspends") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.after(pid, fails("test.Unknown"));
@@ -92,13 +92,13 @@ TEST_CASE("an error without a rule suspends [131]") {
   CHECK(pid.parent() == stage.system->user_guardian());
 }
 
-TEST_CASE("directive stop stops the failing actor alone [132]") {
+TEST_CASE("directive stop stops the failing actor alone") {
   Family family(any(Directive::stop));
   CHECK(family.after(family.children[0], fails("x.Y")) == "post:a gone:a@parent");
   CHECK(family.parent.children_count() == 2);
 }
 
-TEST_CASE("directive resume continues and counts no failure [133]") {
+TEST_CASE("directive resume continues and counts no failure") {
   Family family(any(Directive::resume));
   const Pid& a = family.children[0];
   CHECK(a.tell(throws("boom")));
@@ -108,14 +108,14 @@ TEST_CASE("directive resume continues and counts no failure [133]") {
   CHECK(family.system.seen<ActorSuspended>().empty());
 }
 
-TEST_CASE("directive restart restarts the failing actor alone [134]") {
+TEST_CASE("directive restart restarts the failing actor alone") {
   Family family(any(Directive::restart));
   CHECK(family.after(family.children[0], fails("x.Y")) == "post:a pre:a started:a");
   CHECK(family.children[0].restart_count() == 1);
   CHECK(family.children[1].restart_count() == 0);
 }
 
-TEST_CASE("directive escalate notifies the parent once and leaves the child suspended [135]") {
+TEST_CASE("directive escalate notifies the parent once and leaves the child suspended") {
   Family family(any(Directive::escalate));
   CHECK(family.after(family.children[0], throws("boom")) == "panic:a@parent");
   CHECK(family.children[0].is_suspended());
@@ -128,7 +128,7 @@ TEST_CASE("directive escalate notifies the parent once and leaves the child susp
         std::vector<std::string>{"top -> GoAktUserGuardian: unhandled message"});
 }
 
-TEST_CASE("the signal carries the message and the reason, and the parent may act on it [135]") {
+TEST_CASE("the signal carries the message and the reason, and the parent may act on it") {
   std::string seen;
   Pid weak;
   SeededSystem system;
@@ -146,7 +146,7 @@ TEST_CASE("the signal carries the message and the reason, and the parent may act
   CHECK(seen == "straw/too much");
 }
 
-TEST_CASE("one-for-all stops and restarts the siblings, too [136]") {
+TEST_CASE("one-for-all stops and restarts the siblings, too") {
   SUBCASE("stop") {
     Family family(any(Directive::stop, SupervisionStrategy::one_for_all));
     family.after(family.children[1], throws("boom"));
@@ -167,7 +167,7 @@ TEST_CASE("one-for-all stops and restarts the siblings, too [136]") {
   }
 }
 
-TEST_CASE("the retry budget counts faults within its window [137]") {
+TEST_CASE("the retry budget counts faults within its window") {
   auto supervisor = any(Directive::restart);
   supervisor->retry(2, 1s);
   Stage stage;
@@ -184,7 +184,7 @@ TEST_CASE("the retry budget counts faults within its window [137]") {
   CHECK(pid.is_suspended());
 }
 
-TEST_CASE("an actor that fails less often than its budget allows is restarted each time [137]") {
+TEST_CASE("an actor that fails less often than its budget allows is restarted each time") {
   auto supervisor = any(Directive::restart);
   supervisor->retry(3, 2s);
   Stage stage;
@@ -199,7 +199,7 @@ TEST_CASE("an actor that fails less often than its budget allows is restarted ea
   CHECK(pid.is_suspended());
 }
 
-TEST_CASE("an exhausted budget suspends the child, and with one-for-all its siblings [138]") {
+TEST_CASE("an exhausted budget suspends the child, and with one-for-all its siblings") {
   for (const auto strategy : {SupervisionStrategy::one_for_one, SupervisionStrategy::one_for_all}) {
     auto supervisor = any(Directive::restart, strategy);
     supervisor->retry(1, 1s);
@@ -220,7 +220,7 @@ TEST_CASE("an exhausted budget suspends the child, and with one-for-all its sibl
   }
 }
 
-TEST_CASE("restarts are delayed exponentially, up to the cap [139]") {
+TEST_CASE("restarts are delayed exponentially, up to the cap") {
   auto supervisor = any(Directive::restart);
   supervisor->exponential_backoff(100ms, 350ms, 10s);
   Stage stage;
@@ -240,7 +240,7 @@ TEST_CASE("restarts are delayed exponentially, up to the cap [139]") {
   CHECK(pid.restart_count() == 5);
 }
 
-TEST_CASE("nothing is restarted when the parent stopped during the delay [139]") {
+TEST_CASE("nothing is restarted when the parent stopped during the delay") {
   auto supervisor = any(Directive::restart);
   supervisor->exponential_backoff(100ms, 100ms);
   Family family(supervisor);
@@ -252,7 +252,7 @@ TEST_CASE("nothing is restarted when the parent stopped during the delay [139]")
   CHECK(family.system->num_actors() == 0);
 }
 
-TEST_CASE("rules are found by the names of error types [140]") {
+TEST_CASE("rules are found by the names of error types") {
   auto supervisor = std::make_shared<Supervisor>();
   supervisor->directive("bank.Overdrawn", Directive::restart)
       .directive("errors.PanicError", Directive::resume)
@@ -270,7 +270,7 @@ TEST_CASE("rules are found by the names of error types [140]") {
   CHECK(!pid.is_running());
 }
 
-TEST_CASE("the last error of a handler wins, and it can be taken back [141]") {
+TEST_CASE("the last error of a handler wins, and it can be taken back") {
   auto supervisor = std::make_shared<Supervisor>();
   supervisor->directive("last.One", Directive::restart);
   Stage stage;
@@ -288,7 +288,7 @@ TEST_CASE("the last error of a handler wins, and it can be taken back [141]") {
   CHECK(pid.failure_count() == 1);
 }
 
-TEST_CASE("a failure suspends at once: nothing is handled before the supervisor's decision [142]") {
+TEST_CASE("a failure suspends at once: nothing is handled before the supervisor's decision") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Stage stage({.seed = seed});
     const Pid pid = stage.spawn("a", {.supervisor = any(Directive::restart)});
@@ -300,7 +300,7 @@ TEST_CASE("a failure suspends at once: nothing is handled before the supervisor'
   }
 }
 
-TEST_CASE("an ask that makes its actor fail gets the error [142]") {
+TEST_CASE("an ask that makes its actor fail gets the error") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   auto answer = pid.ask<Answer>(throws("boom"), 1s);
@@ -309,7 +309,7 @@ TEST_CASE("an ask that makes its actor fail gets the error [142]") {
   CHECK(answer.error().type_name() == "errors.PanicError");
 }
 
-TEST_CASE("the text of a panic carries the exception's type and the place [143]") {
+TEST_CASE("the text of a panic carries the exception's type and the place") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.after(pid, throws("boom"));

@@ -16,7 +16,7 @@ Do unknown() {
 
 }  // namespace
 
-TEST_CASE("a suspension is an event with its reason, and counted [57]") {
+TEST_CASE("a suspension is an event with its reason, and counted") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.after(pid, unknown());
@@ -47,7 +47,7 @@ TEST_CASE("an actor's information tells since when and why it is suspended") {
   CHECK(inspect(pid)->state_reason.empty());
 }
 
-TEST_CASE("a suspended actor rejects tells and asks [58]") {
+TEST_CASE("a suspended actor rejects tells and asks") {
   Stage stage;
   const Pid pid = stage.spawn("a");
   stage.after(pid, unknown());
@@ -59,7 +59,7 @@ TEST_CASE("a suspended actor rejects tells and asks [58]") {
   CHECK(stage.system.dead_letters() == std::vector<std::string>{"other -> a: actor is suspended"});
 }
 
-TEST_CASE("the backlog is held during a suspension and handled in order afterwards [59, 60]") {
+TEST_CASE("the backlog is held during a suspension and handled in order afterwards") {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     Stage stage({.seed = seed});
     const Pid pid = stage.spawn("a");
@@ -80,7 +80,7 @@ TEST_CASE("the backlog is held during a suspension and handled in order afterwar
   }
 }
 
-TEST_CASE("any running actor may reinstate, by handle or by name [61]") {
+TEST_CASE("any running actor may reinstate, by handle or by name") {
   Stage stage;
   const Pid helper = stage.spawn("helper");
   const Pid pid = stage.spawn("a");
@@ -103,7 +103,7 @@ TEST_CASE("any running actor may reinstate, by handle or by name [61]") {
   CHECK(stage.system.seen<ActorReinstated>().size() == 2);
 }
 
-TEST_CASE("after a reinstatement the next passivation is skipped once [62]") {
+TEST_CASE("after a reinstatement the next passivation is skipped once") {
   Stage stage;
   const SpawnOptions options{.passivation = Passivation::time_based(1s)};
   const Pid pid = stage.spawn("a", options);

@@ -8,7 +8,7 @@ namespace tree_test {
 using namespace goakt;
 using namespace goakt::testing;
 
-TEST_CASE("guardians and system actors are there and hidden from users [9]") {
+TEST_CASE("guardians and system actors are there and hidden from users") {
   Stage stage;
   const Pid user = stage.spawn("mine");
   const auto all = stage.system->scan_actors(0, 100, true).actors;
@@ -28,8 +28,7 @@ TEST_CASE("guardians and system actors are there and hidden from users [9]") {
   CHECK(stage.system->user_guardian().parent() == stage.system->root_guardian());
 }
 
-TEST_CASE(
-    "a name finds the top-level actor, and a child only if no other actor has the name [10]") {
+TEST_CASE("a name finds the top-level actor, and a child only if no other actor has the name") {
   Stage stage;
   const auto find = [&](std::string_view name) { return stage.system->actor_of(name); };
   const Pid a = stage.spawn("a");
@@ -55,7 +54,7 @@ TEST_CASE(
     CHECK_MESSAGE(!find(unknown), unknown);
 }
 
-TEST_CASE("actors are stopped and restarted by their exact name only [10]") {
+TEST_CASE("actors are stopped and restarted by their exact name only") {
   Stage stage;
   const Pid top = stage.spawn("a");
   const Pid other = stage.spawn("q");
@@ -71,7 +70,7 @@ TEST_CASE("actors are stopped and restarted by their exact name only [10]") {
   CHECK(!child.is_running());
 }
 
-TEST_CASE("a spawn whose wire address is taken is refused [11]") {
+TEST_CASE("a spawn whose wire address is taken is refused") {
   ErrorCode code{};
   Stage stage;
   const Pid a = stage.spawn("a");
@@ -87,7 +86,7 @@ TEST_CASE("a spawn whose wire address is taken is refused [11]") {
   CHECK(b_same.children().empty());
 }
 
-TEST_CASE("parent, children, child and siblings are found [12]") {
+TEST_CASE("parent, children, child and siblings are found") {
   Stage stage;
   const Pid top = stage.spawn("top");
   const Pid one = stage.child(top, "one");
@@ -105,7 +104,7 @@ TEST_CASE("parent, children, child and siblings are found [12]") {
   CHECK(top.child("one").error().code() == ErrorCode::actor_not_found);
 }
 
-TEST_CASE("the number of actors counts those of users, children included [13]") {
+TEST_CASE("the number of actors counts those of users, children included") {
   Stage stage;
   CHECK(stage.system->num_actors() == 0);
   const Pid top = stage.spawn("top");

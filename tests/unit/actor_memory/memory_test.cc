@@ -80,7 +80,7 @@ bool wait_for(std::uint64_t handled) {
 
 }  // namespace
 
-TEST_CASE("a local tell of 32 bytes allocates nothing once the pools are warm [269]") {
+TEST_CASE("a local tell of 32 bytes allocates nothing once the pools are warm") {
   auto system = started();
   auto one = system->spawn<Player>("one");
   auto two = system->spawn<Player>("two");
@@ -105,7 +105,7 @@ TEST_CASE("a local tell of 32 bytes allocates nothing once the pools are warm [2
 }
 #endif
 
-TEST_CASE("a million actors are spawned and stopped [268]") {
+TEST_CASE("a million actors are spawned and stopped") {
 #if defined(GOAKT_SANITIZED)
   constexpr std::size_t kActors = 20'000;
 #else

@@ -40,7 +40,7 @@ class FakeCgroup {
   std::filesystem::path root_;
 };
 
-TEST_CASE("the machine has memory, and less is free than installed [197]") {
+TEST_CASE("the machine has memory, and less is free than installed") {
   CHECK(memory::size() > 64ULL << 20);
   CHECK(memory::free() > 0);
   CHECK(memory::free() <= memory::size());
@@ -66,7 +66,7 @@ TEST_CASE("allocated memory counts as used") {
 }
 #endif
 
-TEST_CASE("the limit of a version 2 cgroup applies, and that of a parent if it is lower [197]") {
+TEST_CASE("the limit of a version 2 cgroup applies, and that of a parent if it is lower") {
   FakeCgroup fake;
   fake.file("self", "0::/pod/container");
   CHECK_FALSE(fake.read());
@@ -90,7 +90,7 @@ TEST_CASE("in a container, the limit may be at the root of the mount") {
   CHECK(top.read()->limit == 512);
 }
 
-TEST_CASE("the limit of a version 1 cgroup applies unless it means unlimited [197]") {
+TEST_CASE("the limit of a version 1 cgroup applies unless it means unlimited") {
   FakeCgroup fake;
   fake.file("self", "12:cpu,cpuacct:/a\n7:memory:/docker/1\n3:memory_other:/b\n")
       .file("mount/memory/docker/1/memory.limit_in_bytes", "9223372036854771712");

@@ -13,7 +13,7 @@ std::string text(const Status& status) {
   return status ? "ok" : status.error().message();
 }
 
-TEST_CASE("a system name is a word without dots [1]") {
+TEST_CASE("a system name is a word without dots") {
   for (const auto* good : {"a", "9", "orders", "Orders-2_x"})
     CHECK(text(names::check_system(good)) == "ok");
   const auto empty = names::check_system("");
@@ -26,7 +26,7 @@ TEST_CASE("a system name is a word without dots [1]") {
   }
 }
 
-TEST_CASE("an actor name is a word of at most 255 bytes that may hold dots [2]") {
+TEST_CASE("an actor name is a word of at most 255 bytes that may hold dots") {
   const std::string longest(255, 'x');
   for (const auto* good : {"a", "0", "a.b-c_d", "Order-1", longest.c_str()})
     CHECK(text(names::check_actor(good)) == "ok");
@@ -40,12 +40,12 @@ TEST_CASE("an actor name is a word of at most 255 bytes that may hold dots [2]")
   CHECK(names::check_actor("a/b").error().hint().starts_with("\"a/b\" is no name of an actor"));
 }
 
-TEST_CASE("a name with leading or trailing spaces is rejected [4]") {
+TEST_CASE("a name with leading or trailing spaces is rejected") {
   for (const auto* bad : {" a", "a ", "a.b ", "\ta", " ", "a\n"})
     CHECK_FALSE(names::check_actor(bad));
 }
 
-TEST_CASE("users may not take a name with the reserved prefix [3]") {
+TEST_CASE("users may not take a name with the reserved prefix") {
   const auto refused = names::check_user_actor("GoAktX");
   CHECK(refused.error().is(ErrorCode::reserved_name));
   CHECK(text(refused) == "name=(GoAktX) actor name is reserved");

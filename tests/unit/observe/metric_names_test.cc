@@ -10,7 +10,7 @@ namespace metric_names_test {
 
 using namespace goakt;
 
-TEST_CASE("instruments have GoAkt's names and units [188]") {
+TEST_CASE("instruments have GoAkt's names and units") {
   using observe::find_instrument;
   // opentelemetry instruments of GoAkt's metric.go, name and unit.
   const std::vector<std::pair<std::string_view, std::string_view>> expected = {
