@@ -37,7 +37,6 @@ tags:
   - {name: operation}
   - {name: debug}
   - {name: cluster, description: requires a cluster; otherwise 501 not-clustered}
-  - {name: grain, description: in development; 501 feature-disabled}
   - {name: topic}
 paths:
   /healthz: {get: {tags: [health], operationId: healthz, x-role: none, summary: Same as /readyz, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
@@ -328,12 +327,6 @@ paths:
       summary: "Includes a datacenter in placement again; supports If-Match"
       parameters: [{$ref: "#/components/parameters/dryRun"}]
       responses: {"200": {description: "the datacenter, or the plan of a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Datacenter"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/grains: {get: {tags: [grain], operationId: listGrains, x-role: viewer, summary: Grains, responses: {default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/grains/{kind}/{name}: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], get: {tags: [grain], operationId: getGrain, x-role: viewer, summary: One grain, responses: {default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/grains/{kind}/{name}/activate: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], post: {tags: [grain], operationId: activateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Activates a grain, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/grains/{kind}/{name}/deactivate: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], post: {tags: [grain], operationId: deactivateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deactivates a grain, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/grains/{kind}/{name}/messages: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], post: {tags: [grain], operationId: tellGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/grains/{kind}/{name}/ask: {parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/name"}], post: {tags: [grain], operationId: askGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message and waits for the reply, responses: {"200": {$ref: "#/components/responses/Plan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/topics: {get: {tags: [topic], operationId: listTopics, x-role: viewer, summary: The topics that actors of this node have subscribed to, responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/TopicList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/topics/{topic}: {parameters: [{$ref: "#/components/parameters/topic"}], get: {tags: [topic], operationId: getTopic, x-role: viewer, summary: One topic; asks all members of the cluster, responses: {"200": {description: topic, content: {application/json: {schema: {$ref: "#/components/schemas/Topic"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/topics/{topic}/messages: {parameters: [{$ref: "#/components/parameters/topic"}], post: {tags: [topic], operationId: publish, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Publishes a message to the subscribers on all members, requestBody: {required: true, content: {application/json: {schema: {allOf: [{$ref: "#/components/schemas/MessageBody"}, {type: object, properties: {id: {type: string, description: "of several messages with the same id, only the first within two minutes is delivered"}}}]}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: published, content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -446,7 +439,6 @@ components:
         system: {type: string}
         uptimeSeconds: {type: number, minimum: 0}
         actors: {type: integer, minimum: 0}
-        grains: {type: integer, minimum: 0}
         mailbox: {type: integer, minimum: 0, description: messages in all mailboxes}
         load: {type: number, minimum: 0, description: share of the worker threads that are running actors}
         weight: {type: integer, minimum: 0, maximum: 1000}
@@ -723,7 +715,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        type: {enum: [tell, ask, spawn, grain], default: tell}
+        type: {enum: [tell, ask, spawn], default: tell}
         target: {type: string}
         kind: {type: string}
         messages: {type: integer, minimum: 1, default: 100000}
@@ -833,7 +825,7 @@ components:
       properties:
         kind: {const: Kind}
         name: {type: string}
-        type: {enum: [actor, grain]}
+        type: {enum: [actor]}
         from: {type: string}
         accepts: {type: array, items: {type: string}, description: the handled message types; empty if the kind accepts any}
         nodes: {type: array, items: {type: string}, description: "the nodes that have registered the kind; in lists, only the node that responds"}

@@ -42,8 +42,7 @@ const std::vector<Target>& targets() {
       {"cluster", "", {"exists", "ready", "leader", "settled"}},
       {"actor", "/NAME", {"exists", "running", "paused", "suspended", "gone"}},
       {"op", "/ID", {"succeeded", "running", "exists", "gone"}},
-      {"dc", "/ID", {"exists", "active", "gone"}},
-      {"grain", "/KIND/NAME", {"exists", "active", "gone"}}};
+      {"dc", "/ID", {"exists", "active", "gone"}}};
   return all;
 }
 
@@ -86,11 +85,6 @@ std::string observed_path(const std::string& target) {
   if (noun == "node") return item_target("/v1/nodes", name);
   if (noun == "op") return item_target("/v1/operations", name);
   if (noun == "dc") return item_target("/v1/dcs", name);
-  if (noun == "grain") {
-    const auto next = name.find('/');
-    if (next == std::string::npos) return "";
-    return item_target(item_target("/v1/grains", name.substr(0, next)), name.substr(next + 1));
-  }
   return "";
 }
 
@@ -163,9 +157,9 @@ class WaitLoop {
   std::optional<int> parse() {
     path_ = observed_path(o_.target);
     if (path_.empty())
-      return session_.usage(in_quotes(o_.target) + " is not an object to wait for",
-                            "use one of actor/NAME, node/ID, nodes, op/ID, cluster, dc/ID, "
-                            "grain/KIND/NAME, endpoint");
+      return session_.usage(
+          in_quotes(o_.target) + " is not an object to wait for",
+          "use one of actor/NAME, node/ID, nodes, op/ID, cluster, dc/ID, endpoint");
     const std::vector<std::string>& words = find_target(o_.target)->words;
     for (const auto& [texts, conditions] :
          {std::pair{&o_.wanted, &wanted_}, {&o_.fatal, &fatal_}, {&o_.lasting, &lasting_}}) {
@@ -322,22 +316,22 @@ std::vector<Command> wait_commands() {
                    "goaktctl wait actor/order-7 --for running --fail-if suspended",
                    "goaktctl wait actor/queue --for 'metrics.mailbox=0' --stable 2s",
                    "goaktctl wait op/op-3f2a-01J9ZK4T7"},
-      .flags =
-          {{"TARGET", &o->target,
-            "object to observe: actor/NAME, node/ID, nodes, op/ID, cluster, dc/ID, grain/KIND/NAME "
-            "or endpoint",
-            true, "@target"},
-           {"--for", &o->wanted, for_help, false,
-            "answers|ready|exists|gone|running|paused|suspended|drained|left|settled|leader|"
-            "succeeded|active"},
-           {"--any", &o->any, "succeed when one of several conditions is met"},
-           {"--all", &o->all, "succeed when all conditions are met (default)"},
-           {"--fail-if", &o->fatal, "exit with 9 as soon as this condition is met; repeatable"},
-           {"--while", &o->lasting,
-            "exit with 9 as soon as this condition is no longer met; repeatable"},
-           {"--stable", &o->stable, "time for which the conditions must hold without interruption"},
-           {"--tolerate-unreachable", &o->tolerate_unreachable,
-            "keep waiting while no endpoint is reachable"}},
+      .flags = {{"TARGET", &o->target,
+                 "object to observe: actor/NAME, node/ID, nodes, op/ID, cluster, dc/ID or endpoint",
+                 true, "@target"},
+                {"--for", &o->wanted, for_help, false,
+                 "answers|ready|exists|gone|running|paused|suspended|drained|left|settled|leader|"
+                 "succeeded|active"},
+                {"--any", &o->any, "succeed when one of several conditions is met"},
+                {"--all", &o->all, "succeed when all conditions are met (default)"},
+                {"--fail-if", &o->fatal,
+                 "exit with 9 as soon as this condition is met; repeatable"},
+                {"--while", &o->lasting,
+                 "exit with 9 as soon as this condition is no longer met; repeatable"},
+                {"--stable", &o->stable,
+                 "time for which the conditions must hold without interruption"},
+                {"--tolerate-unreachable", &o->tolerate_unreachable,
+                 "keep waiting while no endpoint is reachable"}},
       .run = [o](Session& session) -> int {
         if (o->any && o->all) return session.usage("--any and --all exclude each other");
         WaitLoop loop(session, *o);

@@ -117,7 +117,7 @@ std::vector<Schema> make_schemas() {
       {"Kind",
        "kind",
        "name",
-       "A kind of actor or grain that can be spawned.",
+       "A kind of actor that can be spawned.",
        {{"NAME", "name", text, 1000},
         {"TYPE", "type", text, 60},
         {"FROM", "from", text, 50},

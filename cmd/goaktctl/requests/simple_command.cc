@@ -2,10 +2,8 @@
 
 #include "exit_codes.h"
 #include "goakt/backend/http/client.h"
-#include "requests/message_flags.h"
 #include "requests/operation.h"
 #include "requests/query.h"
-#include "requests/read_argument.h"
 #include "session.h"
 
 #include <deque>
@@ -27,15 +25,13 @@ struct PartValue {
 struct ParsedArguments {
   SimpleCommand command;
   std::deque<PartValue> values;  // in the order of the parts; a deque, because flags point into it
-  MessageFlags message;
-  std::string http;  // "GET /v1/grains"
+  std::string http;              // "GET /v1/dcs"
 };
 
 Flag::Target target_of(As as, PartValue& value) {
   value.on = as == As::unless;
   switch (as) {
     case As::list:
-    case As::json:
       return &value.list;
     case As::number:
       return &value.number;
@@ -52,7 +48,7 @@ Flag::Target target_of(As as, PartValue& value) {
 
 // Removes the prefix that `-o name` prints: "node/10.0.0.4:3320".
 std::string plain(const std::string& text, const char* key) {
-  for (const char* noun : {key, "actor", "grain", "dc"})
+  for (const char* noun : {key, "actor", "dc"})
     if (const auto id = plain_id(noun, text); id != text) return std::string(id);
   return text;
 }
@@ -93,12 +89,6 @@ int run(Session& session, const ParsedArguments& arguments) {
   Query query("");
   Document body = Document::object();
   goakt::admin::Call call;
-  if (command.message) {
-    std::string error;
-    auto message = arguments.message.document(error);
-    if (!message) return session.usage(error);
-    body = *std::move(message);
-  }
   for (std::size_t i = 0; i < command.parts.size(); ++i) {
     const RequestPart& part = command.parts[i];
     const PartValue& value = arguments.values[i];
@@ -109,13 +99,6 @@ int run(Session& session, const ParsedArguments& arguments) {
       path.replace(path.find(placeholder), placeholder.size(), goakt::http::encode(id));
     } else if (part.as == As::query) {
       query.add(part.key, plain(value.text, part.key));
-    } else if (part.as == As::json) {
-      std::string error;
-      for (const std::string& text : value.list) {
-        auto document = json_argument(text, error);
-        if (!document) return session.usage(std::string(part.flag) + ": " + error);
-        body[part.key].push_back(std::move(*document));
-      }
     } else if (part.as == As::if_match) {
       if (!value.text.empty()) call.headers.push_back({"If-Match", '"' + value.text + '"'});
     } else {
@@ -148,8 +131,6 @@ Command make_command(SimpleCommand simple) {
   for (const RequestPart& part : command.parts)
     flags.push_back({part.flag, target_of(part.as, arguments->values.emplace_back()), part.help,
                      part.flag[0] != '-', part.completes});
-  if (command.message)
-    for (Flag& flag : arguments->message.flags()) flags.push_back(std::move(flag));
   return {
       .noun = command.noun,
       .verb = command.verb,

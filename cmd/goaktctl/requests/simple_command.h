@@ -13,7 +13,6 @@ enum class As : std::uint8_t {
   query,  // a query parameter
   text,   // a string in the body, as all below are members of the body
   list,   // strings; the flag is repeatable
-  json,   // JSON values, each a text or @FILE; the flag is repeatable
   number,
   time,      // in milliseconds
   on,        // true if the switch is given
@@ -41,7 +40,6 @@ struct SimpleCommand {
   const char* example;
   std::vector<RequestPart> parts = {};
   bool confirms = false;  // asks for confirmation
-  bool message = false;   // takes MessageFlags; the message is the body
   // The schema of the response or of its items. Plans and operations need none.
   const char* prints = nullptr;
 };

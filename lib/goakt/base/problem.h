@@ -24,7 +24,6 @@ namespace goakt {
   X(not_found, "not-found", 404, 3)                           \
   X(actor_not_found, "actor-not-found", 404, 3)               \
   X(node_not_found, "node-not-found", 404, 3)                 \
-  X(grain_not_found, "grain-not-found", 404, 3)               \
   X(kind_not_found, "kind-not-found", 404, 3)                 \
   X(type_not_found, "type-not-found", 404, 3)                 \
   X(schedule_not_found, "schedule-not-found", 404, 3)         \

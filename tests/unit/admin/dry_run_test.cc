@@ -138,8 +138,7 @@ TEST_CASE("with dryRun every changing route returns its plan or a problem, and c
       const auto details = refusals().find(name);
       CHECK(response.status >= 400);
       CHECK(contains(response.body,
-                     details == refusals().end() ? "not-clustered\"" : details->second + "\"") !=
-            contains(response.body, "does not support grains"));
+                     details == refusals().end() ? "not-clustered\"" : details->second + "\""));
     }
     CHECK(state_of_node(running.node()) == before);
   }

@@ -225,7 +225,7 @@ TEST_CASE("a benchmark runs as an operation, and next to actors only if forced")
   CHECK(running.node().system().num_actors() == 0);
   running.spawn("a");
   CHECK(status_of(client, post("/v1/bench", R"({"type":"tell"})")) == 409);
-  CHECK(status_of(client, post("/v1/bench", R"({"type":"grain","force":true})")) == 501);
+  CHECK(status_of(client, post("/v1/bench", R"({"type":"other","force":true})")) == 400);
   CHECK(status_of(client, post("/v1/bench", R"({"target":"none","force":true})")) == 404);
   const auto begun =
       call(client, post("/v1/bench", R"({"type":"tell","forMs":600000,"force":true})"));

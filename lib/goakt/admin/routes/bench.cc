@@ -31,7 +31,7 @@ Prepared bench(const Request& request, node::Node& node) {
   if (!body) return problem(body.error());
   Fields fields(*body);
   node::BenchRequest options;
-  const std::string type = fields.word("type", {"tell", "ask", "spawn", "grain"}).value_or("tell");
+  const std::string type = fields.word("type", {"tell", "ask", "spawn"}).value_or("tell");
   options.target = fields.text("target").value_or("");
   options.kind = fields.text("kind").value_or("");
   if (const auto n = fields.integer("messages", 1, 1'000'000'000))
@@ -50,8 +50,6 @@ Prepared bench(const Request& request, node::Node& node) {
     fields.add_error("kind", "cannot be combined with target");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  if (type == "grain")
-    return problem(Problem::feature_disabled, "this version does not support grains");
   options.type = type == "ask"     ? node::BenchRequest::Type::ask
                  : type == "spawn" ? node::BenchRequest::Type::spawn
                                    : node::BenchRequest::Type::tell;

@@ -52,9 +52,7 @@ void add_placement_routes(Router& router, node::Node& node);
 void add_partition_routes(Router& router, node::Node& node);
 void add_datacenter_routes(Router& router, node::Node& node);
 void add_discovery_routes(Router& router, node::Node& node);
-// Routes of features that this node does not have. They return feature_disabled,
-// so that a client can distinguish a missing feature from a wrong path.
-void add_unsupported_routes(Router& router);
+
 // The problem of a request that needs a cluster, on a node without one.
 ProblemDetails not_clustered();
 

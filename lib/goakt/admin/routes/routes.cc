@@ -1,45 +1,14 @@
-#include "goakt/admin/api/rates.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
 
-#include <string_view>
+#include "goakt/admin/api/rates.h"
+
+#include <memory>
 
 namespace goakt::admin {
-
-namespace {
-
-struct UnsupportedRoute {
-  const char* method;
-  const char* path;
-  Role role;
-};
-
-constexpr UnsupportedRoute kNotBuilt[] = {
-    {"GET", "/v1/grains", Role::viewer},
-    {"GET", "/v1/grains/{kind}/{name}", Role::viewer},
-    {"POST", "/v1/grains/{kind}/{name}/activate", Role::operate},
-    {"POST", "/v1/grains/{kind}/{name}/deactivate", Role::operate},
-    {"POST", "/v1/grains/{kind}/{name}/messages", Role::operate},
-    {"POST", "/v1/grains/{kind}/{name}/ask", Role::operate},
-};
-
-}  // namespace
 
 ProblemDetails not_clustered() {
   return ProblemDetails(Problem::not_clustered, "this node is not a member of a cluster")
       .with_hint("set cluster.enabled = true to join one");
-}
-
-void add_unsupported_routes(Router& router) {
-  const auto refuse = [](const Request&) {
-    return problem(Problem::feature_disabled, "this version does not support grains");
-  };
-  for (const UnsupportedRoute& route : kNotBuilt) {
-    if (std::string_view(route.method) == "GET")
-      router.add(route.method, route.path, route.role, refuse);
-    else
-      router.change(route.method, route.path, route.role, refuse);
-  }
 }
 
 void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
@@ -70,7 +39,6 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_partition_routes(router, node);
   add_datacenter_routes(router, node);
   add_discovery_routes(router, node);
-  add_unsupported_routes(router);
 }
 
 }  // namespace goakt::admin
