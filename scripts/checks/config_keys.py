@@ -1,8 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that every configuration key is read by some code, so that no setting is silently without effect.
-
-Exempt are the reserved keys, which `goaktd config check` reports as having no effect in this version.
-"""
+"""Checks that every configuration key is read by some code, so that no setting is silently without effect."""
 
 import re
 
@@ -12,8 +9,8 @@ KEYS = re.compile(r"lib/goakt/config/internal/\w+_keys\.cc")
 
 
 def find_unread(table, code):
-    """Returns the keys of the table that are not reserved, but do not occur in the code."""
-    entries = [entry for entry in table.split("{.name = ")[1:] if ".reserved = true" not in entry]
+    """Returns the keys of the table that do not occur in the code."""
+    entries = table.split("{.name = ")[1:]
     names = [re.match(r'"([^"]+)"', entry).group(1) for entry in entries]
     return [name for name in names if f'"{name}"' not in code]
 

@@ -221,8 +221,6 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
     if (!key.cluster_only || settings.is_default(key.name)) continue;
     if (!settings.flag("cluster.enabled"))
       checks.report(key.name, "has no effect unless cluster.enabled is true");
-    else if (key.reserved)
-      checks.report(key.name, "has no effect in this version");
     else if (key.name.starts_with("cluster.split-brain.") &&
              settings.text("cluster.store") != "map")
       checks.report(key.name, "has no effect unless cluster.store is \"map\"");

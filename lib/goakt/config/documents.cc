@@ -133,7 +133,6 @@ std::string marks(const Key& key) {
   if (key.reload) add("reload");
   if (key.secret) add("secret");
   if (key.cluster_only) add("cluster only");
-  if (key.reserved) add("no effect in this version");
   return text;
 }
 
@@ -393,8 +392,7 @@ Marks in the tables below:
         out += "| `" + std::string(key.name) + "`" + (key.reload ? " ↻" : "") +
                (key.cluster_only ? " ○" : "") + " | `" +
                toml_value(key, std::string(key.default_value)) + "` | " + std::string(key.doc) +
-               "; " + type_text(key) + (key.secret ? "; never printed" : "") +
-               (key.reserved ? "; no effect in this version" : "") + " |\n";
+               "; " + type_text(key) + (key.secret ? "; never printed" : "") + " |\n";
         if (key.type == KeyType::tables) out += actors_as_markdown();
       });
   return out;

@@ -45,8 +45,6 @@ struct Key {
   bool secret = false;  // The value is never printed.
   // The value is checked, but has no effect on a node that is not a member of a cluster.
   bool cluster_only = false;
-  // A setting of GoAkt's clusters that is checked, but has no effect in this version.
-  bool reserved = false;
 };
 
 GOAKT_API std::span<const Key> keys();

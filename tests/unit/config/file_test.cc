@@ -82,7 +82,7 @@ levels = {admin = "debug", actor = "warn"}
 [datacenter]
 jitter = 0.25
 [cluster]
-crdt.enabled = true
+etcd.username = "shop"
 )");
   folder.write("conf.d/20-b.toml", "[system]\nname = \"third\"\n");
   folder.write("conf.d/10-a.toml", "[system]\nname = \"second\"\n[admin]\nnames = []\n");
@@ -102,7 +102,7 @@ crdt.enabled = true
   CHECK(settings->map("log.levels") ==
         std::vector<std::pair<std::string, std::string>>{{"actor", "warn"}, {"admin", "debug"}});
   CHECK(settings->real("datacenter.jitter") == doctest::Approx(0.25));
-  CHECK(settings->flag("cluster.crdt.enabled"));
+  CHECK(settings->text("cluster.etcd.username") == "shop");
   settings = Settings::load(Sources{.flags = {{"system.name", "flagged"}},
                                     .environment = with({{"GOAKTD_SYSTEM_ASK_TIMEOUT", "1s"}}),
                                     .files = files});
@@ -247,7 +247,7 @@ TEST_CASE("combinations of values that are invalid are reported with their locat
   has(errors_of({{"log.levels", "admin=loud"}}), "\"loud\" of admin must be one of");
   has(errors_of({{"admin.tls.cert", "/dev/null"}}), "requires admin.tls.key");
   has(errors_of({{"admin.token-file", "/nowhere/tokens"}}), "cannot be read");
-  CHECK(errors_of({{"remoting.port", "0"}, {"cluster.grain-activation-barrier", "off"}}) == "none");
+  CHECK(errors_of({{"remoting.port", "0"}, {"cluster.split-brain.timeout", "auto"}}) == "none");
 }
 
 TEST_CASE("remoting is off on a standalone node unless something about it has been configured") {
@@ -278,8 +278,10 @@ TEST_CASE("settings without effect are reported, with and without a cluster") {
   };
   has(warnings({{"cluster.peers-port", "3420"}}), "has no effect unless cluster.enabled is true");
   CHECK(warnings({{"cluster.enabled", "true"}, {"cluster.peers-port", "3420"}}).empty());
-  has(warnings({{"cluster.enabled", "true"}, {"cluster.table-size", "1MiB"}}),
-      "--cluster.table-size: has no effect in this version");
+  has(warnings({{"cluster.enabled", "true"},
+                {"cluster.store", "none"},
+                {"cluster.split-brain.quorum", "3"}}),
+      "--cluster.split-brain.quorum: has no effect unless cluster.store is");
 }
 
 TEST_CASE("nodes that accept clients without a certificate are reported") {
