@@ -2,6 +2,7 @@
 #   build/release/tests/test_sim_failover --sweep 5000 [--moves]
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
+     ../../unit/cluster_core/memory_store.cc
      ../moves/ledger.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
 goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 14)

@@ -1,6 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
+list(APPEND sources ../../unit/cluster_core/memory_store.cc)
 goakt_simulation(names LINK gossip cluster/core base ARGS --sweep 100)
 add_test(NAME sim.names.today COMMAND test_sim_names --today --sweep 100)
 goakt_test_properties(sim.names.today "" FALSE 600)

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/cluster/core/memory_store.h"
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/world.h"
+#include "tests/unit/cluster_core/memory_store.h"
 
 #include <cstdint>
 #include <cstring>

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/cluster/core/memory_store.h"
 #include "goakt/cluster/named_route.h"
 #include "goakt/remoting/client.h"
+#include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
 
 #include <doctest/doctest.h>

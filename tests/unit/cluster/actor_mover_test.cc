@@ -8,8 +8,8 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/actor_queries.h"
-#include "goakt/cluster/core/memory_store.h"
 #include "goakt/remoting/client.h"
+#include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
 

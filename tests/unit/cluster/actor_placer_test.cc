@@ -1,10 +1,10 @@
 #include "goakt/cluster/actor_placer.h"
 
 #include "goakt/actor/system.h"
-#include "goakt/cluster/core/memory_store.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/service.h"
+#include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
 

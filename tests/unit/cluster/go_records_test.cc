@@ -1,8 +1,8 @@
 #include "goakt/cluster/go_records.h"
 
 #include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/memory_store.h"
 #include "goakt/cluster/core/registry.h"
+#include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>
 

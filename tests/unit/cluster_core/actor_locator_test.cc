@@ -1,6 +1,6 @@
 #include "goakt/cluster/core/actor_locator.h"
 
-#include "goakt/cluster/core/memory_store.h"
+#include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/memory_store.h"
+#include "tests/unit/cluster_core/memory_store.h"
 
 #include "tests/unit/cluster_core/store_contract.h"
 

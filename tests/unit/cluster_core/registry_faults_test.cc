@@ -1,6 +1,6 @@
 #include "goakt/base/random.h"
-#include "goakt/cluster/core/memory_store.h"
 #include "goakt/cluster/core/registry.h"
+#include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>
 

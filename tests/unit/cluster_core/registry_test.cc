@@ -1,6 +1,6 @@
 #include "goakt/cluster/core/registry.h"
 
-#include "goakt/cluster/core/memory_store.h"
+#include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/cluster_core/store_contract.h"
 
 #include <doctest/doctest.h>

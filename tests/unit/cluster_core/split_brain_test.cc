@@ -1,5 +1,5 @@
-#include "goakt/cluster/core/memory_store.h"
 #include "goakt/cluster/core/split_brain_resolver.h"
+#include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/core/serial_calls.h"
 #include "goakt/cluster/core/store.h"
@@ -22,7 +21,7 @@ namespace goakt::cluster {
 // of the `done` functions is completed after that function has returned.
 //
 // Entries expire when the clock passes their time, which is noticed by the next call.
-class GOAKT_API MemoryStore final : public Store {
+class MemoryStore final : public Store {
  public:
   explicit MemoryStore(Clock& clock = SystemClock::instance());
   ~MemoryStore() override;
