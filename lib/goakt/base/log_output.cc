@@ -3,20 +3,17 @@
 #include "goakt/base/log_file.h"
 #include "goakt/base/mutex.h"
 
-#include <spdlog/async_logger.h>
-#include <spdlog/details/thread_pool.h>
-#include <spdlog/sinks/sink.h>
-
 #include <algorithm>
-#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <deque>
 #include <fcntl.h>
-#include <functional>
 #include <initializer_list>
 #include <string_view>
+#include <thread>
 #include <unistd.h>
+#include <utility>
 
 namespace goakt {
 
@@ -34,63 +31,103 @@ Status cannot_open(const std::string& file) {
               "cannot open log file " + file + ": " + std::strerror(errno));
 }
 
-// Writes the lines that the writer thread takes from the queue. Only that thread uses the file, so
-// that a slow file cannot block any other. The file sinks of spdlog are not suitable: they cannot
-// reopen a file, and throw exceptions when a write fails.
-class FileSink final : public spdlog::sinks::sink {
+}  // namespace
+
+// The queue, and the thread that writes its lines. Only that thread writes to the file, so that a
+// slow file cannot block any other.
+class LogOutput::Writer {
  public:
-  explicit FileSink(const LogOutput::Options& options)
+  explicit Writer(const Options& options)
       : format_(options.format),
+        capacity_(std::max<std::size_t>(options.queue, 1)),
         file_({.path = options.file, .max_size = options.max_size, .keep = options.keep}) {}
 
-  Status open() { return file_.open(); }
-
-  // Thread-safe.
-  void request_reopen() noexcept { reopen_requested_ = true; }
-
-  void log(const spdlog::details::log_msg& message) override {
-    ++taken_lines_;
-    reopen_if_requested();
-    file_.append({message.payload.data(), message.payload.size()});
-    // While more lines are waiting, collect them to save system calls.
-    if (file_.buffered_bytes() >= kMaxBuffered || !queue_size_ || queue_size_() == 0) write();
+  ~Writer() {
+    if (!thread_.joinable()) return;
+    file_.set_deadline(SteadyClock::now() + kDrainTimeout);
+    {
+      MutexLock lock(mutex_);
+      is_stopping_ = true;
+    }
+    has_work_.notify_one();
+    thread_.join();
   }
 
-  void flush() override {
-    reopen_if_requested();
-    write();
+  Status start() {
+    GOAKT_CHECK(file_.open());
+    thread_ = std::thread([this] { run(); });
+    return {};
   }
 
-  // Waits until that many lines have been written or lost, but at most kDrainTimeout. Thread-safe.
-  void wait_for(std::uint64_t lines) {
+  void submit(const LogRecord& record) {
+    std::string line;
+    format_log(record, format_, line);
+    {
+      MutexLock lock(mutex_);
+      queue_.push_back(std::move(line));
+      ++submitted_;
+      if (queue_.size() > capacity_) {
+        queue_.pop_front();
+        ++dropped_;
+      }
+    }
+    has_work_.notify_one();
+  }
+
+  // Waits until the lines submitted so far have been written or lost, but at most kDrainTimeout.
+  void flush() {
     MutexLock lock(mutex_);
-    written_.wait_for(lock, kDrainTimeout,
-                      [&]() GOAKT_REQUIRES(mutex_) { return finished_lines_ >= lines; });
+    const std::uint64_t lines = submitted_;
+    has_written_.wait_for(lock, kDrainTimeout,
+                          [&]() GOAKT_REQUIRES(mutex_) { return finished_ >= lines; });
   }
 
-  // Call it before the first line. The functions return the number of lines in the queue, and of
-  // those that have been dropped from it.
-  void set_queue(std::function<std::size_t()> size, std::function<std::uint64_t()> dropped) {
-    queue_size_ = std::move(size);
-    dropped_ = std::move(dropped);
+  void request_reopen() {
+    {
+      MutexLock lock(mutex_);
+      is_reopen_requested_ = true;
+    }
+    has_work_.notify_one();
   }
 
-  // From now on, waits at most kDrainTimeout for a pipe that is not being read. Thread-safe.
-  void begin_shutdown() noexcept { file_.set_deadline(SteadyClock::now() + kDrainTimeout); }
+  std::uint64_t dropped() {
+    MutexLock lock(mutex_);
+    return dropped_;
+  }
 
-  std::uint64_t lost_lines() const noexcept { return file_.lost_lines(); }
-
-  // Lines are already formatted.
-  void set_pattern(const std::string&) override {}
-
-  void set_formatter(std::unique_ptr<spdlog::formatter>) override {}
+  std::uint64_t failed() const { return file_.lost_lines(); }
 
  private:
-  void reopen_if_requested() {
-    if (!reopen_requested_.exchange(false)) return;
-    write();
+  void run() {
+    MutexLock lock(mutex_);
+    for (bool is_last = false; !is_last;) {
+      while (queue_.empty() && !is_reopen_requested_ && !is_stopping_) has_work_.wait(lock);
+      is_last = is_stopping_;
+      const bool reopens = std::exchange(is_reopen_requested_, false);
+      const std::deque<std::string> lines = std::exchange(queue_, {});
+      const std::uint64_t submitted = submitted_;
+      lock.unlock();
+      if (reopens) reopen();
+      if (write(lines)) report_losses(dropped(), failed());
+      lock.lock();
+      finished_ = submitted;
+      has_written_.notify_all();
+    }
+  }
+
+  void reopen() {
     if (const Status opened = file_.open(); !opened)
       append_warning("cannot reopen log file", {{"error", opened.error().message()}});
+  }
+
+  // Returns false if lines were lost.
+  bool write(const std::deque<std::string>& lines) {
+    bool is_complete = true;
+    for (const std::string& line : lines) {
+      file_.append(line);
+      if (file_.buffered_bytes() >= kMaxBuffered && !file_.write()) is_complete = false;
+    }
+    return file_.write() && is_complete;
   }
 
   void append_warning(std::string_view message, std::initializer_list<LogField> fields) {
@@ -103,17 +140,6 @@ class FileSink final : public spdlog::sinks::sink {
     std::string line;
     format_log(record, format_, line);
     file_.append(line);
-  }
-
-  void write() {
-    const bool is_complete = file_.write();
-    const std::uint64_t dropped = dropped_ ? dropped_() : 0;
-    {
-      MutexLock lock(mutex_);
-      finished_lines_ = taken_lines_ + dropped;
-    }
-    written_.notify_all();
-    if (is_complete) report_losses(dropped, file_.lost_lines());
   }
 
   void report_losses(std::uint64_t dropped, std::uint64_t failed) {
@@ -129,80 +155,31 @@ class FileSink final : public spdlog::sinks::sink {
   }
 
   const LogFormat format_;
-  std::atomic<bool> reopen_requested_{false};
+  const std::size_t capacity_;
 
   Mutex mutex_;
-  CondVar written_;
-  std::uint64_t finished_lines_ GOAKT_GUARDED_BY(mutex_) = 0;
+  CondVar has_work_;
+  CondVar has_written_;
+  std::deque<std::string> queue_ GOAKT_GUARDED_BY(mutex_);
+  std::uint64_t submitted_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::uint64_t finished_ GOAKT_GUARDED_BY(mutex_) = 0;  // Lines that were written or lost.
+  std::uint64_t dropped_ GOAKT_GUARDED_BY(mutex_) = 0;
+  bool is_reopen_requested_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 
-  // Used by the writer thread only.
+  // Used by the writer thread only, except for the thread-safe functions of the file.
   LogFile file_;
-  std::uint64_t taken_lines_ = 0;
-  std::function<std::size_t()> queue_size_;
-  std::function<std::uint64_t()> dropped_;
   std::uint64_t reported_dropped_ = 0;
   std::uint64_t reported_failed_ = 0;
   SteadyClock::time_point next_report_{};
-};
 
-}  // namespace
-
-struct LogOutput::Impl {
-  LogFormat format;
-  std::shared_ptr<FileSink> sink;
-  // Not the global pool of spdlog, because a process may contain several nodes.
-  std::shared_ptr<spdlog::details::thread_pool> pool;
-  std::shared_ptr<spdlog::async_logger> logger;
-  std::atomic<std::uint64_t> submitted_lines{0};
+  std::thread thread_;
 };
 
 Result<std::shared_ptr<LogOutput>> LogOutput::open(Options options) {
-  auto sink = std::make_shared<FileSink>(options);
-  GOAKT_CHECK(sink->open());
-  auto impl = std::make_unique<Impl>();
-  impl->format = options.format;
-  impl->pool =
-      std::make_shared<spdlog::details::thread_pool>(std::max<std::size_t>(options.queue, 1), 1);
-  // Only the thread of the pool calls these functions, so the pool exists.
-  sink->set_queue([pool = impl->pool.get()] { return pool->queue_size(); },
-                  [pool = impl->pool.get()] { return pool->overrun_counter(); });
-  impl->logger = std::make_shared<spdlog::async_logger>(
-      "goakt", sink, impl->pool, spdlog::async_overflow_policy::overrun_oldest);
-  impl->logger->set_level(spdlog::level::trace);
-  impl->sink = std::move(sink);
-  return std::shared_ptr<LogOutput>(new LogOutput(std::move(impl)));
-}
-
-LogOutput::LogOutput(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-
-LogOutput::~LogOutput() {
-  impl_->sink->begin_shutdown();
-  impl_->logger.reset();
-  impl_->pool.reset();  // Writes the queued lines and ends the thread.
-  impl_->sink->set_queue({}, {});
-  impl_->sink->flush();
-}
-
-void LogOutput::write(const LogRecord& record) noexcept {
-  try {
-    thread_local std::string line;
-    line.clear();
-    format_log(record, impl_->format, line);
-    impl_->logger->log(spdlog::level::info, spdlog::string_view_t(line.data(), line.size()));
-    impl_->submitted_lines.fetch_add(1, std::memory_order_relaxed);
-  } catch (...) {
-    // Out of memory. A program must not fail because a line cannot be logged.
-  }
-}
-
-void LogOutput::flush() noexcept {
-  try {
-    const auto lines = impl_->submitted_lines.load(std::memory_order_relaxed);
-    impl_->logger->flush();
-    impl_->sink->wait_for(lines);
-  } catch (...) {
-    // See write().
-  }
+  auto writer = std::make_unique<Writer>(options);
+  GOAKT_CHECK(writer->start());
+  return std::shared_ptr<LogOutput>(new LogOutput(std::move(writer)));
 }
 
 Status LogOutput::check(const std::string& file) {
@@ -220,21 +197,32 @@ Status LogOutput::check(const std::string& file) {
   return ::access(folder.c_str(), W_OK | X_OK) == 0 ? Status() : cannot_open(file);
 }
 
-void LogOutput::reopen() noexcept {
+LogOutput::LogOutput(std::unique_ptr<Writer> writer) : writer_(std::move(writer)) {}
+
+LogOutput::~LogOutput() = default;
+
+void LogOutput::write(const LogRecord& record) noexcept {
   try {
-    impl_->sink->request_reopen();
-    impl_->logger->flush();  // Reopens the file even if no further line is logged.
+    writer_->submit(record);
   } catch (...) {
-    // See write().
+    // Out of memory. A program must not fail because a line cannot be logged.
   }
 }
 
+void LogOutput::flush() noexcept {
+  writer_->flush();
+}
+
+void LogOutput::reopen() noexcept {
+  writer_->request_reopen();
+}
+
 std::uint64_t LogOutput::dropped() const noexcept {
-  return impl_->pool->overrun_counter();
+  return writer_->dropped();
 }
 
 std::uint64_t LogOutput::failed() const noexcept {
-  return impl_->sink->lost_lines();
+  return writer_->failed();
 }
 
 }  // namespace goakt

@@ -51,11 +51,11 @@ class GOAKT_API LogOutput final : public LogSink {
   std::uint64_t failed() const noexcept;
 
  private:
-  struct Impl;
+  class Writer;
 
-  explicit LogOutput(std::unique_ptr<Impl> impl);
+  explicit LogOutput(std::unique_ptr<Writer> writer);
 
-  std::unique_ptr<Impl> impl_;
+  std::unique_ptr<Writer> writer_;
 };
 
 }  // namespace goakt
