@@ -1,7 +1,6 @@
 find_package(CLI11 CONFIG REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(tomlplusplus CONFIG REQUIRED)
-find_package(LibArchive REQUIRED)
 # Debian has no CMake package for jq.
 find_library(GOAKT_JQ jq REQUIRED)
 add_library(goakt_jq UNKNOWN IMPORTED GLOBAL)
@@ -18,8 +17,8 @@ file(READ ${completions}/goaktctl.fish GOAKT_FISH)
 configure_file(completion_files.h.in ${generated}/completion_files.h @ONLY)
 
 goakt_program(NAME goaktctl
-              LINK admin/client config CLI11::CLI11 nlohmann_json::nlohmann_json
-                   tomlplusplus::tomlplusplus LibArchive::LibArchive goakt_jq Threads::Threads
+              LINK admin/client archive config CLI11::CLI11 nlohmann_json::nlohmann_json
+                   tomlplusplus::tomlplusplus goakt_jq Threads::Threads
               INSTALL)
 target_include_directories(goaktctl PRIVATE ${generated})
 target_compile_definitions(goaktctl PRIVATE GOAKTCTL_VERSION="${PROJECT_VERSION}")

@@ -1,6 +1,7 @@
 # Lower layers first (docs/layers.txt).
 goakt_add_subdirectories(
-  base config message actor testkit wire net remoting gossip gossip/io dmap dmap/io backend/http backend/etcd backend/nats
+  base archive problem
+  config message actor testkit wire net remoting gossip gossip/io dmap dmap/io backend/http backend/etcd backend/nats
   discovery cluster/core cluster controlplane controlplane/etcd controlplane/nats datacenter/core datacenter
   observe node admin/client admin daemon)
 

@@ -1,7 +1,7 @@
 #include "command.h"
-#include "commands/archive_writer.h"
 #include "commands/secrets.h"
 #include "exit_codes.h"
+#include "goakt/archive/archive.h"
 #include "goakt/base/build_id.h"
 #include "output/terminal.h"
 #include "output/text.h"
@@ -9,8 +9,12 @@
 #include "requests/query.h"
 #include "session.h"
 
+#include <cerrno>
 #include <cstdio>
+#include <cstring>
+#include <fcntl.h>
 #include <memory>
+#include <span>
 #include <unistd.h>
 
 namespace goaktctl {
@@ -120,7 +124,8 @@ std::string part_target(const BundlePart& part, const DebugOptions& o, const std
 
 // Adds all files of a node. Returns the number of parts that could not be fetched.
 std::size_t add_node(Session& session, const DebugOptions& o, const std::string& node,
-                     ArchiveWriter& archive, Document& manifest, StatusLine& status) {
+                     std::vector<goakt::ArchiveFile>& files, Document& manifest,
+                     StatusLine& status) {
   std::size_t failures = 0;
   for (const BundlePart& part : kBundleParts) {
     if (part.log && o.no_logs) continue;
@@ -140,10 +145,28 @@ std::size_t add_node(Session& session, const DebugOptions& o, const std::string&
         bytes = part.lines ? lines_of(*std::move(document)) : document->dump(2) + "\n";
       }
     }
-    archive.add(name, bytes);
+    files.push_back({name, std::move(bytes)});
     manifest["files"].push_back(name);
   }
   return failures;
+}
+
+// Returns the reason if the archive cannot be written, otherwise an empty text.
+std::string write_archive(const std::string& path, std::span<const goakt::ArchiveFile> files) {
+  const auto archive = goakt::make_archive(files);
+  if (!archive) return archive.error();
+  // The archive contains the log and the configuration, so others must not read it.
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  if (file < 0) return std::strerror(errno);
+  std::string error;
+  for (std::string_view rest = *archive; !rest.empty() && error.empty();) {
+    if (const ssize_t written = ::write(file, rest.data(), rest.size()); written >= 0)
+      rest.remove_prefix(static_cast<std::size_t>(written));
+    else if (errno != EINTR)
+      error = std::strerror(errno);
+  }
+  ::close(file);
+  return error;
 }
 
 int write_bundle(Session& session, const DebugOptions& o) {
@@ -160,7 +183,7 @@ int write_bundle(Session& session, const DebugOptions& o) {
   if (!version) return exit;
   const auto nodes = nodes_of(session, o, exit);
   if (!nodes) return exit;
-  ArchiveWriter archive(path);
+  std::vector<goakt::ArchiveFile> files;
   Document manifest = {{"kind", "DebugBundle"},
                        {"time", now},
                        {"client", GOAKTCTL_VERSION},
@@ -171,11 +194,11 @@ int write_bundle(Session& session, const DebugOptions& o) {
   StatusLine status(session.shows_progress());
   std::size_t failures = 0;
   for (const std::string& node : *nodes)
-    failures += add_node(session, o, node, archive, manifest, status);
-  archive.add("doctor.json", connection_report(session).dump(2) + "\n");
-  archive.add("manifest.json", manifest.dump(2) + "\n");
+    failures += add_node(session, o, node, files, manifest, status);
+  files.push_back({"doctor.json", connection_report(session).dump(2) + "\n"});
+  files.push_back({"manifest.json", manifest.dump(2) + "\n"});
   status.clear();
-  if (const std::string error = archive.close(); !error.empty())
+  if (const std::string error = write_archive(path, files); !error.empty())
     return session.fail(Exit::failed, "failed", path + ": " + error);
   manifest["path"] = path;
   if (session.out().is_plain_table())

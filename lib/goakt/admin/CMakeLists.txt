@@ -1,7 +1,6 @@
 find_package(Boost 1.81 REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_package(LibArchive REQUIRED)
 
 # docs/openapi.yaml and its schemas become part of the program.
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
@@ -17,8 +16,8 @@ add_custom_command(
 set(folders . api auth http pipeline routes)
 list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
-goakt_component(NAME admin ON_LIBRARY DEPENDS base config net actor node observe
+goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net actor node observe
                 SOURCES ${sources} ${embedded}
                 EXTERNAL Boost::headers fmt::fmt nlohmann_json::nlohmann_json OpenSSL::SSL
-                         LibArchive::LibArchive Threads::Threads)
+                         Threads::Threads)
 target_compile_definitions(goakt_admin PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")

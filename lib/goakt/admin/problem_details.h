@@ -3,7 +3,7 @@
 #include "goakt/admin/http/message.h"
 #include "goakt/admin/json.h"
 #include "goakt/base/error.h"
-#include "goakt/base/problem.h"
+#include "goakt/problem/problem.h"
 
 #include <string>
 #include <string_view>
@@ -12,8 +12,8 @@
 
 namespace goakt::admin {
 
-// Why a request failed, as a problem document (RFC 9457). The code, one of base/problem.h, decides
-// the HTTP status and the exit code of goaktctl; the detail describes the case.
+// Why a request failed, as a problem document (RFC 9457). The code, one of problem/problem.h,
+// decides the HTTP status and the exit code of goaktctl; the detail describes the case.
 class ProblemDetails {
  public:
   ProblemDetails(Problem code, std::string detail) : code_(code), detail_(std::move(detail)) {}

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/problem.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +12,7 @@ namespace goakt {
 // compare them. They come from GoAkt's errors/errors.go, its cron library and its circuit breaker.
 // To add a code, add a row here and a line to tests/unit/base/data/errors.txt.
 //
-// X(enumerator, text, problem that the admin API reports)
+// X(enumerator, text, problem that the admin API reports: see problem/problem.h)
 #define GOAKT_ERROR_CODES(X)                                                                       \
   X(internal, "internal error", internal)                                                          \
   X(user, "", actor_error)                                                                         \
@@ -175,7 +174,5 @@ inline constexpr std::size_t kErrorCodes = 0
 GOAKT_API std::string_view error_text(ErrorCode code) noexcept;
 // The name of the enumerator.
 GOAKT_API std::string_view error_name(ErrorCode code) noexcept;
-// The problem that the admin API reports for a code.
-GOAKT_API Problem problem_of(ErrorCode code) noexcept;
 
 }  // namespace goakt

@@ -3,8 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/problem.h"
 #include "goakt/base/result.h"
+#include "goakt/problem/problem.h"
 
 #include <atomic>
 #include <chrono>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/problem.h"
 #include "goakt/base/result.h"
+#include "goakt/problem/problem.h"
 
 #include <string>
 #include <utility>

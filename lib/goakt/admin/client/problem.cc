@@ -1,6 +1,6 @@
 #include "goakt/admin/client/problem.h"
 
-#include "goakt/base/problem.h"
+#include "goakt/problem/problem.h"
 
 #include <nlohmann/json.hpp>
 

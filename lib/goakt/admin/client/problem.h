@@ -10,7 +10,7 @@ namespace goakt::admin {
 // Why a call to the admin API failed: the problem document of the server (RFC 9457), or a transport
 // error in the same form, so that tools can print both in the same way.
 struct CallFailure {
-  std::string code;  // one of base/problem.h, or a code of a newer server
+  std::string code;  // one of problem/problem.h, or a code of a newer server
   std::string title;
   std::string detail;
   std::string hint;

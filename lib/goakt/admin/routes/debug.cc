@@ -2,9 +2,9 @@
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/operation_json.h"
 #include "goakt/admin/api/query_values.h"
-#include "goakt/admin/archive.h"
 #include "goakt/admin/debug_bundle.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/archive/archive.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/stacks.h"
 
@@ -54,7 +54,10 @@ std::string as_lines(const std::string& list) {
 Result<std::string> make_bundle(node::Operation& operation, const Router& router, node::Node& node,
                                 const BundleOptions& options) {
   const WallTime now = SystemClock::instance().wall();
-  Archive archive("goaktd-debug");
+  std::vector<ArchiveFile> files;
+  const auto add = [&](std::string_view name, std::string content) {
+    files.push_back({"goaktd-debug/" + std::string(name), std::move(content)});
+  };
   Json failures = Json::array();
   operation.set_total(parts().size() + 1);
   for (const Part& part : parts()) {
@@ -78,11 +81,10 @@ Result<std::string> make_bundle(node::Operation& operation, const Router& router
           {part.file, "file", Problem::internal, "status " + std::to_string(response.status)});
       continue;
     }
-    GOAKT_CHECK(
-        archive.add(file, file.ends_with(".ndjson") ? as_lines(response.body) : response.body));
+    add(file, file.ends_with(".ndjson") ? as_lines(response.body) : response.body);
     operation.item_done();
   }
-  GOAKT_CHECK(archive.add("stacks.txt", observe::thread_stacks()));
+  add("stacks.txt", observe::thread_stacks());
   operation.item_done();
   Json nodes = Json::array();
   nodes.add(node.id());
@@ -90,8 +92,10 @@ Result<std::string> make_bundle(node::Operation& operation, const Router& router
   manifest.set("kind", "Bundle").set("version", GOAKT_VERSION).set("time", time_text(now));
   manifest.set("system", node.system().name()).set("nodes", std::move(nodes));
   manifest.set("failures", std::move(failures));
-  GOAKT_CHECK(archive.add("manifest.json", manifest.dump() + "\n"));
-  return archive.finish();
+  add("manifest.json", manifest.dump() + "\n");
+  auto archive = make_archive(files);
+  if (!archive) return fail(ErrorCode::internal, archive.error());
+  return *std::move(archive);
 }
 
 namespace {

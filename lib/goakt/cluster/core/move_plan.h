@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/problem.h"
 #include "goakt/cluster/core/host.h"
 #include "goakt/cluster/core/placement_rules.h"
+#include "goakt/problem/problem.h"
 
 #include <set>
 #include <string>

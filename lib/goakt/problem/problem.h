@@ -1,7 +1,8 @@
 #pragma once
 
-#include "goakt/base/export.h"
+#include "goakt/base/error_codes.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -68,9 +69,42 @@ enum class Problem : std::uint8_t {
 };
 
 // The `code` of a problem document, for example "actor-not-found".
-GOAKT_API std::string_view problem_code(Problem problem) noexcept;
-GOAKT_API int http_status(Problem problem) noexcept;
+constexpr std::string_view problem_code(Problem problem) noexcept {
+  constexpr std::string_view kCodes[] = {
+#define GOAKT_X(name, code, status, exit) code,
+      GOAKT_PROBLEMS(GOAKT_X)
+#undef GOAKT_X
+  };
+  return kCodes[static_cast<std::size_t>(problem)];
+}
+
+constexpr int http_status(Problem problem) noexcept {
+  constexpr int kStatuses[] = {
+#define GOAKT_X(name, code, status, exit) status,
+      GOAKT_PROBLEMS(GOAKT_X)
+#undef GOAKT_X
+  };
+  return kStatuses[static_cast<std::size_t>(problem)];
+}
+
 // The exit code of goaktctl if a command fails with this problem.
-GOAKT_API int exit_code(Problem problem) noexcept;
+constexpr int exit_code(Problem problem) noexcept {
+  constexpr int kExitCodes[] = {
+#define GOAKT_X(name, code, status, exit) exit,
+      GOAKT_PROBLEMS(GOAKT_X)
+#undef GOAKT_X
+  };
+  return kExitCodes[static_cast<std::size_t>(problem)];
+}
+
+// The problem that the admin API reports for an error.
+constexpr Problem problem_of(ErrorCode code) noexcept {
+  constexpr Problem kProblems[] = {
+#define GOAKT_X(name, text, problem) Problem::problem,
+      GOAKT_ERROR_CODES(GOAKT_X)
+#undef GOAKT_X
+  };
+  return kProblems[static_cast<std::size_t>(code)];
+}
 
 }  // namespace goakt
