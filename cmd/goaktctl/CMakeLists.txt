@@ -1,5 +1,4 @@
 find_package(CLI11 CONFIG REQUIRED)
-find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(tomlplusplus CONFIG REQUIRED)
 # Debian has no CMake package for jq.
 find_library(GOAKT_JQ jq REQUIRED)
@@ -17,15 +16,13 @@ file(READ ${completions}/goaktctl.fish GOAKT_FISH)
 configure_file(completion_files.h.in ${generated}/completion_files.h @ONLY)
 
 goakt_program(NAME goaktctl
-              LINK admin/client archive config CLI11::CLI11 nlohmann_json::nlohmann_json
+              LINK admin/client archive config CLI11::CLI11
                    tomlplusplus::tomlplusplus goakt_jq Threads::Threads
               INSTALL)
 target_include_directories(goaktctl PRIVATE ${generated})
 target_compile_definitions(goaktctl PRIVATE GOAKTCTL_VERSION="${PROJECT_VERSION}")
-# The program mostly waits for responses, so optimizing all of it would cost compile time only. Large
-# lists are parsed and printed by document.cc.
+# The program mostly waits for responses, so optimizing all of it would cost compile time only.
 target_compile_options(goaktctl PRIVATE $<$<CONFIG:Release>:-O1>)
-set_source_files_properties(document.cc PROPERTIES COMPILE_OPTIONS "$<$<CONFIG:Release>:-O2>")
 set_source_files_properties(cli.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # compiles long enough alone
 
 install(FILES ${completions}/goaktctl.bash RENAME goaktctl

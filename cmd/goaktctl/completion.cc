@@ -77,9 +77,9 @@ class CandidateFetcher {
     const auto answer = client.get(query.target());
     if (!answer) return {};
     std::vector<Candidate> list;
-    const Document document = Document::parse(answer->body).value_or(Document());
+    const Json document = Json::parse(answer->body).value_or(Json());
     const Schema& schema = schema_of(name.substr(1));
-    for (const Document& item : document.items("items"))
+    for (const Json& item : document.items("items"))
       if (item.find(schema.key))
         list.push_back({id_of(schema, item), item.text(source.description)});
     write_cache(cache, list);

@@ -1,6 +1,6 @@
 #include "context_text.h"
 
-#include "document.h"
+#include "goakt/base/json.h"
 #include "goakt/base/text.h"
 
 #include <toml++/toml.h>
@@ -9,13 +9,15 @@
 
 namespace goaktctl {
 
+using goakt::Json;
+
 namespace {
 
 using Values = std::map<std::string, std::vector<std::string>>;
 
 // JSON strings are also TOML strings.
 std::string toml_string(const std::string& text) {
-  return Document(text).dump();
+  return Json(text).dump();
 }
 
 std::string toml_key(const std::string& name) {

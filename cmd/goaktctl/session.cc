@@ -203,7 +203,7 @@ int Session::report(const CallFailure& failure) {
 }
 
 int Session::fail(int exit, std::string_view code, std::string_view error, std::string_view hint) {
-  Document document = {{"title", code}, {"code", code}, {"detail", error}};
+  Json document = {{"title", code}, {"code", code}, {"detail", error}};
   if (!hint.empty()) document["hint"] = hint;
   std::string text = "goaktctl: " + std::string(error);
   if (!hint.empty()) text += "\n  hint: " + std::string(hint);
@@ -246,14 +246,14 @@ std::optional<int> Session::confirm(const std::string& action, const std::string
   return Exit::failed;
 }
 
-tl::expected<Document, CallFailure> Session::parse(CallResult result) {
+tl::expected<Json, CallFailure> Session::parse(CallResult result) {
   if (!result) return tl::unexpected(std::move(result).error());
-  if (result->body.empty()) return Document::object();
-  if (auto document = Document::parse(result->body)) return *std::move(document);
+  if (result->body.empty()) return Json::object();
+  if (auto document = Json::parse(result->body)) return *std::move(document);
   return tl::unexpected(CallFailure::from_answer(502, result->body));
 }
 
-std::optional<Document> Session::document(CallResult result, int& exit) {
+std::optional<Json> Session::document(CallResult result, int& exit) {
   auto document = parse(std::move(result));
   if (document) return *std::move(document);
   exit = report(document.error());
@@ -268,15 +268,15 @@ std::string Session::with_node(std::string_view target) const {
   return Query(std::string(target)).add("node", plain_id("node", node)).target();
 }
 
-std::optional<Document> Session::get(std::string_view target, int& exit) {
+std::optional<Json> Session::get(std::string_view target, int& exit) {
   return document(client().get(with_node(target)), exit);
 }
 
-std::optional<Document> Session::post(std::string_view target, const Document& body, int& exit) {
+std::optional<Json> Session::post(std::string_view target, const Json& body, int& exit) {
   return send({"POST", std::string(target), body.dump(), "application/json", {}}, exit);
 }
 
-std::optional<Document> Session::send(Call call, int& exit) {
+std::optional<Json> Session::send(Call call, int& exit) {
   call.target = with_node(call.target);
   auto answer = client().call(std::move(call));
   if (answer) {
@@ -288,8 +288,8 @@ std::optional<Document> Session::send(Call call, int& exit) {
   return document(std::move(answer), exit);
 }
 
-std::optional<Document> Session::plan_of(const Answer& answer, int& exit) {
-  auto plan = Document::parse(answer.body);
+std::optional<Json> Session::plan_of(const Answer& answer, int& exit) {
+  auto plan = Json::parse(answer.body);
   if (answer.content_type.starts_with(goakt::admin::kPlanAnswer) && plan && plan->is_object())
     return plan;
   exit = fail(Exit::unsupported, "unsupported",
@@ -298,7 +298,7 @@ std::optional<Document> Session::plan_of(const Answer& answer, int& exit) {
   return std::nullopt;
 }
 
-void Session::show_plan(const Document& plan) {
+void Session::show_plan(const Json& plan) {
   static const Schema move{"Move",
                            "actor",
                            "name",
@@ -324,11 +324,11 @@ std::optional<int> Session::print_plan(const Answer& answer) {
 std::optional<int> Session::print_plan(std::string_view action, std::string_view target,
                                        std::string_view summary) {
   if (!settings_.on("dry-run")) return std::nullopt;
-  const Document plan = {{"kind", "Plan"},
-                         {"dryRun", true},
-                         {"action", action},
-                         {"target", target},
-                         {"summary", summary}};
+  const Json plan = {{"kind", "Plan"},
+                     {"dryRun", true},
+                     {"action", action},
+                     {"target", target},
+                     {"summary", summary}};
   return print_plan({200, plan.dump(), std::string(goakt::admin::kPlanAnswer), {}});
 }
 

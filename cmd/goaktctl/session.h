@@ -50,20 +50,20 @@ class Session {
 
   // Send a request and return the JSON document of the response. If there is none, because the
   // request failed or was a dry run, `exit` is the exit code of the command.
-  std::optional<Document> get(std::string_view target, int& exit);
-  std::optional<Document> post(std::string_view target, const Document& body, int& exit);
-  std::optional<Document> send(goakt::admin::Call call, int& exit);
+  std::optional<Json> get(std::string_view target, int& exit);
+  std::optional<Json> post(std::string_view target, const Json& body, int& exit);
+  std::optional<Json> send(goakt::admin::Call call, int& exit);
   // The document of a response that the client has returned. Errors are printed.
-  std::optional<Document> document(goakt::admin::CallResult result, int& exit);
+  std::optional<Json> document(goakt::admin::CallResult result, int& exit);
 
   // The document of a response, without printing an error.
-  static tl::expected<Document, goakt::admin::CallFailure> parse(goakt::admin::CallResult result);
+  static tl::expected<Json, goakt::admin::CallFailure> parse(goakt::admin::CallResult result);
 
   // The plan that the node returned to a request with --dry-run. Returns nothing, and the exit
   // code, if the node has executed the request instead.
-  std::optional<Document> plan_of(const goakt::admin::Answer& answer, int& exit);
+  std::optional<Json> plan_of(const goakt::admin::Answer& answer, int& exit);
   // Prints the summary of a plan, after the actors that it would move.
-  void show_plan(const Document& plan);
+  void show_plan(const Json& plan);
   // With --dry-run, prints the plan that the node returned instead of executing the request.
   std::optional<int> print_plan(const goakt::admin::Answer& answer);
   // With --dry-run, prints a plan for something that goaktctl itself would do.

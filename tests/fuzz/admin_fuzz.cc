@@ -5,9 +5,9 @@
 // the body.
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/json.h"
 #include "goakt/admin/router.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/base/json.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
 
@@ -115,6 +115,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(response.status < 500 || response.status == 501, request, response);
   if (response.content_type == goakt::admin::kJsonType ||
       response.content_type == goakt::admin::kProblemType)
-    require(goakt::admin::Json::parse(response.body).has_value(), request, response);
+    require(goakt::Json::parse(response.body).has_value(), request, response);
   return 0;
 }

@@ -187,7 +187,7 @@ Command actor_spawn_command() {
            {"--wait-interval", &o->wait_interval, "singleton: time between two attempts"},
            {"--max-retries", &o->max_retries, "singleton: maximum number of attempts"}},
       .run = [o](Session& session) -> int {
-        Document body = {{"name", o->name}, {"kind", o->kind}};
+        Json body = {{"name", o->name}, {"kind", o->kind}};
         if (!o->parent.empty()) body["parent"] = plain_name(o->parent);
         if (!o->role.empty()) body["role"] = o->role;
         if (!o->relocatable) body["relocatable"] = false;
@@ -251,7 +251,7 @@ std::optional<std::vector<std::string>> names_of(Session& session,
 }
 
 EachTarget stop_request(const Session& session, bool if_exists) {
-  const auto state_of = [](const std::string& name, const char* state) -> Document {
+  const auto state_of = [](const std::string& name, const char* state) -> Json {
     return {{"name", plain_name(name)}, {"state", state}};
   };
   EachTarget stop{
@@ -264,15 +264,15 @@ EachTarget stop_request(const Session& session, bool if_exists) {
             "DELETE", Query(actor_target(name)).add_switch("ifExists", plans).target(), {}, {}, {}};
       },
       .result = [state_of](const std::string& name,
-                           const Document&) { return state_of(name, "stopped"); },
+                           const Json&) { return state_of(name, "stopped"); },
       .line =
-          [](const Document& actor) {
+          [](const Json& actor) {
             return actor.text("state") == "absent" ? actor.text("name") + " does not exist"
                                                    : "stopped " + actor.text("name");
           }};
   if (if_exists)
     stop.accept = [state_of](const std::string& name,
-                             const goakt::admin::CallFailure& failure) -> std::optional<Document> {
+                             const goakt::admin::CallFailure& failure) -> std::optional<Json> {
       // A name is ambiguous if only children of other actors have it.
       if (failure.code != "actor-not-found" && failure.code != "ambiguous-name")
         return std::nullopt;
@@ -320,7 +320,7 @@ Command actor_stop_command() {
 
 // Completes a command that sends the same POST request for each name. `path` follows the name in
 // the target of the request.
-Command with_names(Command command, const char* path, const Document& body = Document::object()) {
+Command with_names(Command command, const char* path, const Json& body = Json::object()) {
   auto names = std::make_shared<std::vector<std::string>>();
   command.noun = "actor";
   command.flags = {

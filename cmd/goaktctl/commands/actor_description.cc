@@ -8,13 +8,13 @@ namespace goaktctl {
 namespace {
 
 // A number of units of `unit` seconds as a duration; "-" if it is missing.
-std::string duration_at(const Document& actor, std::string_view path, double unit) {
+std::string duration_at(const Json& actor, std::string_view path, double unit) {
   const auto number = actor.number(path);
   return number ? short_duration(*number * unit) : "-";
 }
 
 // "suspended (since 12s, reason: boom)"
-std::string state_of_actor(const Document& actor) {
+std::string state_of_actor(const Json& actor) {
   std::string details;
   if (actor.find("stateSince")) {
     const Field since{"SINCE", "stateSince", FieldType::time};
@@ -25,7 +25,7 @@ std::string state_of_actor(const Document& actor) {
   return cell_at(actor, "state") + (details.empty() ? "" : " (" + details + ")");
 }
 
-std::string passivation_of(const Document& actor) {
+std::string passivation_of(const Json& actor) {
   std::string text = cell_at(actor, "passivation.type");
   if (actor.find("passivation.timeoutMs"))
     text += " " + duration_at(actor, "passivation.timeoutMs", 1e-3);
@@ -33,18 +33,18 @@ std::string passivation_of(const Document& actor) {
   return actor.is_true("passivation.paused") ? text + " (paused)" : text;
 }
 
-std::string stash_of(const Document& actor) {
+std::string stash_of(const Json& actor) {
   if (!actor.find("stash.enabled")) return "-";
   return actor.is_true("stash.enabled") ? cell_at(actor, "stash.size") + " held" : "off";
 }
 
 // A node measures processing times only if system.metrics is enabled.
-std::string last_processing_time(const Document& actor) {
+std::string last_processing_time(const Json& actor) {
   const auto nanos = actor.number("metrics.lastProcessingNanos");
   return nanos ? " · last took " + fine_duration(*nanos * 1e-9) : "";
 }
 
-std::string rate_of(const Document& actor) {
+std::string rate_of(const Json& actor) {
   const auto rate = actor.number("metrics.ratePerSecond");
   if (!rate) return "";
   return " · " + short_number(*rate) + " msg/s over " +
@@ -53,7 +53,7 @@ std::string rate_of(const Document& actor) {
 
 }  // namespace
 
-std::string describe_actor(const Document& actor) {
+std::string describe_actor(const Json& actor) {
   const auto cell = [&](std::string_view path) { return cell_at(actor, path); };
   std::string out;
   const auto line = [&](const char* title, const std::string& text) {

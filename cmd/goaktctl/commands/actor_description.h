@@ -1,12 +1,14 @@
 #pragma once
 
-#include "document.h"
+#include "goakt/base/json.h"
 
 #include <string>
 
 namespace goaktctl {
 
+using goakt::Json;
+
 // Describes an actor in several lines, for `actor get` in the default format.
-std::string describe_actor(const Document& actor);
+std::string describe_actor(const Json& actor);
 
 }  // namespace goaktctl

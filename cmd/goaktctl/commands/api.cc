@@ -50,7 +50,7 @@ int call_api(Session& session, const ApiOptions& o) {
   if (!answer) return session.report(answer.error());
   if (!is_read)
     if (const auto planned = session.print_plan(*answer)) return *planned;
-  const auto document = Document::parse(answer->body);
+  const auto document = Json::parse(answer->body);
   // The response is printed unchanged, unless the user chose a format.
   if (session.out().is_table() || !document)
     session.out().raw(answer->body +

@@ -40,8 +40,8 @@ std::int64_t parse_size(const std::string& text) {
 }
 
 // The result of the benchmark, or the operation if it has none or the user chose columns.
-void print_operation_result(Session& session, const Document& operation) {
-  const Document* result = operation.find("result");
+void print_operation_result(Session& session, const Json& operation) {
+  const Json* result = operation.find("result");
   const bool has_columns = session.out().is_table() && !session.out().is_plain_table();
   if (result && result->is_object() && !has_columns)
     print_bench_result(session, *result);
@@ -66,8 +66,8 @@ int run_from_client(Session& session, const BenchOptions& o, std::int64_t size) 
     if (!message) return session.usage(error);
     bench.body = message->dump();
   } else {
-    const Document message = {{"type", "google.protobuf.StringValue"},
-                              {"message", std::string(static_cast<std::size_t>(size), 'x')}};
+    const Json message = {{"type", "google.protobuf.StringValue"},
+                          {"message", std::string(static_cast<std::size_t>(size), 'x')}};
     bench.body = message.dump();
   }
   return run_client_bench(session, bench);
@@ -81,7 +81,7 @@ int run_bench(Session& session, const BenchOptions& o) {
   if (o.from == "client") return run_from_client(session, o, size);
   if (o.from != "node")
     return session.usage("--from: " + in_quotes(o.from) + " must be node or client");
-  Document body = {
+  Json body = {
       {"type", o.workload}, {"sizeBytes", size}, {"senders", o.senders}, {"inFlight", o.in_flight}};
   if (!o.kind.empty()) body["kind"] = o.kind;
   if (!o.target.empty()) body["target"] = plain_name(o.target);

@@ -64,14 +64,14 @@ class BenchRun {
   std::optional<goakt::admin::CallFailure> failure_;
 };
 
-Document result_of(std::vector<std::int64_t>& nanos, double seconds, double cpu, bool asks) {
+Json result_of(std::vector<std::int64_t>& nanos, double seconds, double cpu, bool asks) {
   std::sort(nanos.begin(), nanos.end());
   const auto at = [&](double part) -> std::int64_t {
     if (nanos.empty()) return 0;
     const auto index = static_cast<std::size_t>(part * static_cast<double>(nanos.size() - 1));
     return nanos[index];
   };
-  Document latency = {
+  Json latency = {
       {"p50", at(0.5)}, {"p90", at(0.9)}, {"p99", at(0.99)}, {"p99_9", at(0.999)}, {"max", at(1)}};
   return {{"type", asks ? "ask" : "tell"},
           {"from", "client"},

@@ -4,7 +4,7 @@
 
 namespace goaktctl {
 
-void print_bench_result(Session& session, const Document& result) {
+void print_bench_result(Session& session, const Json& result) {
   if (!session.out().is_plain_table()) {
     session.out().document(result);
     return;

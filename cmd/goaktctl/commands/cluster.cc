@@ -31,9 +31,9 @@ bool prints_for_people(Session& session) {
 }
 
 // Lines for people: "unhealthy", and a line for each finding.
-std::string check_text(const Document& check) {
+std::string check_text(const Json& check) {
   std::string text = check.is_true("healthy") ? "healthy\n" : "UNHEALTHY\n";
-  for (const Document& finding : check.items("findings"))
+  for (const Json& finding : check.items("findings"))
     text +=
         "  " + printable(finding.text("check")) + ": " + printable(finding.text("detail")) + "\n";
   return text;
@@ -84,11 +84,10 @@ Command cluster_check_command() {
 }
 
 // Lines for people: "members:  3 active, 1 dead".
-std::string status_text(const Document& cluster) {
+std::string status_text(const Json& cluster) {
   std::string members;
-  const Document* const counts = cluster.find("members");
-  for (const auto& [state, count] :
-       counts ? counts->members() : std::span<const Document::Member>())
+  const Json* const counts = cluster.find("members");
+  for (const auto& [state, count] : counts ? counts->members() : std::span<const Json::Member>())
     if (count.count().value_or(0) > 0)
       members += (members.empty() ? "" : ", ") + cell_text(count) + " " + printable(state);
   const std::string node = cluster.text("node");
@@ -100,7 +99,7 @@ std::string status_text(const Document& cluster) {
   text += "members:  " + members + "\n";
   text += std::string("quorum:   ") + (cluster.is_true("hasQuorum") ? "yes" : "NO") + ", " +
           cell_at(cluster, "quorum") + " required\n";
-  if (const Document* const split = cluster.find("splitBrain"))
+  if (const Json* const split = cluster.find("splitBrain"))
     text += "resolver: " + printable(split->text("strategy")) + ", " +
             printable(split->text("detail")) + "\n";
   return text;
@@ -162,7 +161,7 @@ Command down_unreachable_command() {
                 session.confirm("continue without the unreachable members", "unreachable"))
           return *refused;
         int exit = Exit::ok;
-        const auto downed = session.post("/v1/cluster/down-unreachable", Document::object(), exit);
+        const auto downed = session.post("/v1/cluster/down-unreachable", Json::object(), exit);
         if (downed) session.out().document(*downed);
         return exit;
       },
@@ -226,8 +225,8 @@ Command partitions_command() {
         int exit = Exit::ok;
         const auto responses = get_from_nodes(session, std::move(query), {"all"}, exit);
         if (!responses) return exit;
-        std::vector<Document> partitions = responses->items();
-        std::sort(partitions.begin(), partitions.end(), [](const Document& a, const Document& b) {
+        std::vector<Json> partitions = responses->items();
+        std::sort(partitions.begin(), partitions.end(), [](const Json& a, const Json& b) {
           return a.count("id").value_or(0) < b.count("id").value_or(0);
         });
         session.out().list(schema_of("partition"), partitions);
@@ -266,16 +265,15 @@ Command drain_cancel_command() {
         if (drains.empty())
           return session.fail(Exit::not_found, "operation-not-found",
                               "node " + printable(node) + " is not being drained");
-        auto cancelled =
-            session.post(item_target("/v1/operations", drains[0].text("id"), "/cancel"),
-                         Document::object(), exit);
+        auto cancelled = session.post(
+            item_target("/v1/operations", drains[0].text("id"), "/cancel"), Json::object(), exit);
         if (!cancelled) return exit;
         // The moves in progress end first.
         if (const int waited = await_operation(session, *cancelled); !is_finished(*cancelled))
           return waited;
         session.out().object(schema_of("op"), *cancelled);
         if (o->uncordon)
-          session.post(item_target("/v1/nodes", node, "/uncordon"), Document::object(), exit);
+          session.post(item_target("/v1/nodes", node, "/uncordon"), Json::object(), exit);
         return exit;
       },
       .exits = {Exit::unsupported},

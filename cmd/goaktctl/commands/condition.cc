@@ -112,7 +112,7 @@ std::optional<Condition> Condition::parse(std::string_view text,
   return condition;
 }
 
-bool Condition::is_state_reached(const Document* object) const {
+bool Condition::is_state_reached(const Json* object) const {
   if (path_ == "gone" || path_ == "left") {
     // A node that has failed stays in the list of members for a while.
     const std::string state = object ? object->text("state") : "left";
@@ -126,16 +126,16 @@ bool Condition::is_state_reached(const Document* object) const {
     return !leader.empty() && leader != "false";
   }
   if (path_ == "settled") {
-    const Document* moving = object->find("partitions.moving");
+    const Json* moving = object->find("partitions.moving");
     // A node that runs alone has no partitions.
     return !moving || moving->number() == 0;
   }
   return object->text("state") == path_;
 }
 
-bool Condition::is_met(const Document* object) const {
+bool Condition::is_met(const Json* object) const {
   if (kind_ == Kind::word) return is_state_reached(object);
-  const Document* value = object ? object->find(path_) : nullptr;
+  const Json* value = object ? object->find(path_) : nullptr;
   if (!value) return false;
   const std::string text = value->text();
   switch (kind_) {
@@ -158,7 +158,7 @@ bool Condition::is_met(const Document* object) const {
   }
 }
 
-bool Condition::is_possible(const Document* object) const {
+bool Condition::is_possible(const Json* object) const {
   if (!object || is_met(object)) return true;
   if (object->text("kind") != "Operation") return true;
   const std::string state = object->text("state");

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "document.h"
+#include "goakt/base/json.h"
 
 #include <optional>
 #include <string>
@@ -8,6 +8,8 @@
 #include <vector>
 
 namespace goaktctl {
+
+using goakt::Json;
 
 // A condition of `wait`. It is a word ("running", "gone"), a comparison of a member of the
 // observed object ("metrics.mailbox>=10", "state!=suspended", "name~^a"), or the path of a member
@@ -23,15 +25,15 @@ class Condition {
 
   // `object` is null if the observed object does not exist. Comparisons with a missing member are
   // never met, not even with !=, because the member may appear later.
-  bool is_met(const Document* object) const;
+  bool is_met(const Json* object) const;
 
   // Returns false if the condition can never be met: a failed operation does not succeed.
-  bool is_possible(const Document* object) const;
+  bool is_possible(const Json* object) const;
 
  private:
   enum class Kind { word, exists, equal, unequal, less, less_equal, more, more_equal, matches };
 
-  bool is_state_reached(const Document* object) const;
+  bool is_state_reached(const Json* object) const;
 
   std::string text_;
   Kind kind_ = Kind::word;

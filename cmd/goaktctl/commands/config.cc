@@ -37,11 +37,11 @@ int print_config(Session& session, const ConfigOptions& o) {
   const auto items = fetch_items(session, schema_of("setting"),
                                  Query(config_target(session, o.id, "/config")), INT64_MAX, exit);
   if (!items) return exit;
-  std::vector<Document> rows;
-  for (const Document& item : *items)
+  std::vector<Json> rows;
+  for (const Json& item : *items)
     if (!o.changed || item.text("origin", "default") != "default") rows.push_back(item);
   if (session.out().is_plain_table() && !o.origin && !o.changed) {
-    for (const Document& row : rows)
+    for (const Json& row : rows)
       session.out().raw(row.text("key") + " = " + row.text("value") + "\n");
     return exit;
   }
@@ -51,7 +51,7 @@ int print_config(Session& session, const ConfigOptions& o) {
 
 int reload_config(Session& session, const std::string& id) {
   int exit = Exit::ok;
-  const auto report = session.post(config_target(session, id, "/reload"), Document::object(), exit);
+  const auto report = session.post(config_target(session, id, "/reload"), Json::object(), exit);
   if (!report) return exit;
   if (!session.out().is_plain_table()) {
     session.out().document(*report);
@@ -60,9 +60,9 @@ int reload_config(Session& session, const std::string& id) {
   const auto changed = report->items("changed");
   const auto needs_restart = report->items("needsRestart");
   if (!changed.empty()) session.out().raw("changed:\n");
-  for (const Document& key : changed) session.out().raw("  " + key.text() + "\n");
+  for (const Json& key : changed) session.out().raw("  " + key.text() + "\n");
   if (!needs_restart.empty()) session.out().raw("requires a restart:\n");
-  for (const Document& key : needs_restart) session.out().raw("  " + key.text() + "\n");
+  for (const Json& key : needs_restart) session.out().raw("  " + key.text() + "\n");
   if (changed.empty() && needs_restart.empty())
     session.out().raw("no setting changed; tokens and certificates were read again\n");
   return exit;
@@ -70,13 +70,13 @@ int reload_config(Session& session, const std::string& id) {
 
 // Splits an error message with lines such as "goaktd.toml:2:1: unknown setting ..." into
 // findings.
-Document findings_of(const std::string& error) {
-  Document findings = Document::array();
+Json findings_of(const std::string& error) {
+  Json findings = Json::array();
   for (std::size_t begin = 0; begin < error.size();) {
     const std::size_t end = std::min(error.find('\n', begin), error.size());
     const std::string line = error.substr(begin, end - begin);
     begin = end + 1;
-    Document finding = {{"level", "error"}};
+    Json finding = {{"level", "error"}};
     const auto colon = line.find(": ");
     if (colon != std::string::npos) finding["place"] = line.substr(0, colon);
     finding["detail"] = colon == std::string::npos ? line : line.substr(colon + 2);
@@ -96,7 +96,7 @@ int check_files(Session& session, const CheckOptions& o) {
     return goakt::config::Settings::process_environment(name);
   };
   const auto settings = goakt::config::Settings::load(sources);
-  Document findings = settings ? Document::array() : findings_of(settings.error().message());
+  Json findings = settings ? Json::array() : findings_of(settings.error().message());
   if (settings)
     for (const goakt::config::Diagnostic& warning : settings->warnings())
       findings.push_back(
@@ -104,7 +104,7 @@ int check_files(Session& session, const CheckOptions& o) {
   if (!session.out().is_plain_table()) {
     session.out().document({{"healthy", settings.has_value()}, {"findings", findings}});
   } else {
-    for (const Document& finding : std::as_const(findings).items()) {
+    for (const Json& finding : std::as_const(findings).items()) {
       const std::string level = finding.text("level");
       const std::string place = finding.text("place");
       session.out().raw((level == "error" ? "" : level + ": ") +

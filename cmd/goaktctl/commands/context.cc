@@ -15,8 +15,8 @@ namespace goaktctl {
 
 namespace {
 
-Document context_document(const ContextFile& file, const Context& context) {
-  Document document = {{"kind", "Context"}, {"name", context.name}};
+Json context_document(const ContextFile& file, const Context& context) {
+  Json document = {{"kind", "Context"}, {"name", context.name}};
   document["current"] = context.name == file.current;
   for (const auto& [key, values] : context.values) {
     if (key == "token")
@@ -60,7 +60,7 @@ int change_contexts(Session& session, const Change& change) {
   const Context* const context = file.find(changed.context);
   session.out().object(schema_of("context"),
                        context ? context_document(file, *context)
-                               : Document{{"name", changed.context}, {"state", "removed"}});
+                               : Json{{"name", changed.context}, {"state", "removed"}});
   return Exit::ok;
 }
 
@@ -74,7 +74,7 @@ int context_not_found(Session& session, const ContextFile& file, const std::stri
 }
 
 int list_contexts(Session& session) {
-  std::vector<Document> rows;
+  std::vector<Json> rows;
   for (const Context& context : session.contexts().contexts)
     rows.push_back(context_document(session.contexts(), context));
   session.out().list(schema_of("context"), rows);
@@ -90,7 +90,7 @@ int show_context(Session& session, const std::string& name) {
   const Context* context = file.find(wanted);
   if (!context) return context_not_found(session, file, wanted);
   if (session.out().is_plain_table()) {
-    const Document document = context_document(file, *context);
+    const Json document = context_document(file, *context);
     for (const auto& [key, value] : document.members()) {
       if (key == "kind") continue;
       std::string head = key + ":";
@@ -212,7 +212,7 @@ int view_settings(Session& session, bool effective) {
                         (session.contexts().exists ? "\n" : " (does not exist)\n"));
     return list_contexts(session);
   }
-  std::vector<Document> rows;
+  std::vector<Json> rows;
   for (const SettingRow& row : setting_rows()) {
     const Setting& setting = session.settings().at(row.key);
     std::string value;

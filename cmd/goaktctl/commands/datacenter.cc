@@ -19,7 +19,7 @@ std::string dc_target(const std::string& id, std::string_view rest = {}) {
   return item_target("/v1/dcs", plain_id("dc", id), rest);
 }
 
-void warn_of_reset(const Session& session, const Document& dc) {
+void warn_of_reset(const Session& session, const Json& dc) {
   if (dc.text("warning") == "peer-may-reset")
     session.info("warning: peer-may-reset: the leader of " + cell_at(dc, "id") +
                  " runs GoAkt (Go), which activates it again when it writes its record");
@@ -38,7 +38,7 @@ Command dc_list_command() {
         const auto list = session.get("/v1/dcs", exit);
         if (!list) return exit;
         session.out().list(schema_of("dc"), list->items("items"));
-        for (const Document& dc : list->items("items")) warn_of_reset(session, dc);
+        for (const Json& dc : list->items("items")) warn_of_reset(session, dc);
         return exit;
       },
       .exits = {Exit::unsupported},
@@ -70,7 +70,7 @@ struct DcChange {
   }
 
   int send(Session& session, std::string_view action) const {
-    Document body = Document::object();
+    Json body = Json::object();
     if (!reason.empty()) body["reason"] = reason;
     goakt::admin::Call call{"POST", dc_target(id, action), body.dump(), "application/json", {}};
     if (!version.empty()) call.headers.push_back({"If-Match", '"' + version + '"'});

@@ -49,10 +49,10 @@ Command deadletter_list_command() {
 }
 
 // Prints an array of the response, whose items are {LABEL, "count"}, as a table.
-void print_counts(Session& session, const Document& stats, const char* title, const char* key,
+void print_counts(Session& session, const Json& stats, const char* title, const char* key,
                   const char* label) {
-  std::vector<Document> rows;
-  for (const Document& entry : stats.items(key))
+  std::vector<Json> rows;
+  for (const Json& entry : stats.items(key))
     rows.push_back({{"name", entry.text(label, "-")}, {"count", entry.count("count").value_or(0)}});
   if (rows.empty()) return;
   session.out().raw(std::string("\n") + title + "\n");
@@ -74,9 +74,9 @@ Command stats_command() {
           session.out().document(*stats);
           return exit;
         }
-        std::vector<Document> totals;
+        std::vector<Json> totals;
         for (const char* key : {"total", "kept"})
-          if (const Document* value = stats->find(key))
+          if (const Json* value = stats->find(key))
             totals.push_back({{"name", key}, {"count", *value}});
         session.out().list(schema_of("count"), totals);
         print_counts(session, *stats, "by reason", "byReason", "reason");
@@ -99,7 +99,7 @@ Command replay_command() {
       .flags = {{"ID", ids.get(), "ids of dead letters; see goaktctl dead-letters", true,
                  "@deadletter"}},
       .run = [ids](Session& session) -> int {
-        Document body = {{"ids", Document::array()}};
+        Json body = {{"ids", Json::array()}};
         for (const std::string& id : *ids) body["ids"].push_back(plain_id("deadletter", id));
         return start_operation(session, "/v1/deadletters/replay", body);
       },

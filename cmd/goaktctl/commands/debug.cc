@@ -53,9 +53,9 @@ constexpr BundlePart kBundleParts[] = {
 };
 
 // Message bodies are removed, because they may contain confidential data.
-std::string lines_of(Document list) {
+std::string lines_of(Json list) {
   std::string text;
-  for (Document& item : list["items"].items()) {
+  for (Json& item : list["items"].items()) {
     item.erase("message");
     text += item.dump() + "\n";
   }
@@ -70,11 +70,11 @@ bool is_expected(const goakt::admin::CallFailure& failure) {
 }
 
 // Measures the connection from the client's side: response times and the local clock.
-Document connection_report(Session& session) {
-  Document report = {{"client", GOAKTCTL_VERSION},
-                     {"buildId", GOAKT_BUILD_ID},
-                     {"endpoint", session.client().endpoint().to_string()}};
-  Document times = Document::array();
+Json connection_report(Session& session) {
+  Json report = {{"client", GOAKTCTL_VERSION},
+                 {"buildId", GOAKT_BUILD_ID},
+                 {"endpoint", session.client().endpoint().to_string()}};
+  Json times = Json::array();
   for (int i = 0; i < 5; ++i) {
     const auto begin = Clock::now();
     const auto answer = session.client().get("/v1/version");
@@ -107,7 +107,7 @@ std::optional<std::vector<std::string>> nodes_of(Session& session, const DebugOp
     const auto answer = session.get(all ? "/v1/nodes" : item_target("/v1/nodes", id), exit);
     if (!answer) return std::nullopt;
     if (!all) ids.push_back(answer->text("id"));
-    for (const Document& node : answer->items("items")) ids.push_back(node.text("id"));
+    for (const Json& node : answer->items("items")) ids.push_back(node.text("id"));
   }
   return ids;
 }
@@ -124,8 +124,7 @@ std::string part_target(const BundlePart& part, const DebugOptions& o, const std
 
 // Adds all files of a node. Returns the number of parts that could not be fetched.
 std::size_t add_node(Session& session, const DebugOptions& o, const std::string& node,
-                     std::vector<goakt::ArchiveFile>& files, Document& manifest,
-                     StatusLine& status) {
+                     std::vector<goakt::ArchiveFile>& files, Json& manifest, StatusLine& status) {
   std::size_t failures = 0;
   for (const BundlePart& part : kBundleParts) {
     if (part.log && o.no_logs) continue;
@@ -140,7 +139,7 @@ std::size_t add_node(Session& session, const DebugOptions& o, const std::string&
     }
     std::string bytes = answer->body;
     if (!part.text) {
-      if (auto document = Document::parse(answer->body)) {
+      if (auto document = Json::parse(answer->body)) {
         mask_secrets(*document);
         bytes = part.lines ? lines_of(*std::move(document)) : document->dump(2) + "\n";
       }
@@ -184,13 +183,9 @@ int write_bundle(Session& session, const DebugOptions& o) {
   const auto nodes = nodes_of(session, o, exit);
   if (!nodes) return exit;
   std::vector<goakt::ArchiveFile> files;
-  Document manifest = {{"kind", "DebugBundle"},
-                       {"time", now},
-                       {"client", GOAKTCTL_VERSION},
-                       {"node", *version},
-                       {"nodes", *nodes},
-                       {"files", Document::array()},
-                       {"failures", Document::array()}};
+  Json manifest = {{"kind", "DebugBundle"},    {"time", now},     {"client", GOAKTCTL_VERSION},
+                   {"node", *version},         {"nodes", *nodes}, {"files", Json::array()},
+                   {"failures", Json::array()}};
   StatusLine status(session.shows_progress());
   std::size_t failures = 0;
   for (const std::string& node : *nodes)

@@ -42,7 +42,7 @@ std::vector<std::string> nodes_with_events(Session& session, const EventOptions&
   return is_clustered ? std::vector<std::string>{"all"} : std::vector<std::string>();
 }
 
-void print_event(Session& session, const Schema& schema, const Document& event) {
+void print_event(Session& session, const Schema& schema, const Json& event) {
   const bool is_gap = event.text("type") == "gap";
   if (is_gap) session.info(gap_text(event));
   if (!is_gap || !session.out().is_table()) print_stream_object(session, schema, event);
@@ -74,7 +74,7 @@ int print_events_of_nodes(Session& session, const EventOptions& o,
   exit_with_reader();
   auto last_response = Clock::now();
   for (;;) {
-    for (const Document& event : events) print_event(session, schema, event);
+    for (const Json& event : events) print_event(session, schema, event);
     if (!session.out().flush()) return Exit::broken_pipe;
     std::this_thread::sleep_for(kInterval);
     Query next = event_query(o);

@@ -15,8 +15,8 @@ int print_health(Session& session, const std::string& probe) {
   const auto answer = session.client().get("/" + probe + "?verbose=1");
   const bool is_healthy = answer.has_value();
   if (!is_healthy && answer.error().status != 503) return session.report(answer.error());
-  auto report = Document::parse(is_healthy ? answer->body : answer.error().body);
-  if (!report) report = Document{{"status", is_healthy ? "ok" : "failing"}};
+  auto report = Json::parse(is_healthy ? answer->body : answer.error().body);
+  if (!report) report = Json{{"status", is_healthy ? "ok" : "failing"}};
   if (!is_healthy && !report->find("checks")) {
     session.report(answer.error());
     return Exit::unhealthy;
@@ -27,7 +27,7 @@ int print_health(Session& session, const std::string& probe) {
     session.out().raw("ok\n");
   } else {
     session.out().raw("failing\n");
-    for (const Document& check : report->items("checks")) {
+    for (const Json& check : report->items("checks")) {
       if (check.is_true("ok")) continue;
       const std::string detail = check.text("detail");
       session.out().raw("  " + cell_at(check, "name") +

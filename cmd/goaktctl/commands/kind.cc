@@ -42,7 +42,7 @@ Command type_show_command() {
         int exit = Exit::ok;
         const auto type = session.get(item_target("/v1/types", plain_id("type", *name)), exit);
         if (!type) return exit;
-        const Document* skeleton = type->find("skeleton");
+        const Json* skeleton = type->find("skeleton");
         if (session.out().is_plain_table() && skeleton)
           session.out().raw(skeleton->dump(2) + "\n");
         else

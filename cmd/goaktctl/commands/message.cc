@@ -19,8 +19,8 @@ constexpr std::string_view kKeyHelp =
     "key of the request: for ten minutes, a request with the same key and message is not executed "
     "again, and gets the first response";
 
-std::optional<Document> post_message(Session& session, std::string target, const Document& body,
-                                     std::string key, int& exit) {
+std::optional<Json> post_message(Session& session, std::string target, const Json& body,
+                                 std::string key, int& exit) {
   goakt::admin::Call call{"POST", std::move(target), body.dump(), "application/json", {}};
   if (!key.empty()) call.headers.push_back({std::string(goakt::admin::kKeyHeader), std::move(key)});
   return session.send(std::move(call), exit);
@@ -142,7 +142,7 @@ Command ask_command() {
           session.out().document(*answer);
           return exit;
         }
-        const Document* reply = answer->find(o->decode == "raw" ? "raw" : "message");
+        const Json* reply = answer->find(o->decode == "raw" ? "raw" : "message");
         session.out().raw((reply ? *reply : *answer).dump() + "\n");
         const auto nanos = answer->number("nanos");
         if (is_terminal(STDERR_FILENO) && nanos)

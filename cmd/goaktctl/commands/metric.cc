@@ -29,12 +29,12 @@ std::optional<std::string> fetch_metrics(Session& session, int& exit) {
   return std::nullopt;
 }
 
-std::optional<std::vector<Document>> fetch_samples(Session& session, const MetricOptions& o,
-                                                   int& exit) {
+std::optional<std::vector<Json>> fetch_samples(Session& session, const MetricOptions& o,
+                                               int& exit) {
   const auto text = fetch_metrics(session, exit);
   if (!text) return std::nullopt;
-  std::vector<Document> samples = read_metrics(*text);
-  std::erase_if(samples, [&](const Document& sample) {
+  std::vector<Json> samples = read_metrics(*text);
+  std::erase_if(samples, [&](const Json& sample) {
     const std::string name = sample.text("name");
     return !o.names.empty() && std::none_of(o.names.begin(), o.names.end(), [&](const auto& part) {
       return name.find(part) != std::string::npos;
@@ -43,13 +43,12 @@ std::optional<std::vector<Document>> fetch_samples(Session& session, const Metri
   return samples;
 }
 
-std::string identity_of(const Document& sample) {
+std::string identity_of(const Json& sample) {
   return sample.text("name") + "{" + sample.text("labelText") + "}";
 }
 
 // Takes two samples and returns the rates of all counters.
-std::optional<std::vector<Document>> fetch_rates(Session& session, const MetricOptions& o,
-                                                 int& exit) {
+std::optional<std::vector<Json>> fetch_rates(Session& session, const MetricOptions& o, int& exit) {
   const auto begin = std::chrono::steady_clock::now();
   const auto before = fetch_samples(session, o, exit);
   if (!before) return std::nullopt;
@@ -59,10 +58,10 @@ std::optional<std::vector<Document>> fetch_rates(Session& session, const MetricO
   const double seconds =
       std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   std::map<std::string, double> old_values;
-  for (const Document& sample : *before)
+  for (const Json& sample : *before)
     if (const auto value = sample.number("value")) old_values[identity_of(sample)] = *value;
-  std::vector<Document> rates;
-  for (Document& sample : *after) {
+  std::vector<Json> rates;
+  for (Json& sample : *after) {
     const auto old = old_values.find(identity_of(sample));
     const auto value = sample.number("value");
     if (sample.text("type") == "gauge" || old == old_values.end() || !value) continue;

@@ -24,7 +24,7 @@ std::string_view take_word(std::string_view& line) {
 }
 
 // Parses a="b",c="d" and the closing brace. Returns false if the text is malformed.
-bool take_labels(std::string_view& line, Document& labels) {
+bool take_labels(std::string_view& line, Json& labels) {
   while (!line.empty() && line[0] != '}') {
     const auto equals = line.find("=\"");
     if (equals == std::string_view::npos) return false;
@@ -71,8 +71,8 @@ void read_comment(std::string_view line, std::map<std::string, Family>& families
 
 }  // namespace
 
-std::vector<Document> read_metrics(std::string_view text) {
-  std::vector<Document> samples;
+std::vector<Json> read_metrics(std::string_view text) {
+  std::vector<Json> samples;
   std::map<std::string, Family> families;
   while (!text.empty()) {
     const auto feed = text.find('\n');
@@ -87,7 +87,7 @@ std::vector<Document> read_metrics(std::string_view text) {
     const std::string name(line.substr(0, end));
     const bool has_labels = line[end] == '{';
     line.remove_prefix(end + 1);
-    Document labels = Document::object();
+    Json labels = Json::object();
     const std::string_view label_begin = line;
     if (has_labels && !take_labels(line, labels)) continue;
     const std::string label_text(
@@ -97,7 +97,7 @@ std::vector<Document> read_metrics(std::string_view text) {
     const auto parsed = goakt::parse_real(number);
     if (!parsed) continue;
     const double value = *parsed;
-    Document sample = {{"kind", "Metric"}, {"name", name}, {"labels", labels}};
+    Json sample = {{"kind", "Metric"}, {"name", name}, {"labels", labels}};
     if (!label_text.empty()) sample["labelText"] = label_text;
     if (!std::isfinite(value))
       sample["value"] = number;  // infinities and NaN, which JSON cannot represent

@@ -24,7 +24,7 @@ std::string chosen_node(Session& session, const std::string& id, std::string_vie
   return node_target(id.empty() ? session.settings().text("node") : id, rest);
 }
 
-int patch_node(Session& session, const std::string& id, const Document& body) {
+int patch_node(Session& session, const std::string& id, const Json& body) {
   int exit = Exit::ok;
   const auto node = session.send(
       {"PATCH", node_target(id), body.dump(), "application/merge-patch+json", {}}, exit);
@@ -110,7 +110,7 @@ Command ping_command() {
             session.post(chosen_node(session, o->id, "/ping"), {{"count", o->count}}, exit);
         if (!answer) return exit;
         std::vector<double> times;
-        for (const Document& nanos : answer->items("rttNanos"))
+        for (const Json& nanos : answer->items("rttNanos"))
           times.push_back(nanos.number().value_or(0) / 1e9);
         if (!session.out().is_table() || times.empty()) {
           session.out().document(*answer);
@@ -145,7 +145,7 @@ Command log_level_command() {
                  "debug|info|warn|error|fatal"},
                 {"--for", &o->time, "return to the configured level after this time"}},
       .run = [o](Session& session) -> int {
-        Document body = {{"logLevel", o->level}};
+        Json body = {{"logLevel", o->level}};
         if (o->time.count() > 0) body["logLevelForMs"] = o->time.count();
         return patch_node(session, o->id, body);
       },

@@ -113,10 +113,10 @@ Command schedule_cancel_command() {
              .request = [](const std::string& ref) -> goakt::admin::Call {
                return {"DELETE", schedule_target(ref), {}, {}, {}};
              },
-             .result = [](const std::string& ref, const Document&) -> Document {
+             .result = [](const std::string& ref, const Json&) -> Json {
                return {{"ref", plain_id("schedule", ref)}, {"state", "cancelled"}};
              },
-             .line = [](const Document& schedule) { return "cancelled " + schedule.text("ref"); }});
+             .line = [](const Json& schedule) { return "cancelled " + schedule.text("ref"); }});
       },
       .exits = {Exit::not_found, Exit::partial},
   };

@@ -23,7 +23,7 @@ const Schema& schema_list_schema() {
 }
 
 int list_schemas(Session& session) {
-  std::vector<Document> rows;
+  std::vector<Json> rows;
   for (const Schema& schema : all_schemas())
     rows.push_back({{"name", schema.kind}, {"noun", schema.noun}, {"about", schema.about}});
   session.out().list(schema_list_schema(), rows);
@@ -40,7 +40,7 @@ int print_columns(Session& session, const Schema& schema) {
                                {"PATH", "path", FieldType::text, 900},
                                {"WEIGHT", "weight", FieldType::number, 50},
                                {"WIDE", "wide", FieldType::switched, 60}}};
-  std::vector<Document> rows;
+  std::vector<Json> rows;
   for (const Field& field : schema.fields)
     rows.push_back({{"header", field.header},
                     {"path", field.path},

@@ -14,8 +14,8 @@ bool is_secret_key(std::string_view key) {
   return lower.ends_with(".key") || lower.ends_with("-key") || lower == "authorization";
 }
 
-void mask_secrets(Document& document) {
-  for (Document& item : document.items()) mask_secrets(item);
+void mask_secrets(Json& document) {
+  for (Json& item : document.items()) mask_secrets(item);
   const bool is_secret_row = is_secret_key(document.text("key"));
   for (auto& [key, value] : document.members()) {
     const bool is_secret =

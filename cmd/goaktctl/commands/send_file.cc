@@ -172,7 +172,7 @@ class SendProgress {
 void count_results(std::string_view lines, SendProgress& progress) {
   while (!lines.empty()) {
     const auto end = lines.find('\n');
-    const auto result = Document::parse(lines.substr(0, end));
+    const auto result = Json::parse(lines.substr(0, end));
     lines.remove_prefix(end == std::string_view::npos ? lines.size() : end + 1);
     if (!result || !result->is_object()) continue;
     if (result->find("problem"))

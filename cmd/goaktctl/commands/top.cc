@@ -24,7 +24,7 @@ struct TopOptions {
 
 // The busiest actors of one or several nodes.
 struct Top {
-  std::vector<Document> rows;
+  std::vector<Json> rows;
   std::uint64_t actors = 0;
   std::string missing;  // a line for each node that has not returned its actors
 };
@@ -53,9 +53,9 @@ std::optional<Top> fetch_top(Session& session, const TopOptions& o,
   const auto responses = get_from_nodes(session, std::move(query), o.nodes, exit);
   if (!responses) return std::nullopt;
   Top top{responses->items(), 0, missing_text(*responses)};
-  for (const Document& one : responses->documents) top.actors += one.count("actors").value_or(0);
+  for (const Json& one : responses->documents) top.actors += one.count("actors").value_or(0);
   const std::string_view member = sort_member(o.by);
-  std::stable_sort(top.rows.begin(), top.rows.end(), [&](const Document& a, const Document& b) {
+  std::stable_sort(top.rows.begin(), top.rows.end(), [&](const Json& a, const Json& b) {
     return a.number(member).value_or(0) > b.number(member).value_or(0);
   });
   if (top.rows.size() > static_cast<std::size_t>(o.rows))

@@ -103,7 +103,7 @@ Command topic_tail_command() {
       .flags = {topic_flag(*topic)},
       .run = [topic](Session& session) -> int {
         return follow(session, {"GET", topic_target(*topic, "/stream"), {}, {}, {}}, AtEnd::finish,
-                      [&](const Document& message) {
+                      [&](const Json& message) {
                         print_stream_object(session, schema_of("publication"), message);
                         return session.out().flush();
                       });

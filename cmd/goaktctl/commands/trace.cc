@@ -28,16 +28,16 @@ std::vector<Command> trace_commands() {
                 {"--max", &o->max_messages, "maximum number of messages"},
                 {"--bodies", &o->bodies, "include message bodies"}},
       .run = [o](Session& session) -> int {
-        const Document body = {{"actor", plain_name(o->name)},
-                               {"forMs", o->time.count()},
-                               {"max", o->max_messages},
-                               {"bodies", o->bodies}};
+        const Json body = {{"actor", plain_name(o->name)},
+                           {"forMs", o->time.count()},
+                           {"max", o->max_messages},
+                           {"bodies", o->bodies}};
         Schema schema = schema_of("trace");
         if (o->bodies) schema.fields.back().only_wide = false;
         bool is_broken = false;
         std::uint64_t count = 0;
         const int exit = follow(session, {"POST", "/v1/trace", body.dump(), "application/json", {}},
-                                AtEnd::finish, [&](const Document& entry) {
+                                AtEnd::finish, [&](const Json& entry) {
                                   print_stream_object(session, schema, entry);
                                   ++count;
                                   is_broken = !session.out().flush();

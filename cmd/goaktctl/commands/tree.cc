@@ -22,7 +22,7 @@ struct TreeLine {
   std::string details;
 };
 
-std::string details_of(const Document& actor) {
+std::string details_of(const Json& actor) {
   std::string text;
   const auto add = [&](const char* label, const char* path, bool show_zero = false) {
     const auto number = actor.number(path);
@@ -40,11 +40,11 @@ std::string details_of(const Document& actor) {
 }
 
 // Appends a line for each descendant. `indent` is the text in front of the lines.
-void draw_children(const Document& actor, const std::string& indent, bool counts,
+void draw_children(const Json& actor, const std::string& indent, bool counts,
                    std::vector<TreeLine>& lines) {
   const auto children = actor.items("children");
   const std::uint64_t hidden = actor.count("more").value_or(0);
-  for (const Document& child : children) {
+  for (const Json& child : children) {
     const bool is_last = &child == &children.back() && hidden == 0;
     // Guardians report the number of all their descendants, other actors that of their children.
     const bool is_guardian = child.find("actors") != nullptr;
@@ -60,9 +60,9 @@ void draw_children(const Document& actor, const std::string& indent, bool counts
     lines.push_back({indent + "└─ … " + with_thousands(hidden) + " more", "", "", ""});
 }
 
-std::string render_tree(const Document& tree, bool counts, const Printer::Options& options) {
+std::string render_tree(const Json& tree, bool counts, const Printer::Options& options) {
   std::vector<TreeLine> lines;
-  if (const Document* root = tree.find("root")) draw_children(*root, "", counts, lines);
+  if (const Json* root = tree.find("root")) draw_children(*root, "", counts, lines);
   std::size_t name = 0;
   std::size_t kind = 0;
   std::size_t state = 0;
@@ -101,7 +101,7 @@ struct TreeOptions {
 
 // The trees of one or several nodes.
 struct Trees {
-  std::vector<Document> documents;
+  std::vector<Json> documents;
   std::string missing;  // a line for each node that has not returned its tree
 };
 
@@ -121,7 +121,7 @@ std::optional<Trees> fetch_trees(Session& session, const TreeOptions& o, int& ex
 
 std::string render_trees(const Trees& trees, bool counts, const Printer::Options& options) {
   std::string text;
-  for (const Document& tree : trees.documents)
+  for (const Json& tree : trees.documents)
     text += (text.empty() ? "" : "\n") + render_tree(tree, counts, options);
   return text;
 }

@@ -26,7 +26,7 @@ int print_all_versions(Session& session) {
   int exit = Exit::ok;
   const auto responses = get_from_nodes(session, Query("/v1/version"), {"all"}, exit);
   if (!responses) return exit;
-  std::vector<Document> versions = responses->documents;
+  std::vector<Json> versions = responses->documents;
   for (const NodeResponses::Missing& one : responses->missing)
     versions.push_back({{"node", one.node}, {"problem", one.code}});
   session.out().list(schema, versions);
@@ -34,7 +34,7 @@ int print_all_versions(Session& session) {
 }
 
 int print_version(Session& session, bool client_only) {
-  Document versions = {{"client", {{"version", GOAKTCTL_VERSION}, {"buildId", GOAKT_BUILD_ID}}}};
+  Json versions = {{"client", {{"version", GOAKTCTL_VERSION}, {"buildId", GOAKT_BUILD_ID}}}};
   int exit = Exit::ok;
   const auto server = client_only ? std::nullopt : session.get("/v1/version", exit);
   if (server) versions["server"] = *server;

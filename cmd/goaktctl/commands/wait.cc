@@ -67,7 +67,7 @@ std::string words_of_targets() {
 
 // The observed object at one moment.
 struct Snapshot {
-  std::optional<Document> object;                         // nothing if it does not exist
+  std::optional<Json> object;                             // nothing if it does not exist
   std::optional<goakt::admin::CallFailure> failure = {};  // set if the request failed
 };
 
@@ -90,20 +90,20 @@ std::string observed_path(const std::string& target) {
 
 // Combines the members that are present into one object: their number, their state if it is the
 // same for all, and whether all are ready and one of them is the leader.
-Document combine_nodes(const Document& list) {
-  std::vector<Document> nodes;
-  for (const Document& node : list.items("items"))
+Json combine_nodes(const Json& list) {
+  std::vector<Json> nodes;
+  for (const Json& node : list.items("items"))
     if (const std::string state = node.text("state"); state != "dead" && state != "left")
       nodes.push_back(node);
-  Document all = {{"members", nodes.size()}, {"items", nodes}};
-  all["ready"] =
-      !nodes.empty() && std::all_of(nodes.begin(), nodes.end(),
-                                    [](const Document& node) { return node.is_true("ready"); });
+  Json all = {{"members", nodes.size()}, {"items", nodes}};
+  all["ready"] = !nodes.empty() && std::all_of(nodes.begin(), nodes.end(), [](const Json& node) {
+    return node.is_true("ready");
+  });
   const std::string state = nodes.empty() ? "" : nodes.front().text("state");
-  const auto has_state = [&](const Document& node) { return node.text("state") == state; };
+  const auto has_state = [&](const Json& node) { return node.text("state") == state; };
   if (!state.empty() && std::all_of(nodes.begin(), nodes.end(), has_state)) all["state"] = state;
   all["leader"] = std::any_of(nodes.begin(), nodes.end(),
-                              [](const Document& node) { return node.is_true("leader"); });
+                              [](const Json& node) { return node.is_true("leader"); });
   return all;
 }
 
@@ -114,7 +114,7 @@ Snapshot get_object(Session& session, const std::string& path) {
       (answer.error().code != "dc-not-found" || path.starts_with("/v1/dcs/")))
     return {};
   if (!answer) return {std::nullopt, answer.error()};
-  return {Document::parse(answer->body).value_or(Document::object())};
+  return {Json::parse(answer->body).value_or(Json::object())};
 }
 
 // Adds the member "ready", which only nodes have, from the member `name` of another document.
@@ -198,7 +198,7 @@ class WaitLoop {
     for (;;) {
       const Snapshot snapshot = take_snapshot(session_, o_.target, path_, wants_readiness_);
       if (const auto exit = check_failure(snapshot)) return *exit;
-      const Document* object = snapshot.object ? &*snapshot.object : nullptr;
+      const Json* object = snapshot.object ? &*snapshot.object : nullptr;
       if (!snapshot.failure) {
         if (const auto exit = check_impossible(object)) return *exit;
         const bool met = is_met(object);
@@ -244,7 +244,7 @@ class WaitLoop {
   }
 
   // Returns the exit code if the conditions can no longer be met.
-  std::optional<int> check_impossible(const Document* object) {
+  std::optional<int> check_impossible(const Json* object) {
     for (const Condition& condition : fatal_)
       if (condition.is_met(object))
         return session_.fail(Exit::impossible, "impossible", o_.target + " is " + condition.text());
@@ -263,14 +263,14 @@ class WaitLoop {
 
   // Returns the exit code if the object is missing for good: an operation exists from its start,
   // and an object that has disappeared is not expected to return.
-  std::optional<int> check_missing(const Document* object) {
+  std::optional<int> check_missing(const Json* object) {
     has_existed_ = has_existed_ || object;
     if (object || (!has_existed_ && !o_.target.starts_with("op/"))) return std::nullopt;
     return session_.fail(Exit::not_found, "not-found",
                          o_.target + (has_existed_ ? " no longer exists" : " does not exist"));
   }
 
-  bool is_met(const Document* object) const {
+  bool is_met(const Json* object) const {
     const auto met = [&](const Condition& c) { return c.is_met(object); };
     return o_.any ? std::any_of(wanted_.begin(), wanted_.end(), met)
                   : std::all_of(wanted_.begin(), wanted_.end(), met);

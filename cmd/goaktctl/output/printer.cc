@@ -14,7 +14,7 @@ namespace goaktctl {
 
 namespace {
 
-std::string name_line(const Schema& schema, const Document& object) {
+std::string name_line(const Schema& schema, const Json& object) {
   // Without its datacenter, the name could be that of another actor in this one.
   const std::string datacenter = schema.noun == "actor" ? object.text("datacenter") : "";
   return schema.noun + "/" + id_of(schema, object) + (datacenter.empty() ? "" : "@" + datacenter) +
@@ -93,7 +93,7 @@ std::vector<Field> Printer::fields(const Schema& schema) const {
   return fields;
 }
 
-std::string Printer::table(const Schema& schema, std::span<const Document> objects) const {
+std::string Printer::table(const Schema& schema, std::span<const Json> objects) const {
   const std::vector<Field> shown = fields(schema);
   std::vector<Column> columns;
   for (const Field& field : shown)
@@ -101,7 +101,7 @@ std::string Printer::table(const Schema& schema, std::span<const Document> objec
         {field.header, is_right_aligned(field.type), field.weight, field.type == FieldType::state});
   Table table(std::move(columns));
   const Now now = options_.now.value_or(std::chrono::system_clock::now());
-  for (const Document& object : objects) {
+  for (const Json& object : objects) {
     std::vector<std::string> cells;
     for (const Field& field : shown) {
       cells.push_back(cell_of(field, object, now));
@@ -114,7 +114,7 @@ std::string Printer::table(const Schema& schema, std::span<const Document> objec
   return table.render(fits ? options_.width : std::nullopt, options_.headers, options_.color);
 }
 
-void Printer::object(const Schema& schema, const Document& object) {
+void Printer::object(const Schema& schema, const Json& object) {
   if (is_table())
     raw(table(schema, std::span(&object, 1)));
   else if (options_.format == Format::json || options_.format == Format::yaml ||
@@ -124,19 +124,19 @@ void Printer::object(const Schema& schema, const Document& object) {
     stream_object(schema, object);
 }
 
-void Printer::list(const Schema& schema, std::span<const Document> objects, std::string_view next) {
+void Printer::list(const Schema& schema, std::span<const Json> objects, std::string_view next) {
   if (is_table()) {
     raw(table(schema, objects));
   } else if (is_by_item()) {
-    for (const Document& object : objects) stream_object(schema, object);
+    for (const Json& object : objects) stream_object(schema, object);
   } else {
-    Document whole = {{"items", std::vector<Document>(objects.begin(), objects.end())}};
+    Json whole = {{"items", std::vector<Json>(objects.begin(), objects.end())}};
     if (!next.empty()) whole["next"] = next;
     document(whole);
   }
 }
 
-void Printer::stream_object(const Schema& schema, const Document& object) {
+void Printer::stream_object(const Schema& schema, const Json& object) {
   switch (options_.format) {
     case Format::name:
       raw(name_line(schema, object));
@@ -149,7 +149,7 @@ void Printer::stream_object(const Schema& schema, const Document& object) {
   }
 }
 
-void Printer::document(const Document& document) {
+void Printer::document(const Json& document) {
   switch (options_.format) {
     case Format::json:
       raw(document.dump(2) + "\n");
@@ -168,7 +168,7 @@ void Printer::document(const Document& document) {
   }
 }
 
-void Printer::document_line(const Document& document) {
+void Printer::document_line(const Json& document) {
   if (options_.format == Format::jq)
     filter(document);
   else if (options_.format == Format::yaml)
@@ -177,11 +177,11 @@ void Printer::document_line(const Document& document) {
     compact(document);
 }
 
-void Printer::compact(const Document& document) {
+void Printer::compact(const Json& document) {
   raw(document.dump() + "\n");
 }
 
-void Printer::filter(const Document& document) {
+void Printer::filter(const Json& document) {
   jq_->run(
       document.dump(),
       [this](std::string_view result) {

@@ -68,18 +68,18 @@ class Printer {
   }
 
   // Prints a single object; as a table, a list with one row.
-  void object(const Schema& schema, const Document& object);
+  void object(const Schema& schema, const Json& object);
   // `next` is the token of the next page; empty if there is none.
-  void list(const Schema& schema, std::span<const Document> objects, std::string_view next = {});
+  void list(const Schema& schema, std::span<const Json> objects, std::string_view next = {});
   // Prints an object of a stream: on one line in JSON formats.
-  void stream_object(const Schema& schema, const Document& object);
+  void stream_object(const Schema& schema, const Json& object);
   // Prints a document that has no schema, in JSON unless a machine-readable format was chosen.
-  void document(const Document& document);
+  void document(const Json& document);
   // The same on one line.
-  void document_line(const Document& document);
+  void document_line(const Json& document);
   void raw(std::string_view text);
   // Returns the table that list() would print.
-  std::string table(const Schema& schema, std::span<const Document> objects) const;
+  std::string table(const Schema& schema, std::span<const Json> objects) const;
 
   // The fields that a table shows.
   std::vector<Field> fields(const Schema& schema) const;
@@ -96,8 +96,8 @@ class Printer {
  private:
   explicit Printer(Options options);
 
-  void filter(const Document& document);
-  void compact(const Document& document);
+  void filter(const Json& document);
+  void compact(const Json& document);
 
   Options options_;
   std::unique_ptr<Jq> jq_;

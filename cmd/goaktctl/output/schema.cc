@@ -9,15 +9,15 @@ namespace goaktctl {
 
 namespace {
 
-std::string joined(const Document& list) {
+std::string joined(const Json& list) {
   std::string text;
-  for (const Document& item : list.items()) text += (text.empty() ? "" : ",") + cell_text(item);
+  for (const Json& item : list.items()) text += (text.empty() ? "" : ",") + cell_text(item);
   return text.empty() ? "-" : text;
 }
 
 // "3m12s" for the past, "in 5s" for the future. An age is never negative, even if the clocks of the
 // two machines differ.
-std::string distance(const Document& value, Now now, bool is_age) {
+std::string distance(const Json& value, Now now, bool is_age) {
   if (!value.is_string()) return "-";
   const std::string text = value.text();
   const auto time = parse_time(text);
@@ -44,7 +44,7 @@ const char* json_type(FieldType type) {
 }
 
 // "member failed  node=10.0.0.4:3320 gossip=10.0.0.4:3322"
-std::string message_text(const Document& line) {
+std::string message_text(const Json& line) {
   constexpr std::string_view kOwnColumns[] = {"kind", "ts", "level", "logger", "caller", "msg"};
   std::string text = cell_at(line, "msg");
   const char* separator = "  ";
@@ -80,25 +80,25 @@ Schema without_column(Schema schema, std::string_view path) {
   return schema;
 }
 
-std::string id_of(const Schema& schema, const Document& object) {
+std::string id_of(const Schema& schema, const Json& object) {
   const std::string scope = schema.scope.empty() ? std::string() : object.text(schema.scope);
   return (scope.empty() ? "" : scope + "/") + object.text(schema.key, "-");
 }
 
-std::string cell_text(const Document& value) {
+std::string cell_text(const Json& value) {
   if (value.is_null()) return "-";
   if (const auto count = value.count()) return with_thousands(*count);
   if (value.is_bool()) return value.is_true() ? "yes" : "no";
   return value.text();
 }
 
-std::string cell_at(const Document& thing, std::string_view path, std::string_view missing) {
-  const Document* value = thing.find(path);
+std::string cell_at(const Json& thing, std::string_view path, std::string_view missing) {
+  const Json* value = thing.find(path);
   return value ? printable(cell_text(*value)) : std::string(missing);
 }
 
-std::string cell_of(const Field& field, const Document& thing, Now now) {
-  const Document* value = thing.find(field.path);
+std::string cell_of(const Field& field, const Json& thing, Now now) {
+  const Json* value = thing.find(field.path);
   if (!value || value->is_null()) return "-";
   const auto number = value->number();
   switch (field.type) {
@@ -117,22 +117,22 @@ std::string cell_of(const Field& field, const Document& thing, Now now) {
   }
 }
 
-Document json_schema(const Schema& schema) {
-  Document out = {{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-                  {"title", schema.kind},
-                  {"description", schema.about},
-                  {"type", "object"}};
-  Document properties = {{"kind", {{"const", schema.kind}}}};
+Json json_schema(const Schema& schema) {
+  Json out = {{"$schema", "https://json-schema.org/draft/2020-12/schema"},
+              {"title", schema.kind},
+              {"description", schema.about},
+              {"type", "object"}};
+  Json properties = {{"kind", {{"const", schema.kind}}}};
   for (const Field& field : schema.fields) {
-    Document* at = &properties;
+    Json* at = &properties;
     std::string_view path = field.path;
     for (auto dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.')) {
-      Document& outer = (*at)[path.substr(0, dot)];
+      Json& outer = (*at)[path.substr(0, dot)];
       outer["type"] = "object";
       at = &outer["properties"];
       path.remove_prefix(dot + 1);
     }
-    Document& property = (*at)[path];
+    Json& property = (*at)[path];
     property["type"] = json_type(field.type);
     if (field.type == FieldType::time) property["format"] = "date-time";
   }

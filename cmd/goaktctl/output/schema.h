@@ -1,6 +1,6 @@
 #pragma once
 
-#include "document.h"
+#include "goakt/base/json.h"
 
 #include <chrono>
 #include <cstdint>
@@ -9,6 +9,8 @@
 #include <vector>
 
 namespace goaktctl {
+
+using goakt::Json;
 
 using Now = std::chrono::system_clock::time_point;
 
@@ -57,16 +59,16 @@ Schema without_column(Schema schema, std::string_view path);
 
 // What identifies an object on its node, as commands take it: "order-7", or "orders/order-7" for
 // the child of another actor.
-std::string id_of(const Schema& schema, const Document& object);
+std::string id_of(const Schema& schema, const Json& object);
 
 // The table cell of a field: "-" if the value is missing, short durations, times relative to `now`.
-std::string cell_of(const Field& field, const Document& thing, Now now);
+std::string cell_of(const Field& field, const Json& thing, Now now);
 // A value as a table cell: numbers with thousands separators, "yes" and "no", "-" for null.
-std::string cell_text(const Document& value);
+std::string cell_text(const Json& value);
 // The member at a path as a printable cell; `missing` if there is none.
-std::string cell_at(const Document& thing, std::string_view path, std::string_view missing = "-");
+std::string cell_at(const Json& thing, std::string_view path, std::string_view missing = "-");
 
 // The JSON Schema (2020-12) of the fields that the table shows. Objects may have more members.
-Document json_schema(const Schema& schema);
+Json json_schema(const Schema& schema);
 
 }  // namespace goaktctl

@@ -31,7 +31,7 @@ bool Template::parse(std::string_view text, Template& out, std::string& error) {
   return true;
 }
 
-std::string Template::fill(const Document& object) const {
+std::string Template::fill(const Json& object) const {
   std::string out;
   for (const Part& part : parts_) out += part.is_path ? object.text(part.text) : part.text;
   return out;

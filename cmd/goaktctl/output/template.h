@@ -1,12 +1,14 @@
 #pragma once
 
-#include "document.h"
+#include "goakt/base/json.h"
 
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace goaktctl {
+
+using goakt::Json;
 
 // The argument of -o template=, such as "{name}\t{metrics.mailbox}\n": text with paths in braces
 // and the escapes \t, \n and \\. Missing members are printed as empty text.
@@ -15,7 +17,7 @@ class Template {
   // Returns false if a brace is not closed.
   static bool parse(std::string_view text, Template& out, std::string& error);
 
-  std::string fill(const Document& object) const;
+  std::string fill(const Json& object) const;
 
  private:
   struct Part {

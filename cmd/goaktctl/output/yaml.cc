@@ -9,7 +9,7 @@ namespace goaktctl {
 namespace {
 
 // Empty containers are printed in place, as {} and [].
-bool is_block(const Document& value) {
+bool is_block(const Json& value) {
   return !value.items().empty() || !value.members().empty();
 }
 
@@ -22,12 +22,12 @@ std::string key_text(const std::string& key) {
   static const char* const kWords[] = {"y", "n", "yes", "no", "on", "off", "true", "false", "null"};
   const std::string lower = goakt::lower_case(key);
   const bool reserved = std::find(std::begin(kWords), std::end(kWords), lower) != std::end(kWords);
-  return plain && !reserved ? key : Document(key).dump();
+  return plain && !reserved ? key : Json(key).dump();
 }
 
-void emit(const Document& value, std::size_t indent, std::string& out) {
+void emit(const Json& value, std::size_t indent, std::string& out) {
   const std::string pad(indent, ' ');
-  for (const Document& item : value.items()) {
+  for (const Json& item : value.items()) {
     out += pad + "-";
     if (!is_block(item)) {
       out += " " + item.dump() + "\n";
@@ -50,7 +50,7 @@ void emit(const Document& value, std::size_t indent, std::string& out) {
 
 }  // namespace
 
-std::string to_yaml(const Document& value) {
+std::string to_yaml(const Json& value) {
   if (!is_block(value)) return value.dump() + "\n";
   std::string out;
   emit(value, 0, out);

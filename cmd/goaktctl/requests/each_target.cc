@@ -20,7 +20,7 @@ class TargetResults {
       : session_(session), command_(command), schema_(schema), is_list_(is_list) {}
 
   // `line` is for people; without one, the object is a row of the table.
-  void add(Document object, const std::string& line) {
+  void add(Json object, const std::string& line) {
     ++succeeded_;
     Printer& out = session_.out();
     if (out.is_plain_table() && !line.empty())
@@ -42,7 +42,7 @@ class TargetResults {
     }
     if (reason_.empty()) reason_ = failure.detail.empty() ? failure.title : failure.detail;
     objects_.push_back({{schema_.key, plain_id(command_.schema.noun, target)},
-                        {"problem", Document::parse(failure.document).value_or(Document())}});
+                        {"problem", Json::parse(failure.document).value_or(Json())}});
   }
 
   // Returns the exit code of the command.
@@ -75,7 +75,7 @@ class TargetResults {
   const EachTarget& command_;
   const Schema& schema_;
   const bool is_list_;
-  std::vector<Document> objects_;
+  std::vector<Json> objects_;
   std::size_t succeeded_ = 0;
   std::size_t failed_ = 0;
   int exit_ = Exit::ok;
@@ -103,7 +103,7 @@ int change_each(Session& session, const std::vector<std::string>& targets,
     }
     const auto response = Session::parse(std::move(answer));
     if (response) {
-      const Document object = command.result ? command.result(target, *response) : *response;
+      const Json object = command.result ? command.result(target, *response) : *response;
       results.add(object, command.line ? command.line(object) : std::string());
       continue;
     }

@@ -14,12 +14,12 @@ struct EachTarget {
   const Schema& schema;  // of the printed objects
   std::function<goakt::admin::Call(const std::string& target)> request;
   // Returns the object to print. If null, the response is printed.
-  std::function<Document(const std::string& target, const Document& response)> result = {};
+  std::function<Json(const std::string& target, const Json& response)> result = {};
   // Returns what people read about an object: "stopped order-7". If null, a table is printed.
-  std::function<std::string(const Document& object)> line = {};
+  std::function<std::string(const Json& object)> line = {};
   // Returns the object to print if an error is an expected result, otherwise nothing.
-  std::function<std::optional<Document>(const std::string& target,
-                                        const goakt::admin::CallFailure& failure)>
+  std::function<std::optional<Json>(const std::string& target,
+                                    const goakt::admin::CallFailure& failure)>
       accept = {};
 };
 

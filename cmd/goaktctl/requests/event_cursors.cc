@@ -4,10 +4,10 @@
 
 namespace goaktctl {
 
-std::vector<Document> EventCursors::take(const NodeResponses& responses) {
+std::vector<Json> EventCursors::take(const NodeResponses& responses) {
   const bool is_first = last_ids_.empty();
-  std::vector<Document> events;
-  for (const Document& response : responses.documents) {
+  std::vector<Json> events;
+  for (const Json& response : responses.documents) {
     const auto [node, is_new] = last_ids_.try_emplace(response.text("node"));
     node->second = response.text("last");
     if (is_new && !is_first) continue;
@@ -17,9 +17,8 @@ std::vector<Document> EventCursors::take(const NodeResponses& responses) {
     events.insert(events.end(), items.begin(), items.end());
   }
   // Gaps have no time. They come first.
-  std::stable_sort(events.begin(), events.end(), [](const Document& a, const Document& b) {
-    return a.text("time") < b.text("time");
-  });
+  std::stable_sort(events.begin(), events.end(),
+                   [](const Json& a, const Json& b) { return a.text("time") < b.text("time"); });
   return events;
 }
 

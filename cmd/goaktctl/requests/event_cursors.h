@@ -1,6 +1,6 @@
 #pragma once
 
-#include "document.h"
+#include "goakt/base/json.h"
 #include "requests/node_responses.h"
 
 #include <map>
@@ -9,13 +9,15 @@
 
 namespace goaktctl {
 
+using goakt::Json;
+
 // Follows the events of several nodes by repeated requests: remembers the last event of each.
 class EventCursors {
  public:
   // Returns the events of all responses, ordered by time. Where events were lost, there is an
   // object of the type "gap" instead. The events of a node that responds for the first time after
   // others have are skipped, because they may be older than the command.
-  std::vector<Document> take(const NodeResponses& responses);
+  std::vector<Json> take(const NodeResponses& responses);
 
   // The value of the parameter `after` for the next request.
   std::string text() const;

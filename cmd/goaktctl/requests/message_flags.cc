@@ -28,7 +28,7 @@ bool MessageFlags::given() const {
   return !meta.empty();
 }
 
-std::optional<Document> MessageFlags::document(std::string& error) const {
+std::optional<Json> MessageFlags::document(std::string& error) const {
   auto body = message(error);
   if (!body) return body;
   if (!proto_file.empty()) {
@@ -50,10 +50,10 @@ std::optional<Document> MessageFlags::document(std::string& error) const {
   return body;
 }
 
-std::optional<Document> MessageFlags::message(std::string& error) const {
-  Document document = Document::object();
+std::optional<Json> MessageFlags::message(std::string& error) const {
+  Json document = Json::object();
   if (!type.empty()) document["type"] = type;
-  const auto with = [&](const char* usual, Document message) {
+  const auto with = [&](const char* usual, Json message) {
     if (type.empty()) document["type"] = usual;
     document["message"] = std::move(message);
     return document;
@@ -85,7 +85,7 @@ std::optional<Document> MessageFlags::message(std::string& error) const {
   }
   if (json.empty()) {
     if (!type.empty()) {
-      document["message"] = Document::object();  // a message without fields
+      document["message"] = Json::object();  // a message without fields
       return document;
     }
     error = "no message given; use --string, --int, or --type with --json";

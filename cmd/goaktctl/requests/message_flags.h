@@ -1,13 +1,15 @@
 #pragma once
 
 #include "command.h"
-#include "document.h"
+#include "goakt/base/json.h"
 
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace goaktctl {
+
+using goakt::Json;
 
 // The flags that describe a message, shared by all commands that send one.
 struct MessageFlags {
@@ -20,10 +22,10 @@ struct MessageFlags {
   bool given() const;
   // Returns the body of the request, or nothing and an error if the flags are incomplete or
   // invalid.
-  std::optional<Document> document(std::string& error) const;
+  std::optional<Json> document(std::string& error) const;
 
  private:
-  std::optional<Document> message(std::string& error) const;
+  std::optional<Json> message(std::string& error) const;
 };
 
 }  // namespace goaktctl

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint64_t kHttpNotFound = 404;
 
-void set_node(Document& document, const std::string& node) {
+void set_node(Json& document, const std::string& node) {
   if (document.is_object() && !document.find("node")) document["node"] = node;
 }
 
@@ -25,19 +25,19 @@ std::string line_about(const std::string& node, const std::string& code,
 
 }  // namespace
 
-NodeResponses NodeResponses::of(const Document& response) {
+NodeResponses NodeResponses::of(const Json& response) {
   NodeResponses all;
-  for (const Document& item : response.items("items")) {
+  for (const Json& item : response.items("items")) {
     const std::string node = item.text("node");
-    if (const Document* document = item.find("document")) {
-      Document copy = *document;
+    if (const Json* document = item.find("document")) {
+      Json copy = *document;
       set_node(copy, node);
       if (copy.find("items"))
-        for (Document& each : copy["items"].items()) set_node(each, node);
+        for (Json& each : copy["items"].items()) set_node(each, node);
       all.documents.push_back(std::move(copy));
       continue;
     }
-    const Document* problem = item.find("problem");
+    const Json* problem = item.find("problem");
     const bool is_absent = item.count("problem.status") == kHttpNotFound;
     // That a node does not respond is reported rather than that another one does not have the
     // object.
@@ -52,9 +52,9 @@ NodeResponses NodeResponses::of(const Document& response) {
   return all;
 }
 
-std::vector<Document> NodeResponses::items() const {
-  std::vector<Document> items;
-  for (const Document& document : documents) {
+std::vector<Json> NodeResponses::items() const {
+  std::vector<Json> items;
+  for (const Json& document : documents) {
     const auto own = document.items("items");
     items.insert(items.end(), own.begin(), own.end());
   }

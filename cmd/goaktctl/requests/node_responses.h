@@ -1,6 +1,6 @@
 #pragma once
 
-#include "document.h"
+#include "goakt/base/json.h"
 #include "output/schema.h"
 
 #include <optional>
@@ -8,6 +8,8 @@
 #include <vector>
 
 namespace goaktctl {
+
+using goakt::Json;
 
 // The responses of several nodes to the same GET request: the document that the admin API returns
 // for the query parameter `nodes`.
@@ -20,19 +22,19 @@ struct NodeResponses {
 
   // One for each node that responded, in the order of the nodes. The member "node" is the node's
   // id, also in the items of lists.
-  std::vector<Document> documents = {};
+  std::vector<Json> documents = {};
   // The nodes without a document, except those on which the requested object does not exist.
   std::vector<Missing> missing = {};
   // The problem to report if no node has returned a document.
-  std::optional<Document> problem = {};
+  std::optional<Json> problem = {};
   // Exit::partial if a node did not respond. GoAkt (Go) nodes that do not support the request are
   // not a failure.
   int exit = 0;
 
-  static NodeResponses of(const Document& response);
+  static NodeResponses of(const Json& response);
 
   // The items of all lists.
-  std::vector<Document> items() const;
+  std::vector<Json> items() const;
 };
 
 // The schema with a column for the node, also in narrow tables.

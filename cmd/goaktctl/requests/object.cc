@@ -11,8 +11,7 @@ int get_object(Session& session, const Schema& schema, std::string_view target) 
   return exit;
 }
 
-int post_object(Session& session, const Schema& schema, std::string_view target,
-                const Document& body) {
+int post_object(Session& session, const Schema& schema, std::string_view target, const Json& body) {
   int exit = Exit::ok;
   const auto object = session.post(target, body, exit);
   if (object) session.out().object(schema, *object);

@@ -27,7 +27,7 @@ bool is_owner_unreachable(const goakt::admin::CallFailure& failure) {
 }
 
 // "node.drain running  moving-actors  ██████░░░░  2 710/4 402  61%  1 220/s  eta 2s  failed 3"
-std::string progress_line(const Document& operation) {
+std::string progress_line(const Json& operation) {
   const auto number = [&](std::string_view path) { return operation.number(path).value_or(0); };
   std::string line = operation.text("type") + " " + operation.text("state");
   if (const std::string phase = operation.text("phase"); !phase.empty()) line += "  " + phase;
@@ -51,10 +51,10 @@ std::string progress_line(const Document& operation) {
 }
 
 // "\n  17: actor not found" for each failed item. The operation has the first hundred.
-std::string failure_lines(const Document& operation) {
+std::string failure_lines(const Json& operation) {
   std::string text;
   const auto failures = operation.items("failures");
-  for (const Document& failure : failures.first(std::min(failures.size(), kFailuresShown)))
+  for (const Json& failure : failures.first(std::min(failures.size(), kFailuresShown)))
     text += "\n  " + cell_at(failure, "id") + ": " + cell_at(failure, "detail");
   if (operation.number("progress.failed").value_or(0) > kFailuresShown)
     text += "\n  all failures: goaktctl op logs " + operation.text("id");
@@ -63,19 +63,19 @@ std::string failure_lines(const Document& operation) {
 
 }  // namespace
 
-bool is_finished(const Document& operation) {
+bool is_finished(const Json& operation) {
   const std::string state = operation.text("state");
   return state == "succeeded" || state == "failed" || state == "partial" || state == "cancelled";
 }
 
-int exit_of_operation(const Document& operation) {
+int exit_of_operation(const Json& operation) {
   const std::string state = operation.text("state");
   if (state == "succeeded") return Exit::ok;
   return state == "partial" ? Exit::partial : Exit::impossible;
 }
 
-std::optional<Document> poll_operation(Session& session, std::string_view id,
-                                       Clock::time_point begin, int& exit) {
+std::optional<Json> poll_operation(Session& session, std::string_view id, Clock::time_point begin,
+                                   int& exit) {
   Clock::time_point deadline = Clock::now() + kTakeoverTimeout;
   if (const auto limit = session.settings().duration("wait-timeout"); limit.count() > 0)
     deadline = std::min<Clock::time_point>(deadline, begin + limit);
@@ -87,7 +87,7 @@ std::optional<Document> poll_operation(Session& session, std::string_view id,
   }
 }
 
-int await_operation(Session& session, Document& operation) {
+int await_operation(Session& session, Json& operation) {
   const std::string id = operation.text("id");
   const std::string watch_command = "goaktctl op watch " + id;
   set_exit_message("\noperation " + id + " continues on the node; watch it with: " + watch_command +
@@ -125,13 +125,13 @@ int await_operation(Session& session, Document& operation) {
   return exit;
 }
 
-int start_operation(Session& session, std::string_view target, const Document& body) {
+int start_operation(Session& session, std::string_view target, const Json& body) {
   int exit = Exit::ok;
   auto operation = session.post(target, body, exit);
   return operation ? follow_operation(session, *std::move(operation)) : exit;
 }
 
-int follow_operation(Session& session, Document operation) {
+int follow_operation(Session& session, Json operation) {
   int exit = Exit::ok;
   const std::string id = operation.text("id");
   if (operation.text("kind") != "Operation" || id.empty()) {

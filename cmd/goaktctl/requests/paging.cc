@@ -32,15 +32,15 @@ class PageFetcher {
   bool at_end() const { return next_.empty() || count_ >= limit_; }
 
   // Returns the items of the next page; nothing, and the exit code, if the request failed.
-  std::optional<std::vector<Document>> fetch(int& exit) {
+  std::optional<std::vector<Json>> fetch(int& exit) {
     const Page page = std::move(next_.front());
     next_.pop_front();
     Query query = query_;
     query.add("limit", std::min(page_size_, limit_ - count_)).add("page", page.token);
     const auto responses = send(std::move(query), page.nodes, exit);
     if (!responses) return std::nullopt;
-    std::vector<Document> items;
-    for (const Document& response : *responses) {
+    std::vector<Json> items;
+    for (const Json& response : *responses) {
       const auto own = response.items("items");
       items.insert(items.end(), own.begin(), own.end());
       if (page.token.empty()) approximate_total_ += response.count("approxTotal").value_or(0);
@@ -51,7 +51,7 @@ class PageFetcher {
     if (order_.empty()) cut(items, limit_ - count_);
     // Objects in JSON have the problem themselves.
     if (session_.out().is_table())
-      for (const Document& item : items)
+      for (const Json& item : items)
         if (const std::string problem = item.text("problem"); !problem.empty())
           add_note(printable(problem));
     count_ += static_cast<std::int64_t>(items.size());
@@ -59,13 +59,13 @@ class PageFetcher {
   }
 
   // Orders the items of several nodes.
-  void merge(std::vector<Document>& items) const {
+  void merge(std::vector<Json>& items) const {
     if (order_.empty()) return;
     const bool is_reversed = order_.front() == '-';
     const std::string_view member = std::string_view(order_).substr(is_reversed ? 1 : 0);
-    std::stable_sort(items.begin(), items.end(), [&](const Document& a, const Document& b) {
-      const Document& first = is_reversed ? b : a;
-      const Document& second = is_reversed ? a : b;
+    std::stable_sort(items.begin(), items.end(), [&](const Json& a, const Json& b) {
+      const Json& first = is_reversed ? b : a;
+      const Json& second = is_reversed ? a : b;
       const auto number = first.number(member);
       const auto other = second.number(member);
       return number || other ? number < other : first.text(member) < second.text(member);
@@ -100,17 +100,17 @@ class PageFetcher {
     std::string token;
   };
 
-  static void cut(std::vector<Document>& items, std::int64_t limit) {
+  static void cut(std::vector<Json>& items, std::int64_t limit) {
     if (static_cast<std::int64_t>(items.size()) > limit)
       items.resize(static_cast<std::size_t>(limit));
   }
 
-  std::optional<std::vector<Document>> send(Query query, const std::vector<std::string>& nodes,
-                                            int& exit) {
+  std::optional<std::vector<Json>> send(Query query, const std::vector<std::string>& nodes,
+                                        int& exit) {
     if (nodes.empty()) {
       auto response = session_.get(query.target(), exit);
       if (!response) return std::nullopt;
-      return std::vector<Document>{*std::move(response)};
+      return std::vector<Json>{*std::move(response)};
     }
     auto responses = get_from_nodes(session_, std::move(query), nodes, exit);
     if (!responses) return std::nullopt;
@@ -136,14 +136,13 @@ class PageFetcher {
 
 // Collects the remaining pages. Items that moved between pages meanwhile may be returned twice, so
 // duplicates are removed.
-std::optional<std::vector<Document>> fetch_all(const Schema& schema, PageFetcher& pages,
-                                               int& exit) {
-  std::vector<Document> rows;
+std::optional<std::vector<Json>> fetch_all(const Schema& schema, PageFetcher& pages, int& exit) {
+  std::vector<Json> rows;
   std::unordered_set<std::string> seen;
   while (!pages.at_end()) {
     auto items = pages.fetch(exit);
     if (!items) return std::nullopt;
-    for (Document& item : *items) {
+    for (Json& item : *items) {
       const std::string identity = item.text("address", item.text(schema.key));
       if (identity.empty() || seen.insert(identity).second) rows.push_back(std::move(item));
     }
@@ -177,9 +176,8 @@ std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging) {
   return flags;
 }
 
-std::optional<std::vector<Document>> fetch_items(Session& session, const Schema& schema,
-                                                 const Query& query, std::int64_t limit,
-                                                 int& exit) {
+std::optional<std::vector<Json>> fetch_items(Session& session, const Schema& schema,
+                                             const Query& query, std::int64_t limit, int& exit) {
   PageFetcher pages(session, query, {}, limit);
   return fetch_all(schema, pages, exit);
 }

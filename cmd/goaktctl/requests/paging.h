@@ -40,7 +40,7 @@ std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging);
 int print_pages(Session& session, const Schema& schema, const Query& query, const Paging& paging);
 
 // Fetches at most `limit` items. Returns nothing, and the exit code, if a request failed.
-std::optional<std::vector<Document>> fetch_items(Session& session, const Schema& schema,
-                                                 const Query& query, std::int64_t limit, int& exit);
+std::optional<std::vector<Json>> fetch_items(Session& session, const Schema& schema,
+                                             const Query& query, std::int64_t limit, int& exit);
 
 }  // namespace goaktctl

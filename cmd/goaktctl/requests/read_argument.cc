@@ -25,15 +25,16 @@ std::optional<std::string> read_argument(const std::string& argument) {
   return file ? read_all(file) : std::nullopt;
 }
 
-std::optional<Document> json_argument(const std::string& argument, std::string& error) {
+std::optional<Json> json_argument(const std::string& argument, std::string& error) {
   const auto text = read_argument(argument);
   if (!text) {
     error = "cannot read " + printable(argument);
     return std::nullopt;
   }
-  auto document = Document::parse(*text);
-  if (!document) error = "not valid JSON: " + printable(text->substr(0, 80));
-  return document;
+  auto document = Json::parse(*text);
+  if (document) return *std::move(document);
+  error = "not valid JSON: " + printable(text->substr(0, 80));
+  return std::nullopt;
 }
 
 }  // namespace goaktctl

@@ -53,7 +53,7 @@ std::string plain(const std::string& text, const char* key) {
   return text;
 }
 
-void add_member(Document& body, const RequestPart& part, const PartValue& value) {
+void add_member(Json& body, const RequestPart& part, const PartValue& value) {
   if (part.as == As::text && !value.text.empty()) body[part.key] = value.text;
   if (part.as == As::list && !value.list.empty()) body[part.key] = value.list;
   if (part.as == As::number && value.number >= 0) body[part.key] = value.number;
@@ -63,13 +63,13 @@ void add_member(Document& body, const RequestPart& part, const PartValue& value)
   if (part.as == As::unless && !value.on) body[part.key] = false;
 }
 
-std::string query_value(const Document& value) {
+std::string query_value(const Json& value) {
   std::string text;
-  for (const Document& item : value.items()) text += (text.empty() ? "" : ",") + item.text();
+  for (const Json& item : value.items()) text += (text.empty() ? "" : ",") + item.text();
   return value.is_array() ? text : value.text();
 }
 
-int print_response(Session& session, const char* schema, const Document& response) {
+int print_response(Session& session, const char* schema, const Json& response) {
   if (response.text("kind") == "Operation") return follow_operation(session, response);
   if (response.text("kind") == "Plan")
     session.show_plan(response);
@@ -87,7 +87,7 @@ int run(Session& session, const ParsedArguments& arguments) {
   std::string path = command.path;
   std::string first_id;
   Query query("");
-  Document body = Document::object();
+  Json body = Json::object();
   goakt::admin::Call call;
   for (std::size_t i = 0; i < command.parts.size(); ++i) {
     const RequestPart& part = command.parts[i];

@@ -25,7 +25,7 @@ class ObjectSplitter {
     rest_ += piece;
     std::size_t begin = 0;
     for (auto end = rest_.find('\n'); end != std::string::npos; end = rest_.find('\n', begin)) {
-      const auto object = Document::parse(std::string_view(rest_).substr(begin, end - begin));
+      const auto object = Json::parse(std::string_view(rest_).substr(begin, end - begin));
       begin = end + 1;
       if (object && object->is_object() && !receive(*object)) return false;
     }
@@ -37,7 +37,7 @@ class ObjectSplitter {
   std::string rest_;
 };
 
-std::string stream_line(const std::vector<Field>& fields, const Document& object) {
+std::string stream_line(const std::vector<Field>& fields, const Json& object) {
   std::string line;
   for (const Field& field : fields) {
     std::string cell = field.type == FieldType::message ? cell_of(field, object, Now())
@@ -54,7 +54,7 @@ std::string stream_line(const std::vector<Field>& fields, const Document& object
 
 }  // namespace
 
-std::string gap_text(const Document& gap) {
+std::string gap_text(const Json& gap) {
   const std::string missed = gap.text("missed");
   // A node that has restarted does not know how many events its previous run had.
   return missed.empty() ? "-- the node has restarted; events may have been lost --"
@@ -80,7 +80,7 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
     goakt::admin::Call attempt = call;
     if (!last_id.empty()) attempt.headers.push_back({"Last-Event-ID", last_id});
     ObjectSplitter splitter;
-    const auto receive_object = [&](const Document& object) {
+    const auto receive_object = [&](const Json& object) {
       last_received = Clock::now();
       failures = 0;
       const std::string type = object.text("type");
@@ -116,16 +116,16 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
 int print_stream(Session& session, const Schema& schema, Query query) {
   bool is_broken = false;
   query.add_switch("follow", true);
-  const int exit = follow(session, {"GET", query.target(), {}, {}, {}}, AtEnd::resume,
-                          [&](const Document& object) {
-                            print_stream_object(session, schema, object);
-                            is_broken = !session.out().flush();
-                            return !is_broken;
-                          });
+  const int exit =
+      follow(session, {"GET", query.target(), {}, {}, {}}, AtEnd::resume, [&](const Json& object) {
+        print_stream_object(session, schema, object);
+        is_broken = !session.out().flush();
+        return !is_broken;
+      });
   return is_broken ? Exit::broken_pipe : exit;
 }
 
-void print_stream_object(Session& session, const Schema& schema, const Document& object) {
+void print_stream_object(Session& session, const Schema& schema, const Json& object) {
   if (session.out().is_table())
     session.out().raw(stream_line(session.out().fields(schema), object));
   else

@@ -10,7 +10,7 @@
 namespace goaktctl {
 
 // Receives an object of a stream. Returns false to end the stream.
-using ReceiveObject = std::function<bool(const Document&)>;
+using ReceiveObject = std::function<bool(const Json&)>;
 
 enum class AtEnd : std::uint8_t {
   finish,  // the end of the stream is the end of the command
@@ -23,13 +23,13 @@ enum class AtEnd : std::uint8_t {
 int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const ReceiveObject& receive);
 
 // What a user is told about an object of the type "gap".
-std::string gap_text(const Document& gap);
+std::string gap_text(const Json& gap);
 
 // Follows a list of the admin API (?follow=true): prints its stored objects, then new ones until
 // the command is interrupted.
 int print_stream(Session& session, const Schema& schema, Query query);
 // Prints an object of a stream; in a table format, with columns of fixed width.
-void print_stream_object(Session& session, const Schema& schema, const Document& object);
+void print_stream_object(Session& session, const Schema& schema, const Json& object);
 
 // Adds the parameter `since` from the value of --since: a duration before now, an RFC 3339 time, or
 // nothing. Returns the exit code if the value is invalid.

@@ -18,28 +18,28 @@ namespace {
 constexpr std::chrono::milliseconds kMinInterval{100};
 
 // Names of actors are unique among siblings only, so the address is preferred.
-std::string identity_of(const Schema& schema, const Document& object) {
+std::string identity_of(const Schema& schema, const Json& object) {
   return object.text("address", object.text(schema.key));
 }
 
 // The object without the members that change all the time.
-Document stable_part(Document object) {
+Json stable_part(Json object) {
   for (const std::string_view path : goakt::kVolatileMembers) object.erase(path);
   return object;
 }
 
-Document change(const char* type, const Document& object) {
+Json change(const char* type, const Json& object) {
   return {{"type", type}, {"object", object}};
 }
 
 }  // namespace
 
-std::vector<Document> changes_between(const Schema& schema, std::span<const Document> before,
-                                      std::span<const Document> after) {
-  std::unordered_map<std::string, const Document*> missing;
-  for (const Document& object : before) missing.emplace(identity_of(schema, object), &object);
-  std::vector<Document> changes;
-  for (const Document& object : after) {
+std::vector<Json> changes_between(const Schema& schema, std::span<const Json> before,
+                                  std::span<const Json> after) {
+  std::unordered_map<std::string, const Json*> missing;
+  for (const Json& object : before) missing.emplace(identity_of(schema, object), &object);
+  std::vector<Json> changes;
+  for (const Json& object : after) {
     const auto it = missing.find(identity_of(schema, object));
     if (it == missing.end()) {
       changes.push_back(change("added", object));
@@ -49,7 +49,7 @@ std::vector<Document> changes_between(const Schema& schema, std::span<const Docu
       missing.erase(it);
     }
   }
-  for (const Document& object : before)
+  for (const Json& object : before)
     if (missing.contains(identity_of(schema, object))) changes.push_back(change("removed", object));
   return changes;
 }
@@ -89,10 +89,10 @@ int watch_list(Session& session, const Schema& schema, std::chrono::milliseconds
   int exit = Exit::ok;
   auto objects = fetch(exit);
   if (!objects) return exit;
-  std::vector<Document> before;
+  std::vector<Json> before;
   for (;;) {
     if (objects) {
-      for (const Document& each : changes_between(schema, before, *objects))
+      for (const Json& each : changes_between(schema, before, *objects))
         session.out().document_line(each);
       if (!session.out().flush()) return Exit::broken_pipe;
       before = std::move(*objects);
@@ -105,18 +105,16 @@ int watch_list(Session& session, const Schema& schema, std::chrono::milliseconds
 int watch_object(Session& session, const Schema& schema, std::chrono::milliseconds interval,
                  const std::string& target) {
   bool was_found = false;
-  return watch_list(session, schema, interval,
-                    [&](int& exit) -> std::optional<std::vector<Document>> {
-                      auto answer = session.client().get(session.with_node(target));
-                      // An object that does not exist any more is an empty list, so that it is
-                      // reported as removed.
-                      if (!answer && was_found && answer.error().exit == Exit::not_found)
-                        return std::vector<Document>();
-                      auto object = session.document(std::move(answer), exit);
-                      if (!object) return std::nullopt;
-                      was_found = true;
-                      return std::vector<Document>{std::move(*object)};
-                    });
+  return watch_list(session, schema, interval, [&](int& exit) -> std::optional<std::vector<Json>> {
+    auto answer = session.client().get(session.with_node(target));
+    // An object that does not exist any more is an empty list, so that it is
+    // reported as removed.
+    if (!answer && was_found && answer.error().exit == Exit::not_found) return std::vector<Json>();
+    auto object = session.document(std::move(answer), exit);
+    if (!object) return std::nullopt;
+    was_found = true;
+    return std::vector<Json>{std::move(*object)};
+  });
 }
 
 }  // namespace goaktctl

@@ -13,11 +13,11 @@ namespace goaktctl {
 
 // Compares two versions of a list. Returns an object {"type": "added"|"changed"|"removed",
 // "object": ...} for each difference.
-std::vector<Document> changes_between(const Schema& schema, std::span<const Document> before,
-                                      std::span<const Document> after);
+std::vector<Json> changes_between(const Schema& schema, std::span<const Json> before,
+                                  std::span<const Json> after);
 
 // Returns the current list; nothing, and the exit code, if the request failed.
-using FetchList = std::function<std::optional<std::vector<Document>>(int& exit)>;
+using FetchList = std::function<std::optional<std::vector<Json>>(int& exit)>;
 
 // Implements --watch: fetches a list repeatedly until the command is interrupted. On a terminal the
 // table is redrawn, otherwise each change is printed on a line. Returns if the first request fails;

@@ -1,5 +1,4 @@
 find_package(Boost 1.81 REQUIRED)
-find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 
 # docs/openapi.yaml and its schemas become part of the program.
@@ -18,6 +17,6 @@ list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
 goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net actor node observe
                 SOURCES ${sources} ${embedded}
-                EXTERNAL Boost::headers fmt::fmt nlohmann_json::nlohmann_json OpenSSL::SSL
+                EXTERNAL Boost::headers fmt::fmt OpenSSL::SSL
                          Threads::Threads)
 target_compile_definitions(goakt_admin PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")

@@ -71,7 +71,7 @@ Json ProblemDetails::to_json(std::string_view instance, std::string_view request
     for (const FieldError& error : errors_) {
       Json entry;
       entry.set("pointer", error.pointer).set("detail", error.detail);
-      errors.add(std::move(entry));
+      errors.push_back(std::move(entry));
     }
     json.set("errors", std::move(errors));
   }

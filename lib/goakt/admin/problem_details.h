@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/admin/fields.h"
 #include "goakt/admin/http/message.h"
-#include "goakt/admin/json.h"
 #include "goakt/base/error.h"
 #include "goakt/problem/problem.h"
 

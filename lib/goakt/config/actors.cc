@@ -1,10 +1,9 @@
 #include "goakt/config/actors.h"
 
+#include "goakt/base/json.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/config/values.h"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -14,8 +13,6 @@
 namespace goakt::config {
 
 namespace {
-
-using ActorJson = nlohmann::ordered_json;
 
 constexpr Key kActorOptions[] = {
     {.name = "name", .type = KeyType::text, .doc = "name of the actor; required"},
@@ -64,19 +61,18 @@ const Key* find_option(std::string_view name) {
 }
 
 // Returns nothing if the text is not a list of JSON objects.
-std::optional<ActorJson> parse_actors(const std::string& actors) {
-  auto list = ActorJson::parse("[" + actors + "]", nullptr, false);
-  const auto is_object = [](const ActorJson& item) { return item.is_object(); };
-  if (!list.is_array() || !std::all_of(list.begin(), list.end(), is_object)) return std::nullopt;
-  return list;
+std::optional<std::vector<Json>> parse_actors(const std::string& actors) {
+  const auto list = Json::parse("[" + actors + "]");
+  if (!list || !std::ranges::all_of(list->items(), &Json::is_object)) return std::nullopt;
+  return std::vector<Json>(list->items().begin(), list->items().end());
 }
 
 // Returns the value in the syntax of flags.
-std::string option_text(const ActorJson& value) {
-  return value.is_string() ? value.get<std::string>() : value.dump();
+std::string option_text(const Json& value) {
+  return value.is_string() ? value.text() : value.dump();
 }
 
-std::optional<std::string> option_error(const Key& option, const ActorJson& value) {
+std::optional<std::string> option_error(const Key& option, const Json& value) {
   switch (option.type) {
     case KeyType::text:
       if (value.is_string()) return std::nullopt;
@@ -96,9 +92,9 @@ std::optional<std::string> option_error(const Key& option, const ActorJson& valu
   }
 }
 
-std::string text_of(const ActorJson& actor, const char* option) {
-  const auto it = actor.find(option);
-  return it != actor.end() && it->is_string() ? it->get<std::string>() : std::string();
+std::string text_of(const Json& actor, const char* option) {
+  const Json* const value = actor.find(option);
+  return value != nullptr && value->is_string() ? value->text() : std::string();
 }
 
 std::string unknown_option(const std::string& name) {
@@ -108,9 +104,9 @@ std::string unknown_option(const std::string& name) {
   return "unknown option " + name + (near.empty() ? "" : "; did you mean " + near + "?");
 }
 
-std::vector<std::string> actor_errors(const ActorJson& actor) {
+std::vector<std::string> actor_errors(const Json& actor) {
   std::vector<std::string> errors;
-  for (const auto& [name, value] : actor.items()) {
+  for (const auto& [name, value] : actor.members()) {
     const Key* const option = find_option(name);
     if (option == nullptr)
       errors.push_back(unknown_option(name));
@@ -118,11 +114,13 @@ std::vector<std::string> actor_errors(const ActorJson& actor) {
       errors.push_back(name + ": " + *wrong);
   }
   const std::string name = text_of(actor, "name");
-  if (!actor.contains("name"))
+  if (actor.find("name") == nullptr)
     errors.emplace_back("requires a name");
-  else if (const Status valid = names::check_user_actor(name); !valid && actor["name"].is_string())
+  else if (const Status valid = names::check_user_actor(name);
+           !valid && actor.find("name")->is_string())
     errors.push_back("name: \"" + name + "\": " + valid.error().message());
-  if (!actor.contains("kind") || actor["kind"] == "") errors.emplace_back("requires a kind");
+  if (const Json* kind = actor.find("kind"); kind == nullptr || *kind == "")
+    errors.emplace_back("requires a kind");
   return errors;
 }
 
@@ -137,7 +135,7 @@ std::string member_name(const Key& option) {
   return option.type == KeyType::duration ? member + "Ms" : member;
 }
 
-ActorJson member_value(const Key& option, const ActorJson& value) {
+Json member_value(const Key& option, const Json& value) {
   std::chrono::milliseconds time{};
   switch (option.type) {
     case KeyType::duration:
@@ -168,7 +166,7 @@ std::vector<ActorProblem> find_actor_problems(const std::string& actors) {
   std::vector<ActorProblem> problems;
   std::set<std::string> names;
   for (std::size_t i = 0; i < list->size(); ++i) {
-    const ActorJson& actor = (*list)[i];
+    const Json& actor = (*list)[i];
     const std::string parent = text_of(actor, "parent");
     const std::string name = (parent.empty() ? "" : parent + "/") + text_of(actor, "name");
     const std::string who = name.empty() ? "actor " + std::to_string(i + 1) : name;
@@ -182,9 +180,9 @@ std::vector<ActorProblem> find_actor_problems(const std::string& actors) {
 
 std::vector<std::string> spawn_requests(const std::string& actors) {
   std::vector<std::string> requests;
-  for (const ActorJson& actor : parse_actors(actors).value_or(ActorJson::array())) {
-    ActorJson request = ActorJson::object();
-    for (const auto& [name, value] : actor.items())
+  for (const Json& actor : parse_actors(actors).value_or(std::vector<Json>())) {
+    Json request = Json::object();
+    for (const auto& [name, value] : actor.members())
       if (const Key* const option = find_option(name))
         request[member_name(*option)] = member_value(*option, value);
     requests.push_back(request.dump());

@@ -1,8 +1,7 @@
 #include "goakt/config/documents.h"
 
+#include "goakt/base/json.h"
 #include "goakt/config/actors.h"
-
-#include <nlohmann/json.hpp>
 
 #include <utility>
 
@@ -19,7 +18,7 @@ constexpr std::string_view kActorExample =
     "#     kind = \"shop.ledger\"\n";
 
 std::string in_quotes(std::string_view text) {
-  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return Json(text).dump();
 }
 
 // Quotes the name of a table member unless TOML allows it as a bare key.
@@ -37,14 +36,14 @@ std::string toml_string(std::string_view text) {
   return in_quotes(escaped);
 }
 
-std::string toml_from_json(const nlohmann::ordered_json& json) {
-  if (json.is_string()) return toml_string(json.get<std::string>());
-  if (!json.is_structured()) return json.dump();
+std::string toml_from_json(const Json& json) {
+  if (json.is_string()) return toml_string(json.text());
   std::string items;
-  for (const auto& [name, value] : json.items())
-    items += (items.empty() ? "" : ", ") + (json.is_object() ? toml_name(name) + " = " : "") +
-             toml_from_json(value);
-  return json.is_object() ? "{" + items + "}" : "[" + items + "]";
+  for (const Json& item : json.items()) items += (items.empty() ? "" : ", ") + toml_from_json(item);
+  for (const auto& [name, value] : json.members())
+    items += (items.empty() ? "" : ", ") + toml_name(name) + " = " + toml_from_json(value);
+  if (json.is_array()) return "[" + items + "]";
+  return json.is_object() ? "{" + items + "}" : json.dump();
 }
 
 // Converts a value from the syntax of flags to TOML.
@@ -69,8 +68,8 @@ std::string toml_value(const Key& key, const std::string& text) {
     }
     case KeyType::tables: {
       std::string items;
-      for (const auto& item : nlohmann::ordered_json::parse("[" + text + "]"))
-        items += "\n  " + toml_from_json(item) + ",";
+      const Json tables = Json::parse("[" + text + "]").value_or(Json());
+      for (const Json& item : tables.items()) items += "\n  " + toml_from_json(item) + ",";
       return items.empty() ? "[]" : "[" + items + "\n]";
     }
     default:
@@ -270,20 +269,20 @@ std::string settings_as_toml(const Settings& settings, const ShowOptions& option
 }
 
 std::string settings_as_json(const Settings& settings) {
-  nlohmann::ordered_json all = nlohmann::ordered_json::object();
+  Json all = Json::object();
   for (const Key& key : keys()) {
     const std::string& text = settings.text(key.name);
-    auto& one = all[std::string(key.name)];
+    auto& one = all[key.name];
     one["value"] = key.secret && !text.empty() ? std::string(kHidden) : text;
     one["origin"] = to_string(settings.origin(key.name));
     if (!settings.location(key.name).empty()) one["place"] = settings.location(key.name);
   }
-  return all.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+  return all.dump(2) + "\n";
 }
 
 std::string json_schema() {
-  using Json = nlohmann::ordered_json;
-  const auto one_of = [](const Key& key) {
+  const std::vector<std::string> string_or_number = {"string", "number"};
+  const auto one_of = [&](const Key& key) {
     switch (key.type) {
       case KeyType::number:
         return Json{{"type", "integer"}, {"minimum", key.min}, {"maximum", key.max}};
@@ -293,9 +292,9 @@ std::string json_schema() {
         return Json{{"type", "boolean"}};
       case KeyType::duration:
       case KeyType::size:
-        return Json{{"type", Json::array({"string", "number"})}};
+        return Json{{"type", string_or_number}};
       case KeyType::list:
-        return Json{{"type", "array"}, {"items", {{"type", Json::array({"string", "number"})}}}};
+        return Json{{"type", "array"}, {"items", {{"type", string_or_number}}}};
       case KeyType::map:
       case KeyType::table:
         return Json{{"type", "object"}};
@@ -320,22 +319,22 @@ std::string json_schema() {
     Json* table = &schema;
     std::string_view rest = key.name;
     for (auto dot = rest.find('.'); dot != std::string_view::npos; dot = rest.find('.')) {
-      table = &(*table)["properties"][std::string(rest.substr(0, dot))];
+      table = &(*table)["properties"][rest.substr(0, dot)];
       if (table->is_null()) *table = Json{{"type", "object"}, {"additionalProperties", false}};
       rest.remove_prefix(dot + 1);
     }
     Json property = one_of(key);
     property["description"] = key.doc;
     property["default"] = key.default_value;
-    (*table)["properties"][std::string(rest)] = std::move(property);
+    (*table)["properties"][rest] = std::move(property);
   }
   Json& actor = schema["properties"]["actors"]["items"];
-  actor["required"] = {"name", "kind"};
+  actor["required"] = std::vector<std::string>{"name", "kind"};
   actor["additionalProperties"] = false;
   for (const Key& option : actor_options()) {
     Json property = one_of(option);
     property["description"] = option.doc;
-    actor["properties"][std::string(option.name)] = std::move(property);
+    actor["properties"][option.name] = std::move(property);
   }
   return schema.dump(2) + "\n";
 }

@@ -1,6 +1,7 @@
 #include "goakt/config/file.h"
 
-#include <nlohmann/json.hpp>
+#include "goakt/base/json.h"
+
 #include <toml++/toml.h>
 
 #include <algorithm>
@@ -40,8 +41,6 @@ bool is_of_type(const std::string& key, KeyType type) {
   const Key* known = find_key(key);
   return known != nullptr && known->type == type;
 }
-
-using Json = nlohmann::ordered_json;
 
 // Collects the entries of a file of either format.
 class Reader {
@@ -86,10 +85,10 @@ class Reader {
                   std::vector<std::string> item_locations = {}) {
     std::string error;
     std::string text;
-    if (!list.is_array() || (!list.empty() && !list.front().is_object()))
+    if (!list.is_array() || (!list.items().empty() && !list.items().front().is_object()))
       error = "must be a list of tables: write [[" + key + "]]";
     else if (expand_strings(list, error))
-      text = list.dump(-1, ' ', false, Json::error_handler_t::replace);
+      text = list.dump();
     // The syntax of flags has no brackets, so that several flags can be joined.
     if (error.empty()) text = text.substr(1, text.size() - 2);
     add(key, error.empty() ? std::optional(text) : std::nullopt, error, line, column);
@@ -111,13 +110,15 @@ class Reader {
   // Expands the variables in all strings of a value. Returns false if one of them is invalid.
   bool expand_strings(Json& value, std::string& error) const {
     if (value.is_string()) {
-      const auto text = single(value.get<std::string>(), error);
+      const auto text = single(value.text(), error);
       if (text) value = *text;
       return text.has_value();
     }
-    return !value.is_structured() || std::all_of(value.begin(), value.end(), [&](Json& item) {
-      return expand_strings(item, error);
-    });
+    for (Json& item : value.items())
+      if (!expand_strings(item, error)) return false;
+    for (Json::Member& member : value.members())
+      if (!expand_strings(member.value, error)) return false;
+    return true;
   }
 
   const std::string& path_;
@@ -235,26 +236,29 @@ Result<std::vector<FileEntry>> read_toml(const std::string& path, const std::str
 std::optional<std::string> scalar(const Json& json, const Reader& reader, std::string& error,
                                   bool in_list) {
   if (json.is_string()) {
-    return in_list ? reader.item(json.get<std::string>(), error)
-                   : reader.single(json.get<std::string>(), error);
+    return in_list ? reader.item(json.text(), error) : reader.single(json.text(), error);
   }
-  if (json.is_number() || json.is_boolean()) return json.dump();
+  if (json.is_number() || json.is_bool()) return json.dump();
   error = "must be a string, a number, true or false";
   return std::nullopt;
 }
 
 std::optional<std::string> joined(const Json& json, const Reader& reader, std::string& error) {
   std::string all;
-  for (const auto& [name, item] : json.items()) {
+  const auto append = [&](const std::string& prefix, const Json& item) {
     const auto text = scalar(item, reader, error, true);
-    if (!text) return std::nullopt;
-    all += (all.empty() ? "" : ",") + (json.is_object() ? name + "=" : std::string()) + *text;
-  }
+    if (text) all += (all.empty() ? "" : ",") + prefix + *text;
+    return text.has_value();
+  };
+  for (const Json& item : json.items())
+    if (!append("", item)) return std::nullopt;
+  for (const auto& [name, item] : json.members())
+    if (!append(name + "=", item)) return std::nullopt;
   return all;
 }
 
 void walk(const Json& json, const std::string& prefix, Reader& reader) {
-  for (const auto& [name, value] : json.items()) {
+  for (const auto& [name, value] : json.members()) {
     const std::string key = prefix + name;
     if (is_of_type(key, KeyType::tables)) {
       reader.add_tables(key, value, 0, 0);
@@ -265,38 +269,19 @@ void walk(const Json& json, const std::string& prefix, Reader& reader) {
       continue;
     }
     std::string error;
-    auto text =
-        value.is_structured() ? joined(value, reader, error) : scalar(value, reader, error, false);
+    auto text = value.is_array() || value.is_object() ? joined(value, reader, error)
+                                                      : scalar(value, reader, error, false);
     reader.add(key, std::move(text), std::move(error), 0, 0);
   }
 }
 
-// The JSON parser is recursive: deep nesting would overflow the stack.
-bool is_too_deep(const std::string& content) {
-  int depth = 0;
-  for (const char c : content) {
-    depth += c == '{' || c == '[' ? 1 : c == '}' || c == ']' ? -1 : 0;
-    if (depth > 64) return true;
-  }
-  return false;
-}
-
 Result<std::vector<FileEntry>> read_json(const std::string& path, const std::string& content,
                                          Reader& reader) {
-  if (is_too_deep(content))
-    return fail(ErrorCode::invalid_argument, path + ": is nested too deeply");
-  try {
-    const Json json = Json::parse(content);
-    if (!json.is_object())
-      return fail(ErrorCode::invalid_argument, path + ": is not a JSON object");
-    walk(json, "", reader);
-    return reader.take();
-  } catch (const Json::exception& error) {
-    std::string what = error.what();  // "[json.exception...] parse error at line 1, column 2: ..."
-    if (const auto bracket = what.find("] "); bracket != std::string::npos)
-      what.erase(0, bracket + 2);
-    return fail(ErrorCode::invalid_argument, path + ": " + what);
-  }
+  const auto json = Json::parse(content);
+  if (!json) return fail(ErrorCode::invalid_argument, path + ": " + json.error().message());
+  if (!json->is_object()) return fail(ErrorCode::invalid_argument, path + ": is not a JSON object");
+  walk(*json, "", reader);
+  return reader.take();
 }
 
 bool is_json(const std::string& path) {

@@ -97,7 +97,7 @@ class ActorStarter {
 InitialActors read_initial_actors(const config::Settings& settings, const Kinds& kinds) {
   InitialActors actors;
   for (const std::string& request : config::spawn_requests(settings.text("actors"))) {
-    const auto json = admin::Json::parse(request);
+    const auto json = Json::parse(request);
     if (!json) continue;  // spawn_requests() returns valid JSON.
     admin::Fields fields(*json);
     SpawnRequest actor = admin::read_actor(fields, kinds);

@@ -109,9 +109,9 @@ TEST_CASE(
   const ScratchFolder folder;
   const std::string path = folder / "admin.sock";
   HttpServer forbidden(must(Listener::unix_socket(path)), {},
-                       [](Request&) { return json_response(Json()); });
+                       [](Request&) { return json_response(Json::object()); });
   HttpServer other(must(Listener::tcp("127.0.0.1", 0)), {},
-                   [](Request&) { return json_response(Json()); });
+                   [](Request&) { return json_response(Json::object()); });
   REQUIRE(::chmod(path.c_str(), 0) == 0);
   // Permissions do not apply to root.
   const uid_t user = ::geteuid();

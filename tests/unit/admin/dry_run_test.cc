@@ -209,7 +209,7 @@ TEST_CASE("a route without a plan rejects dryRun and does not run") {
   bool ran = false;
   router.add("POST", "/v1/forgotten", Role::none, [&](const Request&) -> HandlerResult {
     ran = true;
-    return json_response(Json());
+    return json_response(Json::object());
   });
   Request request;
   request.method = "POST";

@@ -86,7 +86,7 @@ TEST_CASE("events can be continued after those that a client has received") {
   running.spawn("a");
   const auto first = must(Json::parse(call(client, get("/v1/events")).body));
   running.spawn("b");
-  const std::string target = "/v1/events?type=actor.started&after=other-1," + first.peek("last");
+  const std::string target = "/v1/events?type=actor.started&after=other-1," + first.text("last");
   const auto next = call(client, get(target));
   CHECK(contains(next.body, "/b\""));
   CHECK(!contains(next.body, "/a\""));

@@ -149,7 +149,7 @@ TEST_CASE("writes and rejected requests are in the audit file, without bodies") 
 TEST_CASE("the parameter fields selects the members of a response") {
   const auto project = [](const char* text, std::string_view paths) {
     Json json = must(Json::parse(text));
-    json.project(paths);
+    select_fields(json, paths);
     return json.dump();
   };
   CHECK(project(R"({"a":1,"b":{"c":2,"d":3},"e":4})", "b.c,e,none,a.x") ==

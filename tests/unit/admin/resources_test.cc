@@ -12,7 +12,7 @@ namespace {
 
 std::string member(const std::string& json, const std::string& name) {
   const auto parsed = Json::parse(json);
-  return parsed ? parsed->peek(name) : std::string();
+  return parsed ? parsed->text(name) : std::string();
 }
 
 http::Request patch(std::string target, std::string body) {

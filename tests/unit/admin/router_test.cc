@@ -23,7 +23,7 @@ Request request_for(std::string method, std::string path, Role role = Role::admi
 Router sample() {
   Router router;
   router.add("GET", "/v1/actors", Role::viewer,
-             [](const Request&) { return json_response(Json()); });
+             [](const Request&) { return json_response(Json::object()); });
   router.add("GET", "/v1/actors/{name}", Role::viewer, [](const Request& request) -> HandlerResult {
     Json json;
     json.set("name", request.param("name"));

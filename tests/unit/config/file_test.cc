@@ -155,7 +155,8 @@ level2 = 2
   has(problems_of({.files = {folder.write("twice.toml", "[log]\nlevel='info'\nlevel='warn'\n")}}),
       "twice.toml:3:");
   has(problems_of({.files = {folder.write("syntax.json", "{\"a\": }")}}), "syntax.json: ");
-  has(problems_of({.files = {folder.write("deep.json", std::string(100000, '['))}}), "too deeply");
+  has(problems_of({.files = {folder.write("deep.json", std::string(100000, '['))}}),
+      "nested deeper than 500 levels");
   has(problems_of({.files = {folder.path() + "/none.toml"}}), "cannot be read");
   has(problems_of({.files = {folder.path()}}), "is a directory");
 }

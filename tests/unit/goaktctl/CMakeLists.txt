@@ -1,7 +1,6 @@
 # The tool is a program, not a library, so the parts under test are compiled again.
 set(tool ${PROJECT_SOURCE_DIR}/cmd/goaktctl)
-find_package(nlohmann_json 3.11 CONFIG REQUIRED)
-set(parts document.cc exit_codes.cc settings.cc
+set(parts exit_codes.cc settings.cc
           commands/condition.cc commands/line_batcher.cc commands/metric_text.cc commands/secrets.cc
           output/jq.cc output/printer.cc output/schema.cc output/schemas.cc output/table.cc
           output/template.cc output/text.cc output/yaml.cc
@@ -9,7 +8,7 @@ set(parts document.cc exit_codes.cc settings.cc
 list(TRANSFORM parts PREPEND ${tool}/)
 file(GLOB tests CONFIGURE_DEPENDS *_test.cc)
 goakt_test(NAME unit.goaktctl SOURCES ${tests} ${parts}
-           LINK admin/client goakt_jq nlohmann_json::nlohmann_json PkgConfig::cpp-httplib
+           LINK admin/client goakt_jq PkgConfig::cpp-httplib
                 Threads::Threads)
 if(TARGET test_unit_goaktctl)
   target_include_directories(test_unit_goaktctl PRIVATE ${tool})

@@ -16,7 +16,7 @@ bool met(const char* text, const char* json) {
   const auto condition = Condition::parse(text, kWords, error);
   REQUIRE_MESSAGE(condition, error);
   if (!json) return condition->is_met(nullptr);
-  const auto object = Document::parse(json);
+  const auto object = Json::parse(json);
   REQUIRE(object);
   return condition->is_met(&*object);
 }
@@ -25,7 +25,7 @@ bool possible(const char* text, const char* json) {
   std::string error;
   const auto condition = Condition::parse(text, kWords, error);
   REQUIRE_MESSAGE(condition, error);
-  const auto object = Document::parse(json);
+  const auto object = Json::parse(json);
   REQUIRE(object);
   return condition->is_possible(&*object);
 }

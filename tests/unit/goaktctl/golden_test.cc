@@ -21,7 +21,7 @@ std::string read_file(const std::filesystem::path& path) {
 }
 
 std::string table(Format format, std::optional<std::size_t> width, bool color, const Schema& schema,
-                  std::span<const Document> things) {
+                  std::span<const Json> things) {
   Printer::Options options;
   options.format = format;
   options.width = width;
@@ -32,7 +32,7 @@ std::string table(Format format, std::optional<std::size_t> width, bool color, c
 }
 
 // All formats for people, one below the other.
-std::string pictures(const Schema& schema, std::span<const Document> things) {
+std::string pictures(const Schema& schema, std::span<const Json> things) {
   std::string out = "-- no terminal\n" + table(Format::table, {}, false, schema, things);
   for (const std::size_t width : {40, 80, 200})
     out += "-- width " + std::to_string(width) + "\n" +
@@ -48,7 +48,7 @@ std::string pictures(const Schema& schema, std::span<const Document> things) {
 TEST_CASE("each type of object is printed as in its golden file, at every width") {
   const std::filesystem::path folder = GOAKT_TEST_DATA_DIR;
   const bool update = std::getenv("GOAKT_UPDATE_GOLDEN") != nullptr;
-  const auto samples = Document::parse(read_file(folder / "samples.json"));
+  const auto samples = Json::parse(read_file(folder / "samples.json"));
   REQUIRE(samples);
   for (const Schema& schema : all_schemas()) {
     CAPTURE(schema.kind);
@@ -63,18 +63,18 @@ TEST_CASE("each type of object is printed as in its golden file, at every width"
 
 TEST_CASE("every field of a table exists in the sample of its kind") {
   const auto samples =
-      Document::parse(read_file(std::filesystem::path(GOAKT_TEST_DATA_DIR) / "samples.json"));
+      Json::parse(read_file(std::filesystem::path(GOAKT_TEST_DATA_DIR) / "samples.json"));
   REQUIRE(samples);
   for (const Schema& schema : all_schemas()) {
     CAPTURE(schema.kind);
-    const Document& sample = samples->items(schema.kind).front();
+    const Json& sample = samples->items(schema.kind).front();
     CHECK(sample.find(schema.key));
     for (const Field& field : schema.fields) CHECK_MESSAGE(sample.find(field.path), field.path);
   }
 }
 
 TEST_CASE("states are colored if colors are enabled") {
-  const std::vector<Document> things = {{{"name", "a"}, {"state", "suspended"}}};
+  const std::vector<Json> things = {{{"name", "a"}, {"state", "suspended"}}};
   const std::string text = table(Format::table, {}, true, schema_of("actor"), things);
   CHECK(text.find("\033[33msuspended\033[0m") != std::string::npos);
   CHECK(text.starts_with("\033[1mNAME\033[0m"));

@@ -25,7 +25,7 @@ std::string tree_of(const std::string& node) {
 NodeResponses merged(const std::vector<std::string>& items) {
   std::string json;
   for (const std::string& item : items) json += (json.empty() ? "" : ",") + item;
-  const auto response = Document::parse(R"({"items":[)" + json + "]}");
+  const auto response = Json::parse(R"({"items":[)" + json + "]}");
   REQUIRE(response);
   return NodeResponses::of(*response);
 }
@@ -35,9 +35,9 @@ std::string events_of(const std::string& node, const std::string& list) {
   return R"({"node":")" + node + R"(","document":{)" + list + "}}";
 }
 
-std::string ids(const std::vector<Document>& events) {
+std::string ids(const std::vector<Json>& events) {
   std::string text;
-  for (const Document& event : events) text += event.text("id", event.text("type")) + " ";
+  for (const Json& event : events) text += event.text("id", event.text("type")) + " ";
   return text;
 }
 
@@ -48,7 +48,7 @@ TEST_CASE("items are merged and have the id of their node") {
                            R"({"node":"n2","document":{"items":[{"name":"b","node":"x"}]}})"});
   CHECK(all.exit == Exit::ok);
   CHECK(all.missing.empty());
-  CHECK(Document(all.items()).dump() == R"([{"name":"a","node":"n1"},{"name":"b","node":"x"}])");
+  CHECK(Json(all.items()).dump() == R"([{"name":"a","node":"n1"},{"name":"b","node":"x"}])");
 }
 
 TEST_CASE("a node that does not respond makes the result partial, one that runs GoAkt does not") {

@@ -84,7 +84,7 @@ TEST_CASE("numbers and durations are short") {
 }
 
 TEST_CASE("YAML keeps every string a string") {
-  const auto document = Document::parse(
+  const auto document = Json::parse(
       R"({"name":"no","count":1,"empty":{},"list":["1",{"a":null,"b":["x\ny"]},[]],"y":true})");
   REQUIRE(document);
   CHECK(to_yaml(*document) ==
@@ -98,7 +98,7 @@ TEST_CASE("YAML keeps every string a string") {
         "      - \"x\\ny\"\n"
         "  - []\n"
         "\"y\": true\n");
-  CHECK(to_yaml(Document(3)) == "3\n");
+  CHECK(to_yaml(Json(3)) == "3\n");
 }
 
 TEST_CASE("of several exit codes, the most important one is returned") {

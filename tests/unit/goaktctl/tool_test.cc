@@ -78,7 +78,7 @@ TEST_CASE("an actor is identified by name, by the output of -o name, or by addre
   CHECK(actor_target("goakt://sys@10.0.0.3:50052/a") == "/v1/actors/%2Fa?node=10.0.0.3%3A50052");
   CHECK(exact_actor_target("actor/a") == "/v1/actors/%2Fa");
   CHECK(exact_actor_target("goakt://sys@h:1/a") == actor_target("goakt://sys@h:1/a"));
-  const Document child = {{"name", "a"}, {"parent", "q"}};
+  const Json child = {{"name", "a"}, {"parent", "q"}};
   CHECK(id_of(schema_of("actor"), child) == "q/a");
   CHECK(id_of(schema_of("ActorRate"), child) == "q/a");
   CHECK(id_of(schema_of("actor"), {{"name", "a"}}) == "a");
@@ -131,7 +131,7 @@ TEST_CASE("the Prometheus text format is parsed into samples with type, labels a
 }
 
 TEST_CASE("secrets are masked at every depth and in lists of settings") {
-  auto document = Document::parse(R"({
+  auto document = Json::parse(R"({
     "items": [{"key": "discovery.etcd.password", "value": "hunter2"},
               {"key": "admin.token-file", "value": "hunter2", "default": ""},
               {"key": "discovery.consul.token", "value": "hunter2"},

@@ -54,7 +54,7 @@ Json supervisor_json(const Supervisor& supervisor) {
   const auto add = [&](std::string_view error, Directive directive) {
     Json rule;
     rule.set("error", error).set("directive", kDirectives[static_cast<std::size_t>(directive)]);
-    directives.add(std::move(rule));
+    directives.push_back(std::move(rule));
   };
   for (const auto& [error, directive] : supervisor.directives()) add(error, directive);
   // The name "*" is no error type, so it yields the directive for all other errors.
@@ -130,7 +130,7 @@ Json actor_document(const Pid& pid, node::Node& node, Rates* rates) {
     static const Supervisor kDefault;
     json.set("supervisor", supervisor_json(facts->supervisor ? *facts->supervisor : kDefault));
     Json dependencies = Json::array();
-    for (const std::string& id : facts->dependencies) dependencies.add(id);
+    for (const std::string& id : facts->dependencies) dependencies.push_back(id);
     json.set("dependencies", std::move(dependencies));
   }
   Json metrics = actor_metrics(pid);

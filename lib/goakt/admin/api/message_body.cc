@@ -11,8 +11,10 @@ namespace {
 Status take_embedded_type(MessageBody& body) {
   if (!body.json || body.json->find("\"@type\"") == std::string::npos) return {};
   GOAKT_TRY(Json json, Json::parse(*body.json));
-  std::string type = json.take_text("@type");
+  const Json* const member = json.find("@type");
+  const std::string type = member != nullptr && member->is_string() ? member->text() : "";
   if (type.empty()) return {};
+  json.erase("@type");
   body.type = type.substr(type.rfind('/') + 1);
   body.json = json.dump();
   return {};

@@ -66,10 +66,10 @@ void describe_plan(const cluster::MovePlan& plan, PlannedChange& change) {
       Json actor;
       actor.set("name", move.name).set("from", move.from);
       if (!move.to.empty()) actor.set("to", move.to);
-      actors.add(std::move(actor.set("reason", move.reason)));
+      actors.push_back(std::move(actor.set("reason", move.reason)));
     }
   }
-  const std::size_t truncated = total - actors.size();
+  const std::size_t truncated = total - actors.items().size();
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/json.h"
 #include "goakt/admin/router.h"
+#include "goakt/base/json.h"
 
 #include <chrono>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/admin/json.h"
 #include "goakt/admin/router.h"
+#include "goakt/base/json.h"
 
 namespace goakt::node {
 class Operation;

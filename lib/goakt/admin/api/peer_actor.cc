@@ -48,7 +48,7 @@ Result<Json> peer_actor_header(const Peer& peer, const Address& actor, const cha
 }
 
 Json peer_metrics(const std::optional<ActorMetric>& known) {
-  Json json;
+  Json json = Json::object();
   if (!known) return json;
   const ActorMetric& metric = *known;
   json.set("uptimeSeconds", std::chrono::duration<double>(metric.uptime).count());
@@ -92,7 +92,7 @@ Result<Json> peer_actor_document(const Peer& peer, const Address& actor) {
   GOAKT_TRY(const auto dependencies, if_known(peer.dependencies(name)));
   if (dependencies) {
     Json ids = Json::array();
-    for (const auto& dependency : *dependencies) ids.add(dependency.id);
+    for (const auto& dependency : *dependencies) ids.push_back(dependency.id);
     json.set("dependencies", std::move(ids));
   }
   GOAKT_TRY(const auto metric, if_known(peer.metric(name)));
@@ -160,7 +160,7 @@ Result<Json> peer_subtree(const Peer& peer, std::string_view name, std::int64_t 
     auto below = peer_subtree(peer, peer_name(child), depth - 1, shape);
     // A child that has stopped in the meantime is skipped.
     if (!below && !below.error().is(ErrorCode::address_not_found)) return below;
-    if (below) list.add(*std::move(below));
+    if (below) list.push_back(*std::move(below));
     ++shown;
   }
   json.set("children", std::move(list));

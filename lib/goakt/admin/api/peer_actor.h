@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/admin/json.h"
 #include "goakt/base/address.h"
+#include "goakt/base/json.h"
 #include "goakt/base/result.h"
 #include "goakt/remoting/peer.h"
 

@@ -87,11 +87,12 @@ std::optional<ProblemDetails> read_dry_run(Request& request) {
     return std::nullopt;
   auto body = Json::parse(request.body);
   if (!body) return std::nullopt;  // the route reports the error
-  if (const auto flag = body->take_flag("dryRun")) {
-    request.dry_run = request.dry_run || *flag;
+  if (const Json* flag = body->find("dryRun"); flag != nullptr && flag->is_bool()) {
+    request.dry_run = request.dry_run || flag->is_true();
+    body->erase("dryRun");
     request.body = body->dump();
   }
-  if (body->peek("dryRun").empty()) return std::nullopt;
+  if (body->text("dryRun").empty()) return std::nullopt;
   return ProblemDetails(Problem::invalid_argument, "dryRun must be true or false");
 }
 

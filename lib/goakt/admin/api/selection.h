@@ -35,7 +35,7 @@ HandlerResult newest_items(const Request& request, const std::vector<T>& all, Ma
     if (matches(*it)) chosen.push_back(&*it);
   }
   Json items = Json::array();
-  for (auto it = chosen.rbegin(); it != chosen.rend(); ++it) items.add(to_json(**it));
+  for (auto it = chosen.rbegin(); it != chosen.rend(); ++it) items.push_back(to_json(**it));
   return json_response(list.set("items", std::move(items)));
 }
 

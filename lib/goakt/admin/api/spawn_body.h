@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/admin/json.h"
+#include "goakt/admin/fields.h"
 #include "goakt/admin/router.h"
 #include "goakt/node/kinds.h"
 #include "goakt/node/node.h"

@@ -1,23 +1,11 @@
 #include "goakt/admin/client/problem.h"
 
+#include "goakt/base/json.h"
 #include "goakt/problem/problem.h"
-
-#include <nlohmann/json.hpp>
 
 namespace goakt::admin {
 
 namespace {
-
-using Document = nlohmann::ordered_json;
-
-std::string text(const Document& document, const char* key) {
-  const auto it = document.find(key);
-  return it != document.end() && it->is_string() ? it->get<std::string>() : std::string();
-}
-
-std::string dump(const Document& document) {
-  return document.dump(-1, ' ', false, Document::error_handler_t::replace);
-}
 
 // The exit code for a problem with an unknown code, from a newer server or a proxy.
 int exit_of_status(int status) {
@@ -60,13 +48,13 @@ int exit_of_problem_code(std::string_view code, int status) {
 CallFailure CallFailure::from_answer(int status, std::string_view body) {
   CallFailure failure;
   failure.status = status;
-  Document document = Document::parse(body, nullptr, false);
-  if (document.is_object() && document.contains("code")) {
-    failure.code = text(document, "code");
-    failure.title = text(document, "title");
-    failure.detail = text(document, "detail");
-    failure.hint = text(document, "hint");
-    failure.request_id = text(document, "requestId");
+  Json document = Json::parse(body).value_or(Json());
+  if (document.find("code") != nullptr) {
+    failure.code = document.text("code");
+    failure.title = document.text("title");
+    failure.detail = document.text("detail");
+    failure.hint = document.text("hint");
+    failure.request_id = document.text("requestId");
   } else {
     failure.code = "unexpected-answer";
     failure.title = "Unexpected response";
@@ -76,7 +64,7 @@ CallFailure CallFailure::from_answer(int status, std::string_view body) {
     document["detail"] = failure.detail;
   }
   failure.exit = exit_of_problem_code(failure.code, status);
-  failure.document = dump(document);
+  failure.document = document.dump();
   failure.body = body;
   return failure;
 }
@@ -113,11 +101,11 @@ CallFailure CallFailure::from_error(const Error& error, std::string_view request
       failure.title = "Failed";
       failure.exit = 1;
   }
-  Document document = {{"title", failure.title}, {"code", failure.code}};
+  Json document = {{"title", failure.title}, {"code", failure.code}};
   document["detail"] = failure.detail;
   if (!failure.hint.empty()) document["hint"] = failure.hint;
   if (!failure.request_id.empty()) document["requestId"] = failure.request_id;
-  failure.document = dump(document);
+  failure.document = document.dump();
   return failure;
 }
 

@@ -2,13 +2,13 @@
 
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
-#include "goakt/admin/json.h"
 #include "goakt/admin/pipeline/datacenter_routing.h"
 #include "goakt/admin/routes/member_routes.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/peer_routes.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/json.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/maintenance.h"
@@ -55,7 +55,7 @@ std::string named_actor(const Request& request) {
     name = request.query_value("parent");
   } else if (path == "/v1/actors") {
     if (const auto body = Json::parse(request.body); body && body->is_object())
-      name = body->peek("parent");
+      name = body->text("parent");
   } else if (path.starts_with(kActors)) {
     path.remove_prefix(kActors.size());
     if (path.ends_with("/move")) return {};  // any member moves the actors of any other
@@ -106,7 +106,7 @@ std::optional<std::string> find_failed(std::string_view remoting_address, node::
 bool reports_missing_actor(const Response& response) {
   if (response.status != http_status(Problem::actor_not_found)) return false;
   const auto details = Json::parse(response.body);
-  return details && details->peek("code") == problem_code(Problem::actor_not_found);
+  return details && details->text("code") == problem_code(Problem::actor_not_found);
 }
 
 // Asks the request's node where its actor is now, because this node may have cached an old address.

@@ -91,7 +91,7 @@ Response RequestPipeline::process(Request& request) {
   if (request.method == "GET" && !fields.empty() && response.status == 200 &&
       response.content_type == kJsonType && !response.stream) {
     if (auto json = Json::parse(response.body)) {
-      json->project(fields);
+      select_fields(*json, fields);
       response.body = json->dump() + "\n";
     }
   }

@@ -14,7 +14,7 @@ namespace {
 // Identifies an object in successive responses.
 std::string key_of(const Json& object) {
   for (const char* member : {"address", "id", "ref", "name", "key"})
-    if (std::string key = object.peek(member); !key.empty()) return key;
+    if (std::string key = object.text(member); !key.empty()) return key;
   return {};
 }
 

@@ -94,7 +94,7 @@ HandlerResult sorted(const Request& request, node::Node& node, const ActorFilter
   std::partial_sort(taken.begin(), middle, taken.end(),
                     [&](const Pid& a, const Pid& b) { return order->before(a, b); });
   Json items = Json::array();
-  for (auto it = taken.begin(); it != middle; ++it) items.add(actor_summary(*it, node));
+  for (auto it = taken.begin(); it != middle; ++it) items.push_back(actor_summary(*it, node));
   return json_response(list_json(std::move(items)));
 }
 
@@ -113,12 +113,14 @@ HandlerResult list_actors(const Request& request, node::Node& node) {
   Json items = Json::array();
   std::size_t examined = 0;
   do {
-    const auto page = node.system().scan_actors(cursor->position, most - items.size(), system);
+    const auto page =
+        node.system().scan_actors(cursor->position, most - items.items().size(), system);
     for (const Pid& pid : page.actors)
-      if (filter->matches(pid)) items.add(actor_summary(pid, node));
+      if (filter->matches(pid)) items.push_back(actor_summary(pid, node));
     examined += page.actors.size();
     cursor->position = page.next;
-  } while (cursor->position != 0 && items.size() < most && examined < kMaxExaminedPerRequest);
+  } while (cursor->position != 0 && items.items().size() < most &&
+           examined < kMaxExaminedPerRequest);
   Json json =
       list_json(std::move(items),
                 cursor->position == 0 ? std::string() : cursor->to_text(scope_of(node), now));

@@ -50,12 +50,12 @@ class ClusterCheck {
     if (is_healthy) return;
     Json finding;
     finding.set("check", check).set("detail", detail);
-    findings_.add(std::move(finding));
+    findings_.push_back(std::move(finding));
   }
 
   Json result() && {
     Json json;
-    json.set("healthy", findings_.size() == 0).set("findings", std::move(findings_));
+    json.set("healthy", findings_.items().size() == 0).set("findings", std::move(findings_));
     return json;
   }
 
@@ -173,7 +173,7 @@ HandlerResult check_cluster(const Request& request, node::Node& node) {
 Json place_json(const Json& document) {
   Json json;
   for (const char* const key : {"name", "actorKind", "node", "address", "state"})
-    json.set(key, document.peek(key));
+    json.set(key, document.text(key));
   json.set("source", "live");
   return json;
 }
@@ -213,16 +213,16 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
     const Response response = responses.next();
     const auto document = Json::parse(response.body);
     if (response.status == 200 && document)
-      items.add(place_json(*document));
+      items.push_back(place_json(*document));
     else if (response.status != 404 && response.status != http_status(Problem::peer_unsupported))
       failures += (failures.empty() ? "" : "; ") +
-                  (document ? document->peek("detail") : member.id + ": invalid response");
+                  (document ? document->text("detail") : member.id + ": invalid response");
   }
   // The actor may have left this node while the members were asked.
-  if (items.size() == 0 && !*owner) owner = node.find_other_node(top);
+  if (items.items().size() == 0 && !*owner) owner = node.find_other_node(top);
   if (!owner) return problem(owner.error());
-  if (items.size() == 0 && *owner) items.add(registered_place(name, **owner, node));
-  if (items.size() != 0) return json_response(list_json(std::move(items)));
+  if (items.items().size() == 0 && *owner) items.push_back(registered_place(name, **owner, node));
+  if (items.items().size() != 0) return json_response(list_json(std::move(items)));
   if (!failures.empty()) return problem(Problem::node_unreachable, std::move(failures));
   return problem(ProblemDetails(Problem::actor_not_found,
                                 "no actor named \"" + std::string(name) + "\" on any node")

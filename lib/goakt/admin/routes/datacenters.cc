@@ -25,11 +25,11 @@ Json datacenter_json(const controlplane::Record& record, const datacenter::Snaps
                      const node::Node& node) {
   const controlplane::Datacenter& place = record.datacenter;
   const bool is_goaktd = place.labels.contains(controlplane::kImplLabel);
-  Json labels;
+  Json labels = Json::object();
   for (const auto& [key, value] : place.labels)
     if (!key.starts_with(controlplane::kReservedLabelPrefix)) labels.set(key, value);
   Json endpoints = Json::array();
-  for (const std::string& endpoint : record.endpoints) endpoints.add(endpoint);
+  for (const std::string& endpoint : record.endpoints) endpoints.push_back(endpoint);
   Json json;
   json.set("kind", "Datacenter").set("id", record.id).set("name", place.name);
   json.set("region", place.region).set("zone", place.zone).set("labels", std::move(labels));
@@ -72,7 +72,7 @@ HandlerResult list_datacenters(const node::Node& node) {
   const auto known = known_datacenters(node);
   if (!known) return problem(known.error());
   Json items = Json::array();
-  for (const auto& record : known->records) items.add(datacenter_json(record, *known, node));
+  for (const auto& record : known->records) items.push_back(datacenter_json(record, *known, node));
   return json_response(list_json(std::move(items)));
 }
 

@@ -127,7 +127,7 @@ Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char*
   for (const auto& [name, count] : counts) {
     Json entry;
     entry.set(label, name).set("count", count);
-    list.add(std::move(entry));
+    list.push_back(std::move(entry));
   }
   return list;
 }

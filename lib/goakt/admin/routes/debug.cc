@@ -76,7 +76,7 @@ Result<std::string> make_bundle(node::Operation& operation, const Router& router
     if (!options.since.empty() && file.ends_with(".ndjson")) request.query["since"] = options.since;
     const Response response = router.dispatch(request);
     if (response.status != 200) {
-      failures.add(file);
+      failures.push_back(file);
       operation.item_failed(
           {part.file, "file", Problem::internal, "status " + std::to_string(response.status)});
       continue;
@@ -87,7 +87,7 @@ Result<std::string> make_bundle(node::Operation& operation, const Router& router
   add("stacks.txt", observe::thread_stacks());
   operation.item_done();
   Json nodes = Json::array();
-  nodes.add(node.id());
+  nodes.push_back(node.id());
   Json manifest;
   manifest.set("kind", "Bundle").set("version", GOAKT_VERSION).set("time", time_text(now));
   manifest.set("system", node.system().name()).set("nodes", std::move(nodes));

@@ -14,7 +14,7 @@ namespace {
 
 Json provider_json(const discovery::ProviderStatus& status) {
   Json addresses = Json::array();
-  for (const std::string& address : status.addresses) addresses.add(address);
+  for (const std::string& address : status.addresses) addresses.push_back(address);
   const bool is_failing = status.failing_since.has_value();
   Json json;
   json.set("kind", "DiscoveryProvider").set("name", status.provider);
@@ -34,7 +34,7 @@ HandlerResult list_providers(const node::Node& node) {
   if (node.peer_finder() == nullptr) return problem(not_clustered());
   Json items = Json::array();
   for (const discovery::ProviderStatus& status : node.peer_finder()->status())
-    items.add(provider_json(status));
+    items.push_back(provider_json(status));
   return json_response(list_json(std::move(items)));
 }
 

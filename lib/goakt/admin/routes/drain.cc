@@ -95,8 +95,8 @@ HandlerResult upgrade_order(const Request& request, node::Node& node) {
   Json items = Json::array();
   for (auto member = members.rbegin(); member != members.rend(); ++member) {
     Json item = member_json(*member, node);
-    if (member->is_present() && (wanted.empty() || item.peek("appVersion") != wanted))
-      items.add(std::move(item));
+    if (member->is_present() && (wanted.empty() || item.text("appVersion") != wanted))
+      items.push_back(std::move(item));
   }
   return json_response(list_json(std::move(items)));
 }

@@ -49,7 +49,7 @@ HandlerResult health(const Request& request, const std::vector<Check>& checks, H
     json.set("name", check.name).set("ok", check.ok);
     if (!check.detail.empty()) json.set("detail", check.detail);
     json.set("sinceMs", history.since(check).count());
-    list.add(std::move(json));
+    list.push_back(std::move(json));
   }
   if (query_flag(request, "verbose")) {
     Json json;

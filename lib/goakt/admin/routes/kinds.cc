@@ -17,9 +17,9 @@ namespace {
 
 Json kind_json(const Kind& kind, const std::string& node_id) {
   Json accepts = Json::array();
-  for (const MessageType* type : kind.accepts) accepts.add(type->name);
+  for (const MessageType* type : kind.accepts) accepts.push_back(type->name);
   Json nodes = Json::array();
-  nodes.add(node_id);
+  nodes.push_back(node_id);
   Json json;
   json.set("kind", "Kind").set("name", kind.name).set("type", "actor").set("from", kind.from);
   json.set("accepts", std::move(accepts)).set("nodes", std::move(nodes));
@@ -46,8 +46,8 @@ HandlerResult get_kind(const Request& request, const Router& here, node::Node& n
     for (const std::string& item :
          Fields(*document).raws("items").value_or(std::vector<std::string>())) {
       auto kind = Json::parse(item);
-      if (!kind || !names::is_same_type(kind->peek("name"), wanted)) continue;
-      nodes.add(member.id);
+      if (!kind || !names::is_same_type(kind->text("name"), wanted)) continue;
+      nodes.push_back(member.id);
       if (!found || member.self) found = *std::move(kind);
     }
   }
@@ -63,7 +63,7 @@ HandlerResult get_kind(const Request& request, const Router& here, node::Node& n
 void add_kind_routes(Router& router, node::Node& node) {
   router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request&) -> HandlerResult {
     Json items = Json::array();
-    for (const Kind* kind : node.kinds().all()) items.add(kind_json(*kind, node.id()));
+    for (const Kind* kind : node.kinds().all()) items.push_back(kind_json(*kind, node.id()));
     return json_response(list_json(std::move(items)));
   });
   router.add("GET", "/v1/kinds/{kind}", Role::viewer,
@@ -74,11 +74,11 @@ void add_kind_routes(Router& router, node::Node& node) {
     const auto names = node.types()->names(request.query_value("prefix"));
     Json items = Json::array();
     for (const node::MessageTypeName& type : names) {
-      if (items.size() == static_cast<std::size_t>(*limit)) break;
+      if (items.items().size() == static_cast<std::size_t>(*limit)) break;
       Json item;
       item.set("name", type.name);
       if (!type.from.empty()) item.set("from", type.from);
-      items.add(std::move(item));
+      items.push_back(std::move(item));
     }
     return json_response(list_json(std::move(items)));
   });
@@ -95,7 +95,7 @@ void add_kind_routes(Router& router, node::Node& node) {
         for (const auto& field : type->fields) {
           Json entry;
           entry.set("name", field.name).set("type", field.type).set("repeated", field.repeated);
-          fields.add(std::move(entry));
+          fields.push_back(std::move(entry));
         }
         Json json;
         json.set("kind", "Type").set("name", type->name);

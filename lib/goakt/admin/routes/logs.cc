@@ -64,7 +64,7 @@ HandlerResult logs(const Request& request, node::Node& node, AdminMetrics& admin
         request, kept.lines, [&](const LogLine& line) { return filter.matches(line); },
         [](const LogLine& line) {
           auto json = Json::parse(line.json);
-          return json ? *std::move(json) : Json();
+          return json ? *std::move(json) : Json::object();
         });
   }
   const auto limit = query_number(request, "limit", filter.since ? INT64_MAX : 0, 0, INT64_MAX);

@@ -64,7 +64,7 @@ HandlerResult ask_listed(const Request& request, const Router& here, node::Node&
   MemberResponses responses(request, *members, here, node);
   Json items = Json::array();
   for (const cluster::MemberInfo& member : *members)
-    items.add(member_response_json(member.id, responses.next()));
+    items.push_back(member_response_json(member.id, responses.next()));
   return json_response(list_json(std::move(items)));
 }
 

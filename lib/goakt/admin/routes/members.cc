@@ -67,7 +67,7 @@ Json member_json(const cluster::MemberInfo& view, node::Node& node) {
   Json roles = Json::array();
   if (view.node) {
     const cluster::NodeMeta& meta = *view.node;
-    for (const std::string& role : meta.roles) roles.add(role);
+    for (const std::string& role : meta.roles) roles.push_back(role);
     json.set("host", meta.host).set("discoveryPort", meta.discovery_port);
     json.set("peersPort", meta.peers_port).set("remotingPort", meta.remoting_port);
     json.set("system", meta.system).set("impl", meta.goaktd ? "cpp" : "go");

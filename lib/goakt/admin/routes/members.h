@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/admin/json.h"
 #include "goakt/admin/problem_details.h"
+#include "goakt/base/json.h"
 #include "goakt/cluster/membership.h"
 
 #include <optional>

@@ -314,7 +314,9 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
     for_each_line(text, [&](std::string_view line) { good += batch.check(line); });
     change.summary = "would send " + std::to_string(good) + " messages";
     Json refused = Json::array();
-    for_each_line(batch.finish(), [&](std::string_view line) { refused.add_raw(line); });
+    for_each_line(batch.finish(), [&](std::string_view line) {
+      refused.push_back(Json::parse(line).value_or(line));
+    });
     change.detail.emplace().set("messages", good).set("refused", std::move(refused));
     return change;
   }

@@ -11,7 +11,7 @@ namespace {
 
 HandlerResult index(const Request&) {
   Json versions = Json::array();
-  versions.add("v1");
+  versions.push_back("v1");
   Json links;
   links.set("openapi", "/v1/openapi.yaml").set("schemas", "/v1/schemas");
   links.set("health", "/readyz").set("metrics", "/metrics").set("version", "/v1/version");
@@ -50,7 +50,7 @@ void add_meta_routes(Router& router, node::Node& node) {
     for (const auto& [kind, schema] : schemas()) {
       Json item;
       item.set("name", kind).set("href", "/v1/schemas/" + kind);
-      items.add(std::move(item));
+      items.push_back(std::move(item));
     }
     return json_response(list_json(std::move(items)));
   });

@@ -84,7 +84,7 @@ Request about_itself(const Request& request) {
 void add_details(Json& json, const Response& response) {
   const auto received = Json::parse(response.body);
   if (response.status != 200 || !received) {
-    json.set("problem", received ? received->peek("detail") : "its response is invalid");
+    json.set("problem", received ? received->text("detail") : "its response is invalid");
     return;
   }
   Fields fields(*received);
@@ -110,7 +110,7 @@ HandlerResult list_nodes(const Request& request, const Router& here, node::Node&
   const bool details = query_flag(request, "details");
   Json items = Json::array();
   if (node.cluster() == nullptr) {
-    if (filter.matches(own_state(node), "cpp", {})) items.add(node_json(node, {}, details));
+    if (filter.matches(own_state(node), "cpp", {})) items.push_back(node_json(node, {}, details));
     return json_response(list_json(std::move(items)));
   }
   std::vector<cluster::MemberInfo> chosen;
@@ -127,7 +127,7 @@ HandlerResult list_nodes(const Request& request, const Router& here, node::Node&
   for (const cluster::MemberInfo& view : chosen) {
     Json item = view.self ? node_json(node, view, details) : member_json(view, node);
     if (details && !view.self && is_goaktd(view)) add_details(item, responses.next());
-    items.add(std::move(item));
+    items.push_back(std::move(item));
   }
   return json_response(list_json(std::move(items)));
 }
@@ -192,7 +192,7 @@ Prepared ping_node(const Request& request, node::Node& node) {
                            if (!took)
                              return problem(Problem::node_timeout,
                                             "no response: " + took.error().message());
-                           times.add_number(took->count());
+                           times.push_back(took->count());
                          }
                          Json json;
                          json.set("node", node.id()).set("rttNanos", std::move(times));
@@ -224,7 +224,7 @@ HandlerResult config_of(const Request&, node::Node& node) {
 Json report_json(const node::ReloadReport& report) {
   const auto texts = [](const std::vector<std::string>& keys) {
     Json list = Json::array();
-    for (const std::string& key : keys) list.add(key);
+    for (const std::string& key : keys) list.push_back(key);
     return list;
   };
   Json json;
@@ -280,7 +280,7 @@ Json config_json(node::Node& node) {
     item.set("key", key.name);
     item.set("value", masked ? std::string("<masked>") : settings.text(key.name));
     item.set("origin", origin_text(settings.origin(key.name))).set("reload", key.reload);
-    items.add(std::move(item));
+    items.push_back(std::move(item));
   }
   return list_json(std::move(items));
 }

@@ -54,7 +54,7 @@ Json operation_json(const OperationStatus& status) {
   if (status.deadline) json.set("deadline", time_text(*status.deadline));
   json.set("cancellable", !is_finished(status.state)).set("progress", progress_json(status));
   Json failures = Json::array();
-  for (const auto& failure : status.failures) failures.add(failure_json(failure));
+  for (const auto& failure : status.failures) failures.push_back(failure_json(failure));
   json.set("failures", std::move(failures));
   json.set("failuresTruncated", status.failure_count - status.failures.size());
   if (status.problem) json.set("problem", ProblemDetails::from_error(*status.problem).to_json());
@@ -101,13 +101,13 @@ HandlerResult list_operations(const Request& request, node::Node& node) {
   const std::string_view type = request.query_value("type");
   Json items = Json::array();
   for (const OperationPtr& operation : node.operations().all()) {
-    if (items.size() == static_cast<std::size_t>(*limit)) break;
+    if (items.items().size() == static_cast<std::size_t>(*limit)) break;
     const OperationStatus status = operation->status();
     if ((running && is_finished(status.state)) ||
         (!state.empty() && to_string(status.state) != state) ||
         (!type.empty() && status.type != type))
       continue;
-    items.add(operation_json(status));
+    items.push_back(operation_json(status));
   }
   return json_response(list_json(std::move(items)));
 }
@@ -121,8 +121,8 @@ HandlerResult failures(const Request& request, const OperationPtr& operation) {
   const auto page = operation->failures(cursor->position, static_cast<std::size_t>(*limit) + 1);
   Json items = Json::array();
   for (std::size_t i = 0; i < page.size() && i < static_cast<std::size_t>(*limit); ++i)
-    items.add(failure_json(page[i]));
-  cursor->position += items.size();
+    items.push_back(failure_json(page[i]));
+  cursor->position += items.items().size();
   const bool more = page.size() > static_cast<std::size_t>(*limit);
   return json_response(
       list_json(std::move(items), more ? cursor->to_text(operation->id(), now) : std::string()));

@@ -42,9 +42,9 @@ Json partition_json(std::size_t id, const dmap::PartitionStatus& partition,
   const auto wanted = static_cast<std::size_t>(node.settings().number("cluster.replica-count") - 1);
   Json backups = Json::array();
   for (std::size_t i = 0; i < std::min(wanted, partition.backups.size()); ++i)
-    backups.add(partition.backups[i]);
+    backups.push_back(partition.backups[i]);
   Json previous = Json::array();
-  for (std::size_t i = 1; i < partition.owners.size(); ++i) previous.add(partition.owners[i]);
+  for (std::size_t i = 1; i < partition.owners.size(); ++i) previous.push_back(partition.owners[i]);
   const std::string& owner = partition.owners.front();
   Json json;
   json.set("kind", "Partition")
@@ -73,7 +73,7 @@ HandlerResult list_partitions(const Request& request, const node::Node& node) {
     const dmap::PartitionStatus& partition = (*partitions)[id];
     if ((!only_owned || partition.owners.front() == node.id()) &&
         (!only_moving || is_moving(partition)))
-      items.add(partition_json(id, partition, node));
+      items.push_back(partition_json(id, partition, node));
   }
   return json_response(list_json(std::move(items)));
 }

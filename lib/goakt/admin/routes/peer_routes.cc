@@ -110,7 +110,7 @@ Prepared ping_peer(const Request& request, node::Node& node) {
                          for (std::int64_t i = 0; i < count; ++i) {
                            const auto took = peer.ping();
                            if (!took) return call_problem(request, took.error());
-                           times.add_number(took->count());
+                           times.push_back(took->count());
                          }
                          Json json;
                          json.set("node", request.target_node).set("rttNanos", std::move(times));
@@ -177,8 +177,8 @@ HandlerResult list_peer_actors(const Request& request, node::Node& node) {
       continue;  // stopped in the meantime
     if (!summary) return call_problem(request, summary.error());
     const std::string_view kind = request.query_value("kind");
-    if (kind.empty() || names::is_same_type(summary->peek("actorKind"), kind))
-      items.add(*std::move(summary));
+    if (kind.empty() || names::is_same_type(summary->text("actorKind"), kind))
+      items.push_back(*std::move(summary));
   }
   std::string next;
   if (actors.size() > end) {
@@ -204,12 +204,12 @@ HandlerResult get_peer_tree(const Request& request, node::Node& node) {
     auto system = peer_subtree(peer, names::kSystemGuardian, below, shape);
     if (!system) return call_problem(request, system.error());
     system->set("name", "system");
-    children.add(*std::move(system));
+    children.push_back(*std::move(system));
   }
   auto tree = peer_subtree(peer, peer_name(*user), *depth, shape);
   if (!tree) return call_problem(request, tree.error());
   if (root.empty()) tree->set("name", "user");
-  children.add(*std::move(tree));
+  children.push_back(*std::move(tree));
   Json top;
   top.set("name", root.empty() ? std::string("root") : root).set("children", std::move(children));
   Json json;
@@ -301,7 +301,7 @@ Preparer on_peer_actor(node::Node& node, const char* verb, Act act) {
 // The maximum duration of each call before an ask: if its own timeout is shorter, that one.
 Duration timeout_before_ask(const Request& request) {
   const auto body = Json::parse(request.body);
-  const std::string text = body ? body->peek("timeoutMs") : std::string();
+  const std::string text = body ? body->text("timeoutMs") : std::string();
   const double requested = parse_real(text).value_or(0);
   if (!(requested >= 1 && requested < 1e3 * kCallTimeout.count())) return kCallTimeout;
   return std::chrono::milliseconds(static_cast<std::int64_t>(requested));

@@ -20,7 +20,7 @@ namespace {
 
 Json policy_json(const std::string& kind, const PlacementPolicy& policy) {
   Json exclude = Json::array();
-  for (const std::string& id : policy.exclude) exclude.add(id);
+  for (const std::string& id : policy.exclude) exclude.push_back(id);
   Json json;
   json.set("kind", "Placement").set("scope", kind).set("strategy", to_string(policy.strategy));
   if (!policy.role.empty()) json.set("role", policy.role);
@@ -44,9 +44,10 @@ HandlerResult list_rules(const Request& request, node::Node& node) {
   const std::string_view wanted = request.query_value("kind");
   Json items = Json::array();
   for (const auto& [kind, policy] : rules->policies)
-    if (wanted.empty() || rules->policy_of(wanted) == &policy) items.add(policy_json(kind, policy));
+    if (wanted.empty() || rules->policy_of(wanted) == &policy)
+      items.push_back(policy_json(kind, policy));
   if (wanted.empty())
-    for (const auto& [actor, id] : rules->pins) items.add(pin_json(actor, id));
+    for (const auto& [actor, id] : rules->pins) items.push_back(pin_json(actor, id));
   return json_response(list_json(std::move(items)));
 }
 

@@ -55,7 +55,7 @@ HandlerResult list_schedules(const Request& request, node::Node& node) {
   if (!target) return problem(target.error());
   Json items = Json::array();
   for (const ScheduleInfo& schedule : schedules)
-    if (target->matches(schedule.target)) items.add(schedule_json(schedule, node.id()));
+    if (target->matches(schedule.target)) items.push_back(schedule_json(schedule, node.id()));
   return json_response(list_json(std::move(items)));
 }
 

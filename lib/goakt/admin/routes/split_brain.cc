@@ -14,7 +14,7 @@ namespace {
 
 Json member_ids_json(const std::vector<std::string>& ids) {
   Json json = Json::array();
-  for (const std::string& id : ids) json.add(id);
+  for (const std::string& id : ids) json.push_back(id);
   return json;
 }
 

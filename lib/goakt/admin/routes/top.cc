@@ -195,7 +195,7 @@ HandlerResult top(const Request& request, node::Node& node, AdminMetrics& admin_
     if (options.by != "deadletters") item.set("waitSeconds", row.wait);
     item.set("ratePerSecond", row.rate);
     if (options.by == "deadletters") item.set("deadLetters", static_cast<std::uint64_t>(row.key));
-    items.add(std::move(item));
+    items.push_back(std::move(item));
   }
   Json json = list_json(std::move(items));
   json.set("by", options.by).set("node", node.id()).set("actors", node.system().num_actors());

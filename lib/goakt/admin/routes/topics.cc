@@ -19,7 +19,7 @@ HandlerResult list_topics(node::Node& node) {
   for (const TopicInfo& topic : node.system().topics()) {
     Json json;
     json.set("name", topic.name).set("subscribers", topic.subscribers).set("node", node.id());
-    items.add(std::move(json));
+    items.push_back(std::move(json));
   }
   return json_response(list_json(std::move(items)));
 }

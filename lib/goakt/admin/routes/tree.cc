@@ -53,7 +53,7 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
                     [](const Pid& a, const Pid& b) { return a.name() < b.name(); });
   Json list = Json::array();
   for (std::size_t i = 0; i < shown; ++i)
-    list.add(subtree(children[i], children[i].name(), depth - 1, shape, left));
+    list.push_back(subtree(children[i], children[i].name(), depth - 1, shape, left));
   json.set("children", std::move(list));
   if (shown < total) json.set("more", total - shown);
   return json;
@@ -75,7 +75,7 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
     const auto pid = node.find(root, NameMatch::unambiguous);
     if (!pid) return problem(pid.error());
     Json children = Json::array();
-    children.add(subtree(*pid, pid->name(), *depth, shape, left));
+    children.push_back(subtree(*pid, pid->name(), *depth, shape, left));
     Json top;
     top.set("name", root).set("children", std::move(children));
     json.set("root", std::move(top));
@@ -83,11 +83,11 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
   }
   ActorSystem& system = node.system();
   Json guardians = Json::array();
-  guardians.add(subtree(system.system_guardian(), "system",
-                        query_flag(request, "system") ? *depth : 0, shape, left));
+  guardians.push_back(subtree(system.system_guardian(), "system",
+                              query_flag(request, "system") ? *depth : 0, shape, left));
   Json user = subtree(system.user_guardian(), "user", *depth, shape, left);
   user.set("actors", system.num_actors());
-  guardians.add(std::move(user));
+  guardians.push_back(std::move(user));
   Json top;
   top.set("name", "root").set("children", std::move(guardians));
   json.set("root", std::move(top));

@@ -1,8 +1,7 @@
 #include "goakt/cluster/core/node_meta.h"
 
 #include "goakt/base/host_port.h"
-
-#include <nlohmann/json.hpp>
+#include "goakt/base/json.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,12 +10,10 @@ namespace goakt::cluster {
 
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 // Quotes a string like Go's JSON encoder, which also escapes characters that are special in HTML
 // and JavaScript.
 std::string quoted(const std::string& text) {
-  std::string raw = Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+  std::string raw = Json(text).dump();
   for (const auto& [what, escaped] :
        {std::pair{"<", "\\u003c"}, std::pair{">", "\\u003e"}, std::pair{"&", "\\u0026"},
         std::pair{"\xe2\x80\xa8", "\\u2028"}, std::pair{"\xe2\x80\xa9", "\\u2029"}}) {
@@ -28,14 +25,12 @@ std::string quoted(const std::string& text) {
 }
 
 std::string text_of(const Json& json, const char* key) {
-  const auto found = json.find(key);
-  return found != json.end() && found->is_string() ? found->get<std::string>() : std::string();
+  const Json* const found = json.find(key);
+  return found != nullptr && found->is_string() ? found->text() : std::string();
 }
 
 std::uint16_t port_of(const Json& json, const char* key) {
-  const auto found = json.find(key);
-  if (found == json.end() || !found->is_number_unsigned()) return 0;
-  const auto value = found->get<std::uint64_t>();
+  const std::uint64_t value = json.count(key).value_or(0);
   return value <= 65'535 ? static_cast<std::uint16_t>(value) : std::uint16_t{0};
 }
 
@@ -59,7 +54,7 @@ std::string NodeMeta::to_json() const {
 }
 
 std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
-  const auto json = Json::parse(text, nullptr, false);
+  const Json json = Json::parse(text).value_or(Json());
   if (!json.is_object()) return std::nullopt;
   NodeMeta meta;
   meta.system = text_of(json, "Name");
@@ -67,11 +62,9 @@ std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
   meta.discovery_port = port_of(json, "DiscoveryPort");
   meta.peers_port = port_of(json, "PeersPort");
   meta.remoting_port = port_of(json, "RemotingPort");
-  if (const auto list = json.find("Roles"); list != json.end() && list->is_array()) {
-    for (const auto& role : *list)
-      if (role.is_string()) meta.roles.push_back(role.get<std::string>());
-  }
-  if (const auto mark = json.find("Goaktd"); mark != json.end() && mark->is_object())
+  for (const Json& role : json.items("Roles"))
+    if (role.is_string()) meta.roles.push_back(role.text());
+  if (const Json* mark = json.find("Goaktd"); mark != nullptr && mark->is_object())
     meta.goaktd = Mark{port_of(*mark, "v"), port_of(*mark, "admin"), text_of(*mark, "store")};
   return meta;
 }

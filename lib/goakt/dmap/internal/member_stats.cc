@@ -1,6 +1,6 @@
 #include "goakt/dmap/internal/member_stats.h"
 
-#include <nlohmann/json.hpp>
+#include "goakt/base/json.h"
 
 #include <chrono>
 #include <vector>
@@ -8,8 +8,6 @@
 namespace goakt::dmap::internal {
 
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 Json member_json(const MemberRecord& member) {
   return {{"name", member.name},
@@ -59,9 +57,9 @@ std::string member_stats(const Core& core) {
   const auto uptime =
       core.clock.wall().time_since_epoch() - std::chrono::nanoseconds(core.self.birthdate);
   const Json stats = {
-      {"cmdline", nullptr},
+      {"cmdline", Json()},
       {"uptime_seconds", std::chrono::duration_cast<std::chrono::seconds>(uptime).count()},
-      {"runtime", nullptr},
+      {"runtime", Json()},
       {"cluster_coordinator", member_json(core.coordinator())},
       {"member", member_json(core.self)},
       {"partitions", std::move(partitions)},
@@ -70,7 +68,7 @@ std::string member_stats(const Core& core) {
       {"network", Json::object()},
       {"dmaps", Json::object()},
       {"pub_sub", Json::object()}};
-  return stats.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return stats.dump();
 }
 
 }  // namespace goakt::dmap::internal

@@ -1,8 +1,7 @@
 #include "goakt/backend/etcd/internal/messages.h"
 
+#include "goakt/base/json.h"
 #include "goakt/base/text.h"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -12,51 +11,31 @@ namespace goakt::etcd {
 
 namespace {
 
-using Json = nlohmann::json;
-
 // Of an error that is not JSON.
 constexpr std::size_t kMaxLine = 300;
-
-std::string text_of(const Json& json) {
-  // Only names and passwords can be invalid UTF-8.
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
 
 // etcd leaves out fields with default values, so a missing field is not an error.
 const Json& field(const Json& json, const char* key) {
   static const Json kNone;
-  if (!json.is_object()) return kNone;
-  const auto found = json.find(key);
-  return found == json.end() ? kNone : *found;
+  const Json* const found = json.find(key);
+  return found == nullptr ? kNone : *found;
 }
 
 // 64-bit integers are strings.
 std::int64_t integer(const Json& json, const char* key) {
-  const Json& value = field(json, key);
-  if (value.is_number_integer()) return value.get<std::int64_t>();
+  const std::string text = json.text(key);
   std::int64_t number = 0;
-  if (const auto* text = value.get_ptr<const std::string*>())
-    std::from_chars(text->data(), text->data() + text->size(), number);
+  std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
-std::string text(const Json& json, const char* key) {
-  const auto* value = field(json, key).get_ptr<const std::string*>();
-  return value ? *value : std::string();
-}
-
-bool is_true(const Json& json, const char* key) {
-  const Json& value = field(json, key);
-  return value.is_boolean() && value.get<bool>();
-}
-
 std::string bytes(const Json& json, const char* key) {
-  return base64_decode(text(json, key)).value_or(std::string());
+  return base64_decode(json.text(key)).value_or(std::string());
 }
 
 Result<Json> parse(std::string_view body) {
-  auto json = Json::parse(body, nullptr, false);
-  if (!json.is_object())
+  auto json = Json::parse(body);
+  if (!json || !json->is_object())
     return fail(ErrorCode::invalid_response, "etcd's response is not a JSON object");
   return json;
 }
@@ -74,7 +53,7 @@ KeyValue entry_of(const Json& json) {
 
 std::vector<KeyValue> entries_of(const Json& range) {
   std::vector<KeyValue> entries;
-  for (const Json& json : field(range, "kvs")) entries.push_back(entry_of(json));
+  for (const Json& json : range.items("kvs")) entries.push_back(entry_of(json));
   return entries;
 }
 
@@ -131,12 +110,12 @@ Json operation(const Transaction& transaction) {
 std::string encode_gets(std::span<const std::string> keys) {
   Json reads = Json::array();
   for (const std::string& key : keys) reads.push_back(read(key));
-  return text_of({{"success", std::move(reads)}});
+  return Json{{"success", std::move(reads)}}.dump();
 }
 
 Result<std::vector<std::optional<KeyValue>>> decode_gets(std::string_view body, std::size_t keys) {
   GOAKT_TRY(const Json json, parse(body));
-  const Json& responses = field(json, "responses");
+  const auto responses = json.items("responses");
   if (responses.size() != keys) return incomplete();
   std::vector<std::optional<KeyValue>> results;
   for (const Json& response : responses) {
@@ -148,37 +127,38 @@ Result<std::vector<std::optional<KeyValue>>> decode_gets(std::string_view body, 
 
 std::string encode_page(const std::string& prefix, const std::string& start, Revision revision,
                         int limit) {
-  return text_of({{"key", base64_encode(start.empty() ? start_of(prefix) : start)},
-                  {"range_end", base64_encode(end_of(prefix))},
-                  {"revision", std::to_string(revision)},
-                  {"limit", std::to_string(limit)}});
+  return Json{{"key", base64_encode(start.empty() ? start_of(prefix) : start)},
+              {"range_end", base64_encode(end_of(prefix))},
+              {"revision", std::to_string(revision)},
+              {"limit", std::to_string(limit)}}
+      .dump();
 }
 
 Result<Page> decode_page(std::string_view body) {
   GOAKT_TRY(const Json json, parse(body));
   return Page{.entries = entries_of(json),
               .revision = integer(field(json, "header"), "revision"),
-              .more = is_true(json, "more")};
+              .more = json.is_true("more")};
 }
 
 std::string encode_transactions(std::span<const Transaction* const> transactions) {
   Json operations = Json::array();
   for (const Transaction* transaction : transactions) operations.push_back(operation(*transaction));
-  return text_of({{"success", std::move(operations)}});
+  return Json{{"success", std::move(operations)}}.dump();
 }
 
 Result<std::vector<TransactionResult>> decode_transactions(std::string_view body,
                                                            std::size_t transactions) {
   GOAKT_TRY(const Json json, parse(body));
-  const Json& responses = field(json, "responses");
+  const auto responses = json.items("responses");
   if (responses.size() != transactions) return incomplete();
   const Revision revision = integer(field(json, "header"), "revision");
   std::vector<TransactionResult> results;
   for (const Json& item : responses) {
     const Json& response = field(item, "response_txn");
-    TransactionResult result{.succeeded = is_true(response, "succeeded"), .revision = revision};
+    TransactionResult result{.succeeded = response.is_true("succeeded"), .revision = revision};
     if (!result.succeeded) {
-      for (const Json& range : field(response, "responses"))
+      for (const Json& range : response.items("responses"))
         for (KeyValue& entry : entries_of(field(range, "response_range")))
           result.current.push_back(std::move(entry));
     }
@@ -188,11 +168,11 @@ Result<std::vector<TransactionResult>> decode_transactions(std::string_view body
 }
 
 std::string encode_grant(std::chrono::seconds ttl) {
-  return text_of({{"TTL", std::to_string(ttl.count())}});
+  return Json{{"TTL", std::to_string(ttl.count())}}.dump();
 }
 
 std::string encode_lease(LeaseId lease) {
-  return text_of({{"ID", std::to_string(lease)}});
+  return Json{{"ID", std::to_string(lease)}}.dump();
 }
 
 Result<LeaseId> decode_grant(std::string_view body) {
@@ -210,21 +190,23 @@ Result<bool> decode_keep_alive(std::string_view body) {
 }
 
 std::string encode_credentials(const Credentials& credentials) {
-  return text_of({{"name", credentials.username}, {"password", credentials.password}});
+  return Json{{"name", credentials.username}, {"password", credentials.password}}.dump();
 }
 
 Result<std::string> decode_token(std::string_view body) {
   GOAKT_TRY(const Json json, parse(body));
-  return text(json, "token");
+  return json.text("token");
 }
 
 std::string encode_watch(const std::string& prefix, bool only_deletions, Revision start) {
-  const Json filters = only_deletions ? Json{"NOPUT"} : Json::array();
-  return text_of({{"create_request",
-                   {{"key", base64_encode(start_of(prefix))},
-                    {"range_end", base64_encode(end_of(prefix))},
-                    {"filters", filters},
-                    {"start_revision", std::to_string(start)}}}});
+  Json filters = Json::array();
+  if (only_deletions) filters.push_back("NOPUT");
+  return Json{{"create_request",
+               {{"key", base64_encode(start_of(prefix))},
+                {"range_end", base64_encode(end_of(prefix))},
+                {"filters", filters},
+                {"start_revision", std::to_string(start)}}}}
+      .dump();
 }
 
 Result<WatchResponse> decode_watch(std::string_view line) {
@@ -232,12 +214,12 @@ Result<WatchResponse> decode_watch(std::string_view line) {
   const Json& result = field(json, "result");
   if (!result.is_object()) return fail(ErrorCode::unreachable, decode_rejection(503, line).message);
   WatchResponse response{.revision = integer(field(result, "header"), "revision"),
-                         .created = is_true(result, "created"),
-                         .canceled = is_true(result, "canceled"),
+                         .created = result.is_true("created"),
+                         .canceled = result.is_true("canceled"),
                          .compacted = integer(result, "compact_revision")};
-  for (const Json& event : field(result, "events"))
+  for (const Json& event : result.items("events"))
     response.events.push_back(
-        {.deleted = text(event, "type") == "DELETE", .entry = entry_of(field(event, "kv"))});
+        {.deleted = event.text("type") == "DELETE", .entry = entry_of(field(event, "kv"))});
   return response;
 }
 
@@ -254,16 +236,16 @@ bool Rejection::is_unauthenticated() const {
 }
 
 Rejection decode_rejection(int status, std::string_view body) {
-  const auto json = Json::parse(body, nullptr, false);
+  const Json json = Json::parse(body).value_or(Json());
   // Streams put the details into an object.
   const Json& error = field(json, "error");
   const Json& details = error.is_object() ? error : json;
   Rejection rejection{.code = static_cast<int>(integer(json, "code")),
-                      .message = text(details, "message")};
+                      .message = details.text("message")};
   if (error.is_object()) rejection.code = static_cast<int>(integer(error, "grpc_code"));
   if (rejection.code == 0) rejection.code = status >= 500 ? 14 : 3;
   // Some errors are a line of plain text.
-  if (json.is_discarded()) rejection.message = body.substr(0, std::min(body.find('\n'), kMaxLine));
+  if (json.is_null()) rejection.message = body.substr(0, std::min(body.find('\n'), kMaxLine));
   if (rejection.message.empty())
     rejection.message = "etcd has responded with the HTTP status " + std::to_string(status);
   return rejection;

@@ -1,4 +1,4 @@
-#include "goakt/admin/json.h"
+#include "goakt/admin/fields.h"
 
 #include "goakt/admin/problem_details.h"
 
@@ -6,46 +6,10 @@
 
 #include <cstdint>
 
-namespace json_test {
+namespace fields_test {
 
 using namespace goakt;
 using namespace goakt::admin;
-
-TEST_CASE("members keep their order and their type") {
-  Json json;
-  json.set("z", "text").set("a", true).set("n", std::uint64_t{18446744073709551615U});
-  json.set("i", -7).set("d", 0.5).set_null("none").set_raw("raw", "{\"k\":[1]}");
-  Json list = Json::array();
-  list.add("x").add(Json());
-  json.set("list", std::move(list));
-  CHECK(json.dump() ==
-        R"({"z":"text","a":true,"n":18446744073709551615,"i":-7,"d":0.5,"none":null,)"
-        R"("raw":{"k":[1]},"list":["x",{}]})");
-}
-
-TEST_CASE("a member is erased by its path") {
-  auto json = Json::parse(R"({"a":{"b":1,"c":2},"d":3})");
-  REQUIRE(json);
-  json->erase("a.b");
-  json->erase("d");
-  json->erase("a.x.y");
-  json->erase("none");
-  CHECK(json->dump() == R"({"a":{"c":2}})");
-}
-
-TEST_CASE("invalid UTF-8 is replaced without an exception") {
-  Json json;
-  json.set("bad", "a\xff");
-  CHECK(json.dump() == "{\"bad\":\"a\xEF\xBF\xBD\"}");
-}
-
-TEST_CASE("invalid JSON is rejected with the position of the mistake") {
-  const auto parsed = Json::parse("{\"a\": 1,}");
-  REQUIRE(!parsed);
-  CHECK(parsed.error().message().find("column 9") != std::string::npos);
-  CHECK(Json::parse("{\"a\":1} x").has_value() == false);
-  CHECK(Json::parse("").has_value() == false);
-}
 
 TEST_CASE("all errors of a body are reported together, including unknown members") {
   const auto body = Json::parse(R"({"kind":7,"parent":"p","wait":99,"flag":"yes","extra":1})");
@@ -101,4 +65,4 @@ TEST_CASE("errors of the runtime are mapped to problem codes") {
   CHECK(other.to_json("/v1", "r1").dump().find("errorType") == std::string::npos);
 }
 
-}  // namespace json_test
+}  // namespace fields_test

@@ -1,23 +1,24 @@
-#include "document.h"
+#include "goakt/base/json.h"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
-namespace goaktctl {
+namespace goakt {
 
 namespace {
 
 using Library = nlohmann::ordered_json;
 
-// Destroying, copying and printing a document recurse once per level.
+// Destroying, copying and printing a value recurse once per level.
 constexpr std::size_t kMaxDepth = 500;
 
 // Receives the events of the library's parser. It keeps pointers to the open containers: these stay
 // valid, because a container grows only while none of its items is open.
-class DocumentBuilder {
+class JsonBuilder {
  public:
-  explicit DocumentBuilder(Document& root) : root_(root) {}
+  explicit JsonBuilder(Json& root) : root_(root) {}
 
   bool null() { return add({}); }
 
@@ -33,9 +34,9 @@ class DocumentBuilder {
 
   bool binary(Library::binary_t&) { return false; }
 
-  bool start_object(std::size_t) { return open(Document::object()); }
+  bool start_object(std::size_t) { return open(Json::object()); }
 
-  bool start_array(std::size_t) { return open(Document::array()); }
+  bool start_array(std::size_t) { return open(Json::array()); }
 
   bool end_object() { return close(); }
 
@@ -46,26 +47,35 @@ class DocumentBuilder {
     return true;
   }
 
-  bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception&) {
+  bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception& error) {
+    // Removes the prefix of "[json.exception.parse_error.101] parse error at line 1, column 5".
+    const std::string_view what = error.what();
+    const auto bracket = what.find("] ");
+    error_ = bracket == std::string_view::npos ? what : what.substr(bracket + 2);
     return false;
   }
 
+  const std::string& error() const { return error_; }
+
  private:
-  Document& place(Document value) {
+  Json& place(Json value) {
     if (open_.empty()) return root_ = std::move(value);
-    Document& container = *open_.back();
+    Json& container = *open_.back();
     if (container.is_object()) return container[key_] = std::move(value);
     container.push_back(std::move(value));
     return container.items().back();
   }
 
-  bool add(Document value) {
+  bool add(Json value) {
     place(std::move(value));
     return true;
   }
 
-  bool open(Document container) {
-    if (open_.size() == kMaxDepth) return false;
+  bool open(Json container) {
+    if (open_.size() == kMaxDepth) {
+      error_ = "nested deeper than " + std::to_string(kMaxDepth) + " levels";
+      return false;
+    }
     open_.push_back(&place(std::move(container)));
     return true;
   }
@@ -75,73 +85,72 @@ class DocumentBuilder {
     return true;
   }
 
-  Document& root_;
-  std::vector<Document*> open_;
+  Json& root_;
+  std::vector<Json*> open_;
   std::string key_;
+  std::string error_;
 };
 
 }  // namespace
 
-Document::Document() noexcept = default;
+Json::Json() noexcept = default;
 
-Document::Document(std::initializer_list<Entry> members) : value_(Object()) {
+Json::Json(std::initializer_list<Entry> members) : value_(Object()) {
   auto& object = std::get<Object>(value_);
   object.reserve(members.size());
   for (const Entry& member : members) object.push_back({std::string(member.key), member.value});
 }
 
-Document::Document(std::vector<Document> items) : value_(std::move(items)) {}
+Json::Json(std::vector<Json> items) : value_(std::move(items)) {}
 
-Document::Document(const std::vector<std::string>& items)
-    : value_(Array(items.begin(), items.end())) {}
+Json::Json(const std::vector<std::string>& items) : value_(Array(items.begin(), items.end())) {}
 
-Document::Document(std::string text) : value_(std::move(text)) {}
+Json::Json(std::string text) : value_(std::move(text)) {}
 
-Document::Document(std::string_view text) : value_(std::string(text)) {}
+Json::Json(std::string_view text) : value_(std::string(text)) {}
 
-Document::Document(const char* text) : value_(std::string(text)) {}
+Json::Json(const char* text) : value_(std::string(text)) {}
 
-Document::Document(bool value) : value_(value) {}
+Json::Json(bool value) : value_(value) {}
 
-Document::Document(int value) : value_(std::int64_t{value}) {}
+Json::Json(std::int64_t value) : value_(value) {}
 
-Document::Document(std::int64_t value) : value_(value) {}
+Json::Json(std::uint64_t value) : value_(value) {}
 
-Document::Document(std::uint64_t value) : value_(value) {}
+Json::Json(double value) : value_(value) {}
 
-Document::Document(double value) : value_(value) {}
+Json::Json(const Json& other) = default;
 
-Document::Document(const Document& other) = default;
+Json::Json(Json&& other) noexcept = default;
 
-Document::Document(Document&& other) noexcept = default;
+Json& Json::operator=(const Json& other) = default;
 
-Document& Document::operator=(const Document& other) = default;
+Json& Json::operator=(Json&& other) noexcept = default;
 
-Document& Document::operator=(Document&& other) noexcept = default;
+Json::~Json() = default;
 
-Document::~Document() = default;
-
-Document Document::object() {
+Json Json::object() {
   return std::initializer_list<Entry>{};
 }
 
-Document Document::array() {
-  return std::vector<Document>();
+Json Json::array() {
+  return std::vector<Json>();
 }
 
-std::optional<Document> Document::parse(std::string_view json) {
-  Document document;
-  DocumentBuilder builder(document);
-  if (!Library::sax_parse(json, &builder)) return std::nullopt;
+Result<Json> Json::parse(std::string_view json) {
+  Json document;
+  JsonBuilder builder(document);
+  if (!Library::sax_parse(json, &builder))
+    return fail(ErrorCode::invalid_argument, builder.error());
   return document;
 }
 
-struct Document::ToLibrary {
+struct Json::ToLibrary {
   Library operator()(std::monostate) const { return nullptr; }
 
   Library operator()(const Array& array) const {
     Library result = Library::array();
-    for (const Document& item : array) result.push_back(std::visit(*this, item.value_));
+    for (const Json& item : array) result.push_back(std::visit(*this, item.value_));
     return result;
   }
 
@@ -160,37 +169,37 @@ struct Document::ToLibrary {
   }
 };
 
-std::string Document::dump(int indent) const {
+std::string Json::dump(int indent) const {
   return std::visit(ToLibrary(), value_)
       .dump(indent, ' ', false, Library::error_handler_t::replace);
 }
 
-bool Document::is_null() const {
+bool Json::is_null() const {
   return std::holds_alternative<std::monostate>(value_);
 }
 
-bool Document::is_bool() const {
+bool Json::is_bool() const {
   return std::holds_alternative<bool>(value_);
 }
 
-bool Document::is_string() const {
+bool Json::is_string() const {
   return std::holds_alternative<std::string>(value_);
 }
 
-bool Document::is_number() const {
+bool Json::is_number() const {
   return number().has_value();
 }
 
-bool Document::is_array() const {
+bool Json::is_array() const {
   return std::holds_alternative<Array>(value_);
 }
 
-bool Document::is_object() const {
+bool Json::is_object() const {
   return std::holds_alternative<Object>(value_);
 }
 
-const Document* Document::find(std::string_view path) const {
-  const Document* at = this;
+const Json* Json::find(std::string_view path) const {
+  const Json* at = this;
   while (!path.empty()) {
     const auto dot = path.find('.');
     const auto members = at->members();
@@ -204,76 +213,84 @@ const Document* Document::find(std::string_view path) const {
   return at;
 }
 
-std::string Document::text() const {
+std::string Json::text() const {
   if (const auto* text = std::get_if<std::string>(&value_)) return *text;
   return is_null() ? std::string() : dump();
 }
 
-std::string Document::text(std::string_view path, std::string_view fallback) const {
-  const Document* value = find(path);
+std::string Json::text(std::string_view path, std::string_view fallback) const {
+  const Json* value = find(path);
   return value ? value->text() : std::string(fallback);
 }
 
-std::optional<double> Document::number() const {
+std::optional<double> Json::number() const {
   if (const auto* real = std::get_if<double>(&value_)) return *real;
   if (const auto* whole = std::get_if<std::int64_t>(&value_)) return static_cast<double>(*whole);
   if (const auto* whole = std::get_if<std::uint64_t>(&value_)) return static_cast<double>(*whole);
   return std::nullopt;
 }
 
-std::optional<double> Document::number(std::string_view path) const {
-  const Document* value = find(path);
+std::optional<double> Json::number(std::string_view path) const {
+  const Json* value = find(path);
   return value ? value->number() : std::nullopt;
 }
 
-std::optional<std::uint64_t> Document::count() const {
+std::optional<std::int64_t> Json::integer() const {
+  if (const auto* whole = std::get_if<std::int64_t>(&value_)) return *whole;
+  if (const auto* whole = std::get_if<std::uint64_t>(&value_);
+      whole && std::in_range<std::int64_t>(*whole))
+    return static_cast<std::int64_t>(*whole);
+  return std::nullopt;
+}
+
+std::optional<std::uint64_t> Json::count() const {
   if (const auto* whole = std::get_if<std::uint64_t>(&value_)) return *whole;
   if (const auto* whole = std::get_if<std::int64_t>(&value_); whole && *whole >= 0)
     return static_cast<std::uint64_t>(*whole);
   return std::nullopt;
 }
 
-std::optional<std::uint64_t> Document::count(std::string_view path) const {
-  const Document* value = find(path);
+std::optional<std::uint64_t> Json::count(std::string_view path) const {
+  const Json* value = find(path);
   return value ? value->count() : std::nullopt;
 }
 
-bool Document::is_true() const {
+bool Json::is_true() const {
   const auto* value = std::get_if<bool>(&value_);
   return value && *value;
 }
 
-bool Document::is_true(std::string_view path) const {
-  const Document* value = find(path);
+bool Json::is_true(std::string_view path) const {
+  const Json* value = find(path);
   return value && value->is_true();
 }
 
-std::span<const Document> Document::items() const {
+std::span<const Json> Json::items() const {
   if (const auto* array = std::get_if<Array>(&value_)) return *array;
   return {};
 }
 
-std::span<const Document> Document::items(std::string_view path) const {
-  const Document* value = find(path);
-  return value ? value->items() : std::span<const Document>();
+std::span<const Json> Json::items(std::string_view path) const {
+  const Json* value = find(path);
+  return value ? value->items() : std::span<const Json>();
 }
 
-std::span<Document> Document::items() {
+std::span<Json> Json::items() {
   if (auto* array = std::get_if<Array>(&value_)) return *array;
   return {};
 }
 
-std::span<const Document::Member> Document::members() const {
+std::span<const Json::Member> Json::members() const {
   if (const auto* object = std::get_if<Object>(&value_)) return *object;
   return {};
 }
 
-std::span<Document::Member> Document::members() {
+std::span<Json::Member> Json::members() {
   if (auto* object = std::get_if<Object>(&value_)) return *object;
   return {};
 }
 
-Document& Document::operator[](std::string_view key) {
+Json& Json::operator[](std::string_view key) {
   if (!is_object()) value_ = Object();
   auto& object = std::get<Object>(value_);
   for (Member& member : object)
@@ -281,7 +298,16 @@ Document& Document::operator[](std::string_view key) {
   return object.emplace_back(Member{std::string(key), {}}).value;
 }
 
-void Document::erase(std::string_view path) {
+Json& Json::set(std::string_view key, Json value) {
+  (*this)[key] = std::move(value);
+  return *this;
+}
+
+Json& Json::set_raw(std::string_view key, std::string_view json) {
+  return set(key, parse(json).value_or(json));
+}
+
+void Json::erase(std::string_view path) {
   auto* const object = std::get_if<Object>(&value_);
   if (object == nullptr) return;
   const auto dot = path.find('.');
@@ -294,19 +320,19 @@ void Document::erase(std::string_view path) {
   }
 }
 
-void Document::push_back(Document item) {
+void Json::push_back(Json item) {
   if (!is_array()) value_ = Array();
   std::get<Array>(value_).push_back(std::move(item));
 }
 
-bool operator==(const Document& a, const Document& b) {
-  const auto x = a.number();
-  const auto y = b.number();
-  if (!x || !y) return a.value_ == b.value_;
+bool Json::operator==(const Json& other) const {
+  const auto x = number();
+  const auto y = other.number();
+  if (!x || !y) return value_ == other.value_;
   // Whole numbers are compared exactly; as doubles, large ones would collide.
-  const auto m = a.count();
-  const auto n = b.count();
+  const auto m = count();
+  const auto n = other.count();
   return m && n ? *m == *n : *x == *y;
 }
 
-}  // namespace goaktctl
+}  // namespace goakt
