@@ -2,7 +2,6 @@
 // only concurrency can break.
 
 #include "goakt/base/circuit_breaker.h"
-#include "goakt/base/histogram.h"
 #include "goakt/base/log_output.h"
 #include "goakt/base/random.h"
 
@@ -147,29 +146,6 @@ TEST_CASE("a flooding call site is limited whichever threads use it") {
   // The first lines may be written while another thread claims the slot.
   CHECK(sink->lines >= 10);
   CHECK(sink->lines <= 10 + kThreads);
-}
-
-TEST_CASE("recorders of many threads add up while they are read") {
-  std::vector<HistogramRecorder> recorders(kThreads);
-  constexpr std::uint64_t kValues = 50'000;
-  std::atomic<bool> done{false};
-  std::thread reader([&] {
-    while (!done) {
-      Histogram sum;
-      for (const auto& recorder : recorders) recorder.merge_into(sum);
-      if (sum.percentile(50) > sum.max()) std::abort();
-    }
-  });
-  in_threads([&](int thread) {
-    auto& recorder = recorders[static_cast<std::size_t>(thread)];
-    for (std::uint64_t i = 1; i <= kValues; ++i) recorder.record(i);
-  });
-  done = true;
-  reader.join();
-  Histogram sum;
-  for (const auto& recorder : recorders) recorder.merge_into(sum);
-  CHECK(sum.count() == kThreads * kValues);
-  CHECK(sum.sum() == kThreads * kValues * (kValues + 1) / 2);
 }
 
 }  // namespace

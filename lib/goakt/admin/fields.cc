@@ -103,14 +103,6 @@ std::optional<std::map<std::string, std::string, std::less<>>> Fields::text_map(
   return std::nullopt;
 }
 
-std::optional<double> Fields::number(std::string_view key, double min, double max) {
-  const Json* const member = ask(key);
-  if (!member) return std::nullopt;
-  if (const auto value = member->number(); value && *value >= min && *value <= max) return value;
-  add_error(key, "must be a number from " + std::to_string(min) + " to " + std::to_string(max));
-  return std::nullopt;
-}
-
 std::optional<std::string> Fields::raw(std::string_view key) {
   const Json* const member = ask(key);
   if (!member) return std::nullopt;

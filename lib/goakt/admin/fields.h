@@ -34,7 +34,6 @@ class Fields {
   std::optional<std::vector<std::string>> texts(std::string_view key);
   // An object whose members are all strings.
   std::optional<std::map<std::string, std::string, std::less<>>> text_map(std::string_view key);
-  std::optional<double> number(std::string_view key, double min, double max);
   // A member of any type, as JSON text.
   std::optional<std::string> raw(std::string_view key);
   // The elements of an array, each as JSON text.

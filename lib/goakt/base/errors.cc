@@ -79,10 +79,6 @@ Error rebalancing(std::string_view cause) {
   return with_cause(ErrorCode::rebalancing_error, cause);
 }
 
-Error unhandled(Error cause) {
-  return Error::join(ErrorCode::unhandled, std::move(cause));
-}
-
 Error init_failure(Error cause) {
   return Error::join(ErrorCode::init_failure, std::move(cause));
 }
@@ -91,24 +87,8 @@ Error invalid_message(Error cause) {
   return Error::join(ErrorCode::invalid_message, std::move(cause));
 }
 
-Error invalid_remote_message(Error cause) {
-  return Error::join(ErrorCode::invalid_remote_message, std::move(cause));
-}
-
 Error remote_send_failure(Error cause) {
   return Error::join(ErrorCode::remote_send_failure, std::move(cause));
-}
-
-Error grain_activation_failure(Error cause) {
-  return Error::join(ErrorCode::grain_activation_failure, std::move(cause));
-}
-
-Error grain_deactivation_failure(Error cause) {
-  return Error::join(ErrorCode::grain_deactivation_failure, std::move(cause));
-}
-
-Error invalid_grain_identity(Error cause) {
-  return Error::join(ErrorCode::invalid_grain_identity, std::move(cause));
 }
 
 std::string in_one_line(std::string_view message) {

@@ -34,15 +34,10 @@ GOAKT_API Error internal(std::string_view cause);
 GOAKT_API Error spawn(std::string_view cause);
 GOAKT_API Error rebalancing(std::string_view cause);
 
-// "unhandled message\ncause", ... Error::is() finds both codes.
-GOAKT_API Error unhandled(Error cause);
+// "preStart failed\ncause", ... Error::is() finds both codes.
 GOAKT_API Error init_failure(Error cause);
 GOAKT_API Error invalid_message(Error cause);
-GOAKT_API Error invalid_remote_message(Error cause);
 GOAKT_API Error remote_send_failure(Error cause);
-GOAKT_API Error grain_activation_failure(Error cause);
-GOAKT_API Error grain_deactivation_failure(Error cause);
-GOAKT_API Error invalid_grain_identity(Error cause);
 
 // The text of an error on one line. Wrapped errors, which are on lines of their own, follow a
 // colon.

@@ -34,27 +34,4 @@ std::uint64_t Histogram::percentile(double percent) const noexcept {
   return max_;
 }
 
-std::uint64_t Histogram::count_up_to(std::uint64_t bound) const noexcept {
-  if (bound >= max_) return count_;
-  std::uint64_t seen = 0;
-  for (std::size_t i = 0; i < kBuckets && upper_end(i) <= bound; ++i) seen += buckets_[i];
-  return seen;
-}
-
-void HistogramRecorder::merge_into(Histogram& histogram) const noexcept {
-  const auto min = min_.load(std::memory_order_relaxed);
-  const auto max = max_.load(std::memory_order_relaxed);
-  // Derive the count from the buckets, so that it is consistent with the percentiles.
-  for (std::size_t i = 0; i < Histogram::kBuckets; ++i) {
-    const auto count = buckets_[i].load(std::memory_order_relaxed);
-    if (count == 0) continue;
-    // The very first value may already be in its bucket, but not yet in the minimum and maximum.
-    if (min <= max)
-      histogram.add(i, count, 0, min, max);
-    else
-      histogram.add(i, count, 0, Histogram::upper_end(i), Histogram::upper_end(i));
-  }
-  histogram.sum_ += sum_.load(std::memory_order_relaxed);
-}
-
 }  // namespace goakt

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -37,10 +36,6 @@ class GOAKT_API Histogram {
   // Returns a value that `percent` percent of the values do not exceed, for example
   // percentile(99.9). Returns 0 if the histogram is empty.
   std::uint64_t percentile(double percent) const noexcept;
-  // Returns the number of values up to `bound`, for the cumulative buckets of Prometheus. Exact if
-  // `bound` is the upper end of a bucket (31, 63, 2^n - 1, ...). Otherwise, the values in the
-  // bucket that contains `bound` are not counted.
-  std::uint64_t count_up_to(std::uint64_t bound) const noexcept;
 
   static constexpr std::size_t bucket_of(std::uint64_t value) noexcept {
     if (value < 32) return value;
@@ -56,8 +51,6 @@ class GOAKT_API Histogram {
   }
 
  private:
-  friend class HistogramRecorder;
-
   void add(std::size_t bucket, std::uint64_t count, std::uint64_t sum, std::uint64_t min,
            std::uint64_t max) noexcept {
     buckets_[bucket] += count;
@@ -72,33 +65,6 @@ class GOAKT_API Histogram {
   std::uint64_t sum_ = 0;
   std::uint64_t min_ = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t max_ = 0;
-};
-
-// A histogram that one thread records into while other threads read it with merge_into(). Recording
-// costs no atomic read-modify-write operation. A reader may miss the values that are being
-// recorded.
-class GOAKT_API HistogramRecorder {
- public:
-  void record(std::uint64_t value) noexcept {
-    bump(buckets_[Histogram::bucket_of(value)], 1);
-    bump(sum_, value);
-    if (value < min_.load(std::memory_order_relaxed)) min_.store(value, std::memory_order_relaxed);
-    if (value > max_.load(std::memory_order_relaxed)) max_.store(value, std::memory_order_relaxed);
-  }
-
-  void merge_into(Histogram& histogram) const noexcept;
-
- private:
-  // There is only one writer, so load and store need not be one atomic operation. Relaxed order is
-  // sufficient, because no other data depends on the counters.
-  static void bump(std::atomic<std::uint64_t>& counter, std::uint64_t by) noexcept {
-    counter.store(counter.load(std::memory_order_relaxed) + by, std::memory_order_relaxed);
-  }
-
-  std::array<std::atomic<std::uint64_t>, Histogram::kBuckets> buckets_{};
-  std::atomic<std::uint64_t> sum_{0};
-  std::atomic<std::uint64_t> min_{std::numeric_limits<std::uint64_t>::max()};
-  std::atomic<std::uint64_t> max_{0};
 };
 
 }  // namespace goakt

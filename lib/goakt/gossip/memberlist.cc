@@ -258,23 +258,10 @@ CallId Memberlist::send_to(TimePoint now, const Endpoint& to, std::string bytes)
   return call;
 }
 
-void Memberlist::send_best_effort(TimePoint now, std::string_view member, std::string_view bytes) {
-  set_time(now);
-  const auto* to = membership_.table().find(member);
-  if (to == nullptr || to->is_gone()) return;
-  packets_.send_raw(to->endpoint, std::string(1, static_cast<char>(Kind::user)).append(bytes),
-                    to->versions.supports_crc());
-}
-
 void Memberlist::send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes) {
   set_time(now);
   if (running_)
     packets_.send_raw(to, std::string(1, static_cast<char>(Kind::user)).append(bytes), true);
-}
-
-void Memberlist::set_verification(bool incoming, bool outgoing) noexcept {
-  context_.config.wire.verify_incoming = incoming;
-  context_.config.wire.verify_outgoing = outgoing;
 }
 
 std::vector<MemberInfo> Memberlist::members() const {

@@ -79,19 +79,14 @@ class GOAKT_API Memberlist {
   // Sends application data to a member over a stream.
   CallId send(TimePoint now, std::string_view member, std::string bytes);
 
-  // Sends application data to a member in a packet, which may get lost.
-  void send_best_effort(TimePoint now, std::string_view member, std::string_view bytes);
-
   // The same for an address, whether a member is present there or not. The error of the call is
   // kConnectionRefused if no process listens there.
   CallId send_to(TimePoint now, const Endpoint& to, std::string bytes);
+  // Sends application data to an address in a packet, which may get lost.
   void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
 
   // The keys may be changed at any time.
   Keyring& keyring() noexcept { return context_.config.wire.keyring; }
-
-  // Changes WireOptions::verify_incoming and verify_outgoing.
-  void set_verification(bool incoming, bool outgoing) noexcept;
 
   Outputs take_outputs() { return std::exchange(context_.outputs, {}); }
 

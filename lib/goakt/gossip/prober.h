@@ -28,8 +28,6 @@ class Prober {
   // The operating system has rejected a packet.
   void on_send_failed(PacketId packet);
 
-  bool is_probing() const noexcept { return probe_.has_value(); }
-
   // Returns the probed member as it was when the probe started, or null if no probe is running.
   const MemberInfo* target() const noexcept { return probe_ ? &probe_->target : nullptr; }
 

@@ -70,13 +70,6 @@ inline void destroy_value(Envelope& envelope) noexcept {
   if (!type.is_inline) pool::free_block(value, type.size);
 }
 
-inline void init_envelope(Envelope& e) {
-  e.next = nullptr;
-  e.type = nullptr;
-  e.origin = 0;
-  e.context = nullptr;
-}
-
 template <class M, class... Args>
 void construct_value(Envelope& envelope, Args&&... args) {
   const MessageType& type = message_type<M>();
@@ -103,7 +96,10 @@ void construct_value(Envelope& envelope, Args&&... args) {
 
 inline Envelope* new_envelope() {
   auto* envelope = static_cast<Envelope*>(pool::allocate_envelope_memory());
-  init_envelope(*envelope);
+  envelope->next = nullptr;
+  envelope->type = nullptr;
+  envelope->origin = 0;
+  envelope->context = nullptr;
   return envelope;
 }
 

@@ -77,10 +77,6 @@ void Connection::reset() {
   core_->reset();
 }
 
-bool Connection::is_open() const noexcept {
-  return core_ && core_->is_open();
-}
-
 bool Connection::post(Function<void()> task) const {
   return core_->loop->post(std::move(task));
 }
@@ -99,10 +95,6 @@ std::string Connection::peer_subject() const {
 
 std::uint64_t Connection::bytes_read() const noexcept {
   return core_->bytes_read;
-}
-
-std::uint64_t Connection::bytes_written() const noexcept {
-  return core_->bytes_written;
 }
 
 }  // namespace goakt::net

@@ -120,7 +120,6 @@ class GOAKT_API Connection {
   void abort();
   // The same, but also discards bytes that the kernel has accepted and not delivered yet.
   void reset();
-  bool is_open() const noexcept;
 
   // Runs the task on the loop's thread. Returns false if the loop has stopped. Thread-safe.
   bool post(Function<void()> task) const;
@@ -131,7 +130,6 @@ class GOAKT_API Connection {
   std::string peer_subject() const;
   // The number of bytes after compression and before encryption.
   std::uint64_t bytes_read() const noexcept;
-  std::uint64_t bytes_written() const noexcept;
 
  private:
   std::shared_ptr<internal::ConnectionCore> core_;

@@ -66,8 +66,6 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
 
   const std::shared_ptr<LoopCore> loop;
   const Endpoint local;
-  std::uint64_t received = 0;
-  std::uint64_t sent = 0;
 
  private:
   int descriptor() { return socket_.is_open() ? socket_.number() : descriptor_.get(); }
@@ -78,7 +76,6 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
     for (;;) {
       if (::sendto(descriptor(), bytes.data(), bytes.size(), MSG_NOSIGNAL,
                    reinterpret_cast<const sockaddr*>(&address), size) >= 0) {
-        ++sent;
         return 0;
       }
       if (errno != EINTR) return errno == EWOULDBLOCK ? EAGAIN : errno;
@@ -101,7 +98,6 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
         if (errno == EAGAIN || errno == EWOULDBLOCK) break;
         continue;  // an interruption, or an ICMP error caused by an earlier datagram
       }
-      ++received;
       loop->extend_polling();
       receive_(from_socket_address(from),
                {loop->read_buffer.data(), static_cast<std::size_t>(got)});
@@ -177,14 +173,6 @@ Status DatagramSocket::send(const Endpoint& to, std::string_view bytes) {
 
 const Endpoint& DatagramSocket::local() const noexcept {
   return core_->local;
-}
-
-std::uint64_t DatagramSocket::received() const noexcept {
-  return core_->received;
-}
-
-std::uint64_t DatagramSocket::sent() const noexcept {
-  return core_->sent;
 }
 
 }  // namespace goakt::net

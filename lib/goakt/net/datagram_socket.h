@@ -48,8 +48,6 @@ class GOAKT_API DatagramSocket {
   [[nodiscard]] Status send(const Endpoint& to, std::string_view bytes);
 
   const Endpoint& local() const noexcept;
-  std::uint64_t received() const noexcept;
-  std::uint64_t sent() const noexcept;
 
  private:
   explicit DatagramSocket(std::shared_ptr<internal::DatagramCore> core);

@@ -217,10 +217,6 @@ std::shared_ptr<remoting::Client> Remoting::shared_client() {
   return parts_->client;
 }
 
-std::size_t Remoting::connections() const {
-  return parts_->server->connections();
-}
-
 bool Remoting::is_secured() const {
   return parts_->tls.server != nullptr;
 }

@@ -69,8 +69,6 @@ class GOAKT_API Remoting {
   // The client for actors on other nodes. Requires: serve() was called.
   remoting::Client& client();
   std::shared_ptr<remoting::Client> shared_client();
-  // The number of open connections from other nodes.
-  std::size_t connections() const;
   // Returns true if connections between nodes use TLS.
   bool is_secured() const;
   const PeerTls& tls() const;

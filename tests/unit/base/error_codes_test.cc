@@ -69,18 +69,9 @@ TEST_CASE("wrapped errors keep both codes, and both texts on separate lines") {
     CHECK(error.message() == std::string(text) + "\nactor is not alive");
   };
   const auto dead = [] { return Error(ErrorCode::dead); };
-  check(errors::unhandled(dead()), ErrorCode::unhandled, "unhandled message");
   check(errors::init_failure(dead()), ErrorCode::init_failure, "preStart failed");
   check(errors::invalid_message(dead()), ErrorCode::invalid_message, "invalid message");
-  check(errors::invalid_remote_message(dead()), ErrorCode::invalid_remote_message,
-        "invalid remote message");
   check(errors::remote_send_failure(dead()), ErrorCode::remote_send_failure, "remote send failed");
-  check(errors::grain_activation_failure(dead()), ErrorCode::grain_activation_failure,
-        "grain activation failed");
-  check(errors::grain_deactivation_failure(dead()), ErrorCode::grain_deactivation_failure,
-        "grain deactivation failed");
-  check(errors::invalid_grain_identity(dead()), ErrorCode::invalid_grain_identity,
-        "invalid graind identity");
 }
 
 TEST_CASE("the four failure types have GoAkt's type names") {

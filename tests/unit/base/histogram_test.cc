@@ -5,7 +5,6 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <thread>
 #include <vector>
 
 namespace goakt::histogram_test {
@@ -38,7 +37,6 @@ TEST_CASE("all values of an empty histogram are zero") {
   CHECK(histogram.max() == 0);
   CHECK(histogram.mean() == 0);
   CHECK(histogram.percentile(50) == 0);
-  CHECK(histogram.count_up_to(100) == 0);
 }
 
 TEST_CASE("percentiles are at most a thirty-second above the exact ones") {
@@ -92,38 +90,6 @@ TEST_CASE("merged histograms equal one with all values") {
   CHECK(a.max() == all.max());
   for (double percent = 0; percent <= 100; percent += 0.5)
     REQUIRE(a.percentile(percent) == all.percentile(percent));
-}
-
-TEST_CASE("cumulative counts are exact at the ends of buckets") {
-  Histogram histogram;
-  for (std::uint64_t value = 0; value < 2048; ++value) histogram.record(value);
-  for (const std::uint64_t bound : {0U, 1U, 31U, 63U, 127U, 1023U, 2047U})
-    CHECK(histogram.count_up_to(bound) == bound + 1);
-  CHECK(histogram.count_up_to(1'000'000) == 2048);
-  CHECK(histogram.count_up_to(1024) == 1024);  // Without the bucket 1024 to 1055.
-}
-
-TEST_CASE("a recorder can be read while it is written") {
-  HistogramRecorder recorder;
-  std::atomic<bool> done{false};
-  std::thread writer([&] {
-    for (std::uint64_t i = 0; i < 100'000; ++i) recorder.record(i);
-    done = true;
-  });
-  std::uint64_t last = 0;
-  while (!done) {
-    Histogram copy;
-    recorder.merge_into(copy);
-    CHECK(copy.count() >= last);
-    last = copy.count();
-  }
-  writer.join();
-  Histogram copy;
-  recorder.merge_into(copy);
-  CHECK(copy.count() == 100'000);
-  CHECK(copy.sum() == 100'000ULL * 99'999 / 2);
-  CHECK(copy.min() == 0);
-  CHECK(copy.max() == 99'999);
 }
 
 }  // namespace

@@ -38,14 +38,6 @@ std::string path_of(const Cell& cell) {
   return path.append(cell.name());
 }
 
-std::vector<Pid> children_of(Cell& parent) {
-  std::vector<Pid> children;
-  SpinLockGuard lock(parent.system->children_lock(parent));
-  for (Cell* child = parent.first_child; child != nullptr; child = child->next_sibling)
-    children.push_back(pid_of(*child));
-  return children;
-}
-
 Duration init_timeout_of(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   return x != nullptr && x->init_timeout ? *x->init_timeout

@@ -165,6 +165,5 @@ inline Pid pid_of(Cell& cell) {
 // Destroys the actor's object and its factory.
 void delete_object(Cell& cell);
 std::string path_of(const Cell& cell);
-std::vector<Pid> children_of(Cell& parent);
 
 }  // namespace goakt::internal

@@ -127,13 +127,4 @@ NameTable::Found NameTable::find_child(const Cell& parent, std::string_view name
   return {};
 }
 
-std::size_t NameTable::size() const {
-  std::size_t size = 0;
-  for (std::uint64_t i = 0; i < kShards; ++i) {
-    SpinLockGuard lock(shards_[i].lock);
-    size += shards_[i].count;
-  }
-  return size;
-}
-
 }  // namespace goakt::internal

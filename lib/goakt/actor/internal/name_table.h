@@ -73,8 +73,6 @@ class NameTable {
     return 0;
   }
 
-  std::size_t size() const;
-
  private:
   static constexpr std::uint64_t kShards = 64;
 

@@ -83,10 +83,6 @@ CallResult Client::post(std::string_view target, std::string body, std::string_v
   return call({"POST", std::string(target), std::move(body), std::string(content_type), {}});
 }
 
-CallResult Client::erase(std::string_view target) {
-  return call({"DELETE", std::string(target), {}, {}, {}});
-}
-
 void Client::trace(int level, std::string_view line) const {
   if (options_.trace && options_.trace_level >= level) options_.trace(line);
 }

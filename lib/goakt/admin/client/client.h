@@ -71,7 +71,6 @@ class Client {
   [[nodiscard]] CallResult get(std::string_view target);
   [[nodiscard]] CallResult post(std::string_view target, std::string body,
                                 std::string_view content_type = "application/json");
-  [[nodiscard]] CallResult erase(std::string_view target);
   // Receives a stream until its end and passes each part to `receive`. It is not repeated after an
   // error, because only the caller knows where to continue. `idle` is the maximum time without
   // data; servers send a heartbeat every 15 seconds.

@@ -263,7 +263,6 @@ void ConnectionCore::write_turn() {
       break;
     }
     out.remove(result.bytes);
-    bytes_written += result.bytes;
     budget -= std::min(budget, result.bytes);
     write_deadline_.reset();
   }

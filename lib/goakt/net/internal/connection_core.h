@@ -64,7 +64,6 @@ class ConnectionCore final : public LoopResource,
   const Endpoint local;
   const Endpoint remote;
   std::uint64_t bytes_read = 0;
-  std::uint64_t bytes_written = 0;
   std::string peer_subject;
 
  private:
