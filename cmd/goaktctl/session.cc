@@ -291,7 +291,7 @@ std::optional<Json> Session::send(Call call, int& exit) {
 std::optional<Json> Session::plan_of(const Answer& answer, int& exit) {
   auto plan = Json::parse(answer.body);
   if (answer.content_type.starts_with(goakt::admin::kPlanAnswer) && plan && plan->is_object())
-    return plan;
+    return *std::move(plan);
   exit = fail(Exit::unsupported, "unsupported",
               "the node does not support --dry-run and has executed the request",
               "compare the versions with: goaktctl version");

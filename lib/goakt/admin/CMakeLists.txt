@@ -17,6 +17,5 @@ list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
 goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net actor node observe
                 SOURCES ${sources} ${embedded}
-                EXTERNAL Boost::headers fmt::fmt OpenSSL::SSL
-                         Threads::Threads)
+                EXTERNAL Boost::headers fmt::fmt OpenSSL::SSL Threads::Threads)
 target_compile_definitions(goakt_admin PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")

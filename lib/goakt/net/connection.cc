@@ -77,6 +77,10 @@ void Connection::reset() {
   core_->reset();
 }
 
+bool Connection::is_open() const noexcept {
+  return core_ && core_->is_open();
+}
+
 bool Connection::post(Function<void()> task) const {
   return core_->loop->post(std::move(task));
 }

@@ -120,6 +120,7 @@ class GOAKT_API Connection {
   void abort();
   // The same, but also discards bytes that the kernel has accepted and not delivered yet.
   void reset();
+  bool is_open() const noexcept;
 
   // Runs the task on the loop's thread. Returns false if the loop has stopped. Thread-safe.
   bool post(Function<void()> task) const;

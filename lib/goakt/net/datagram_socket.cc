@@ -75,9 +75,8 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
     const socklen_t size = to_socket_address(to, address);
     for (;;) {
       if (::sendto(descriptor(), bytes.data(), bytes.size(), MSG_NOSIGNAL,
-                   reinterpret_cast<const sockaddr*>(&address), size) >= 0) {
+                   reinterpret_cast<const sockaddr*>(&address), size) >= 0)
         return 0;
-      }
       if (errno != EINTR) return errno == EWOULDBLOCK ? EAGAIN : errno;
     }
   }

@@ -78,7 +78,8 @@ TEST_CASE("members keep their order and their type") {
   json.set("z", "text").set("a", true).set("n", std::uint64_t{18446744073709551615U});
   json.set("i", -7).set("d", 0.5).set("none", Json()).set_raw("raw", "{\"k\":[1]}");
   Json list = Json::array();
-  list.push_back("x").add(Json());
+  list.push_back("x");
+  list.push_back(Json::object());
   json.set("list", std::move(list));
   CHECK(json.dump() ==
         R"({"z":"text","a":true,"n":18446744073709551615,"i":-7,"d":0.5,"none":null,)"

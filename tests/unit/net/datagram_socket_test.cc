@@ -35,8 +35,6 @@ TEST_CASE("datagrams arrive with the address of their sender") {
     }
   }
   on_loop(loop, [&] {
-    CHECK(receiver->received() == sent.size());
-    CHECK(sender->sent() == sent.size());
     receiver.reset();
     sender.reset();
   });

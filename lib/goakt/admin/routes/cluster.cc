@@ -55,7 +55,7 @@ class ClusterCheck {
 
   Json result() && {
     Json json;
-    json.set("healthy", findings_.items().size() == 0).set("findings", std::move(findings_));
+    json.set("healthy", findings_.items().empty()).set("findings", std::move(findings_));
     return json;
   }
 
@@ -219,10 +219,10 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
                   (document ? document->text("detail") : member.id + ": invalid response");
   }
   // The actor may have left this node while the members were asked.
-  if (items.items().size() == 0 && !*owner) owner = node.find_other_node(top);
+  if (items.items().empty() && !*owner) owner = node.find_other_node(top);
   if (!owner) return problem(owner.error());
-  if (items.items().size() == 0 && *owner) items.push_back(registered_place(name, **owner, node));
-  if (items.items().size() != 0) return json_response(list_json(std::move(items)));
+  if (items.items().empty() && *owner) items.push_back(registered_place(name, **owner, node));
+  if (!items.items().empty()) return json_response(list_json(std::move(items)));
   if (!failures.empty()) return problem(Problem::node_unreachable, std::move(failures));
   return problem(ProblemDetails(Problem::actor_not_found,
                                 "no actor named \"" + std::string(name) + "\" on any node")

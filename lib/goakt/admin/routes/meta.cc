@@ -28,7 +28,7 @@ HandlerResult version(const Request&, node::Node& node) {
   utsname machine{};
   if (::uname(&machine) == 0)
     json.set("os", std::string(machine.sysname) + " " + machine.release)
-        .set("machine", machine.machine);
+        .set("machine", std::string(machine.machine));
   json.set("system", node.system().name()).set("node", node.id());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
   json.set("actors", node.system().num_actors());
