@@ -1,7 +1,9 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/message/pool.h"
 
@@ -29,6 +31,10 @@ class GOAKT_API Context {
   std::string_view actor_name() const { return self_.name(); }
 
   ActorSystem& system() const { return *self_.system(); }
+
+  // As ReceiveContext::log and ReceiveContext::clock.
+  Logger log() const;
+  const Clock& clock() const;
 
   // For pre_start: as ReceiveContext::subscribe.
   void subscribe(std::string_view topic) const;

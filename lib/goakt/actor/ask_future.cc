@@ -7,7 +7,6 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/services.h"
 #include "goakt/base/checked_time.h"
 
 #include <utility>
@@ -15,6 +14,15 @@
 namespace goakt {
 
 using internal::ReplySlot;
+
+namespace {
+
+// An empty handle has no system. Its ask fails when the message is delivered.
+TimePoint time_of_system(const Pid& pid) {
+  return pid ? pid.system()->internals().clock.now() : SystemClock::instance().now();
+}
+
+}  // namespace
 
 Result<AskFuture> AskFuture::ask(const Pid& to, Message message, std::chrono::nanoseconds timeout) {
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
@@ -34,7 +42,7 @@ AskFuture::AskFuture(ReplySlot& slot, const Pid& to, std::string type,
       to_(to),
       type_(std::move(type)),
       timeout_(timeout),
-      deadline_(time_after(clock_of(to).now(), timeout)) {}
+      deadline_(time_after(time_of_system(to), timeout)) {}
 
 AskFuture::AskFuture(AskFuture&& other) noexcept
     : slot_(std::exchange(other.slot_, nullptr)),

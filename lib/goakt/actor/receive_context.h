@@ -12,6 +12,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/cron.h"
 #include "goakt/base/export.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/message/context.h"
 #include "goakt/message/envelope.h"
@@ -452,6 +453,13 @@ class GOAKT_API ReceiveContext {
   std::size_t stash_size() const;
 
   // -- Environment
+
+  // Returns the logger of the system, with the name "actor" and the field `actor`. In goaktd, that
+  // is the log of the node. Each call allocates: to log often, keep the logger in a member.
+  Logger log() const { return Context(self_).log(); }
+
+  // Returns the clock of the system, which is a FakeClock in tests.
+  const Clock& clock() const { return Context(self_).clock(); }
 
   // Return null if there is none with that id.
   std::shared_ptr<Extension> extension(std::string_view id) const {

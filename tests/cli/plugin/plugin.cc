@@ -1,7 +1,6 @@
 #include "cli_ping.pb.h"
 
 #include <goakt/actor/messages.h>
-#include <goakt/actor/services.h>
 #include <goakt/actor/system.h>
 #include <goakt/node/plugin.h>
 
@@ -28,6 +27,14 @@ class Ponger final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Ponger::ping);
+
+  // The actor "first" is spawned by start(), below.
+  goakt::Status pre_start(goakt::Context& context) override {
+    const char* const what = std::getenv("PING_START");
+    if (what != nullptr && context.actor_name() == "first")
+      context.log().info("first ponger", {{"start", std::string_view(what)}});
+    return {};
+  }
 };
 
 // Keeps its thread: what a node does that cannot stop an actor.
@@ -136,8 +143,7 @@ goakt::Status start(goakt::ActorSystem& system) {
   const std::string_view what = std::getenv("PING_START");
   if (what == "fail") return goakt::fail("ping.Locked", "the table is locked");
   if (what == "throw") throw std::runtime_error("no ball");
-  GOAKT_TRY(const auto first, system.spawn<Ponger>("first"));
-  goakt::logger_of(first).info("first ponger", {{"start", what}});
+  GOAKT_CHECK(system.spawn<Ponger>("first"));
   while (what == "wait" && system.is_running())
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   return {};

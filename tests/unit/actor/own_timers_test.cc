@@ -1,4 +1,3 @@
-#include "goakt/actor/services.h"
 #include "tests/unit/actor/scripted.h"
 
 namespace own_timers_test {
@@ -38,7 +37,7 @@ class Order final : public Actor {
 
  private:
   void started(const PostStart&, ReceiveContext& ctx) {
-    ctx.schedule_once(Note{"due"}, due_ - clock_of(ctx.self()).now(), "payment");
+    ctx.schedule_once(Note{"due"}, due_ - ctx.clock().now(), "payment");
   }
 
   void note(const Note& m) { journal_->write(m.text); }

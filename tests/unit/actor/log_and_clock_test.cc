@@ -1,5 +1,3 @@
-#include "goakt/actor/services.h"
-
 #include "seeded_system.h"
 
 #include <doctest/doctest.h>
@@ -7,7 +5,7 @@
 #include <memory>
 #include <string>
 
-namespace services_test {
+namespace log_and_clock_test {
 
 using namespace std::chrono_literals;
 using namespace goakt;
@@ -27,6 +25,26 @@ struct Lines final : LogSink {
   std::string text;
 };
 
+// Logs its start, and at its stop how long it has run.
+class Stopwatch final : public Actor {
+ public:
+  static constexpr auto handles = handlers();
+
+  Status pre_start(Context& ctx) override {
+    started_ = ctx.clock().now();
+    ctx.log().info("started");
+    return {};
+  }
+
+  Status post_stop(Context& ctx) override {
+    ctx.log().info("stopped", {{"seconds", std::to_string((ctx.clock().now() - started_) / 1s)}});
+    return {};
+  }
+
+ private:
+  TimePoint started_;
+};
+
 }  // namespace
 
 TEST_CASE("an actor writes to the log of its system and reads its clock") {
@@ -35,8 +53,8 @@ TEST_CASE("an actor writes to the log of its system and reads its clock") {
   TimePoint time;
   auto actor = system->spawn_function("clerk", [&](ReceiveContext& ctx) {
     if (ctx.message<std::string>() == nullptr) return Status();
-    logger_of(ctx.self()).info("order placed", {{"order", *ctx.message<std::string>()}});
-    time = clock_of(ctx.self()).now();
+    ctx.log().info("order placed", {{"order", *ctx.message<std::string>()}});
+    time = ctx.clock().now();
     return Status();
   });
   REQUIRE(actor);
@@ -45,7 +63,18 @@ TEST_CASE("an actor writes to the log of its system and reads its clock") {
   system.run();
   CHECK(lines->text == "actor: order placed actor=" + actor->path() + " order=17\n");
   CHECK(time == system.clock->now());
-  logger_of(Pid()).info("nobody reads this");
 }
 
-}  // namespace services_test
+TEST_CASE("pre_start and post_stop write to the same log and read the same clock") {
+  const auto lines = std::make_shared<Lines>();
+  SeededSystem system({.logger = Logger(lines)});
+  const auto actor = system->spawn<Stopwatch>("watch");
+  REQUIRE(actor);
+  const std::string field = " actor=" + actor->path();
+  system.advance(90s);
+  CHECK(actor->stop());
+  system.run();
+  CHECK(lines->text == "actor: started" + field + "\nactor: stopped" + field + " seconds=90\n");
+}
+
+}  // namespace log_and_clock_test
