@@ -4,7 +4,6 @@
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/reentrancy.h"
 #include "goakt/actor/supervisor.h"
-#include "goakt/base/export.h"
 
 #include <chrono>
 #include <cstdint>
@@ -33,8 +32,6 @@ struct Singleton {
   int max_retries = 5;
 };
 
-struct Arrival;
-
 // Options of one actor. Where an option is not set, that of the system applies; role and reentrancy
 // are inherited from the parent.
 struct SpawnOptions {
@@ -56,10 +53,6 @@ struct SpawnOptions {
   bool keep_on_restart = false;
   // If an actor of that name is running, fail with actor_already_exists instead of returning it.
   bool unique = false;
-  // Set by ActorSystem::spawn_singleton.
-  std::optional<Singleton> singleton = {};
-  // Set by the cluster for an actor that moves here from another node (move.h).
-  std::shared_ptr<const Arrival> arrival = {};
 };
 
 // Options of an actor that is spawned by the name of its kind, on this node or another one. Options
@@ -76,9 +69,6 @@ struct KindOptions {
   std::string role = {};
   // The actor is a singleton: long-lived and relocatable, whatever the other options say.
   std::optional<Singleton> singleton = {};
-
-  // Returns the options of an actor whose kind has the options `kind`.
-  GOAKT_API SpawnOptions apply_to(SpawnOptions kind) const;
 };
 
 }  // namespace goakt

@@ -31,11 +31,13 @@
 
 namespace goakt {
 
+struct Arrival;
+
 namespace internal {
 
 class System;
 
-// What a spawn needs of the actor's class.
+// What a spawn needs besides the options that users choose.
 struct ActorRecipe {
   std::unique_ptr<Actor> object;
   const Behaviour* behaviour;
@@ -43,6 +45,9 @@ struct ActorRecipe {
   std::string_view class_name;
   std::string_view kind;  // by default, the one of which the class is registered, else the class
   ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
+  // Set by the cluster: for a singleton, and for an actor that moves here from another node.
+  std::optional<Singleton> singleton{};
+  std::shared_ptr<const Arrival> arrival{};
 };
 
 GOAKT_API Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,

@@ -1,6 +1,7 @@
 #include "goakt/node/node.h"
 
 #include "goakt/actor/inspect.h"
+#include "goakt/actor/prepared_spawn.h"
 #include "goakt/actor/shutdown_hook.h"
 #include "goakt/actor/tuning.h"
 #include "goakt/base/address.h"
@@ -455,9 +456,9 @@ Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
 
 Result<Pid> Node::spawn_here(const SpawnRequest& request) {
   GOAKT_TRY(const Kind* const kind, find_kind(kinds_, request.kind));
-  SpawnOptions options = request.options.apply_to(kind->defaults);
+  auto [recipe, options] =
+      prepare_spawn(kind->make(kind->defaults), kind->defaults, request.options);
   options.unique = true;
-  internal::ActorRecipe recipe = kind->make(options);
   if (request.parent.empty())
     return system_->spawn_recipe(request.name, std::move(recipe), std::move(options));
   GOAKT_TRY(const Pid parent, find(request.parent));

@@ -529,9 +529,24 @@ TEST_CASE("a restart does not use texts that the caller of the spawn owned") {
   CHECK(pid->ask(Question{}, 1s)->value == 122);
 }
 
+namespace {
+
+// Spawns the singleton "a" as a cluster does.
+Pid spawn_singleton(Stage& stage, const Script& script, Directive directive) {
+  auto recipe = internal::recipe_of<Scripted>({}, script);
+  recipe.singleton.emplace();
+  const auto pid =
+      stage.system->spawn_recipe("a", std::move(recipe), {.supervisor = any(directive)});
+  REQUIRE(pid);
+  stage.system.run();
+  return *pid;
+}
+
+}  // namespace
+
 TEST_CASE("a singleton restarts where its supervisor would stop it, and ends on request") {
   Stage stage;
-  const Pid pid = stage.spawn("a", {.supervisor = any(Directive::stop), .singleton = Singleton()});
+  const Pid pid = spawn_singleton(stage, {&stage.journal, {}, {}}, Directive::stop);
   CHECK(pid.is_singleton());
   stage.journal.read();
   for (const Duration delay : {100ms, 200ms, 400ms}) {
@@ -552,9 +567,7 @@ TEST_CASE("a singleton that cannot start again tries it until it can") {
   Stage stage;
   bool is_broken = false;
   const Script script{&stage.journal, [&] { return is_broken ? no() : Status(); }, {}};
-  const Pid pid = spawn_scripted(*stage.system, "a", script,
-                                 {.supervisor = any(Directive::restart), .singleton = Singleton()});
-  stage.system.run();
+  const Pid pid = spawn_singleton(stage, script, Directive::restart);
   is_broken = true;
   CHECK(stage.after(pid, throws("boom")) == "pre:a started:a post:a");
   stage.system.advance(5min);

@@ -1,5 +1,6 @@
 #include "goakt/cluster/actor_placer.h"
 
+#include "goakt/actor/prepared_spawn.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/remoting/client.h"
@@ -48,10 +49,11 @@ struct Member {
         [this](std::string_view name, std::string_view, const KindOptions& wanted) -> Result<Pid> {
           if (is_starting && ++refused != 0) return fail(ErrorCode::cluster_quorum);
           if (!refusal.empty()) return fail(ErrorCode::cluster_quorum, refusal);
-          SpawnOptions chosen = wanted.apply_to({});
+          SpawnOptions defaults;
+          auto made_recipe = make_worker(defaults);
+          auto [recipe, chosen] = prepare_spawn(*std::move(made_recipe), defaults, wanted);
           chosen.unique = true;
-          auto recipe = make_worker(chosen);
-          return system->spawn_recipe(name, *std::move(recipe), std::move(chosen));
+          return system->spawn_recipe(name, std::move(recipe), std::move(chosen));
         });
     system->set_placer(placer);
     REQUIRE(system->start());

@@ -100,7 +100,8 @@ bool needs_extension(const SpawnRequest& request, const Cell& parent) {
   const SpawnOptions& o = request.options;
   const CellExtension* inherited = extension_or_null(parent);
   return o.passivation || o.supervisor || o.mailbox || o.stashing || o.reentrancy ||
-         !o.dependencies.empty() || o.init_timeout || !o.role.empty() || o.singleton || o.arrival ||
+         !o.dependencies.empty() || o.init_timeout || !o.role.empty() || request.recipe.singleton ||
+         request.recipe.arrival ||
          (inherited != nullptr && (inherited->reentrancy || !inherited->role.empty()));
 }
 
@@ -114,8 +115,8 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     flags |= kLongLived;
   if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based)
     flags |= kCountPassivation;
-  if (o.singleton) flags |= kSingleton;
-  if (o.arrival) flags |= kArrived;
+  if (request.recipe.singleton) flags |= kSingleton;
+  if (request.recipe.arrival) flags |= kArrived;
   if (needs_extension(request, *cell.parent)) {
     CellExtension& x = extension_of(cell);
     const CellExtension* inherited = extension_or_null(*cell.parent);
@@ -127,8 +128,8 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     x.dependencies = std::move(o.dependencies);
     x.init_timeout = o.init_timeout;
     x.stashing = o.stashing;
-    x.singleton = o.singleton;
-    x.arrival = std::move(o.arrival);
+    x.singleton = request.recipe.singleton;
+    x.arrival = std::move(request.recipe.arrival);
     if (o.mailbox) {
       x.mailbox = std::move(o.mailbox);
       x.queue = x.mailbox->make_queue();

@@ -1,5 +1,6 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/move.h"
+#include "goakt/actor/prepared_spawn.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
@@ -74,11 +75,6 @@ RequestResult<KindOptions> read_options(const LocalNode& node, const Q& query,
   return options;
 }
 
-struct PreparedSpawn {
-  internal::ActorRecipe recipe;
-  SpawnOptions options;
-};
-
 template <class Q>
 RequestResult<PreparedSpawn> prepare(const LocalNode& node, const Q& query) {
   if (!node.options.make_actor) return spawn_failure(Error(ErrorCode::type_not_registered));
@@ -88,10 +84,10 @@ RequestResult<PreparedSpawn> prepare(const LocalNode& node, const Q& query) {
   GOAKT_REQUEST_TRY(const KindOptions requested, read_options(node, query, kind));
   if (requested.singleton && !node.options.kinds)
     return spawn_failure(Error(ErrorCode::cluster_disabled));
-  SpawnOptions options = requested.apply_to(std::move(kind));
+  PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
   // The other node then checks whether the actor that has the name is the singleton.
-  options.unique = query.extension().unique() || options.singleton;
-  return PreparedSpawn{*std::move(recipe), std::move(options)};
+  prepared.options.unique = query.extension().unique() || requested.singleton;
+  return prepared;
 }
 
 template <class Response>
@@ -148,9 +144,9 @@ RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node,
   auto recipe = node.options.make_actor(record.type(), kind);
   if (!recipe) return spawn_failure(recipe.error());
   GOAKT_REQUEST_TRY(const KindOptions requested, read_options(node, record, kind));
-  SpawnOptions options = requested.apply_to(std::move(kind));
-  options.unique = true;
-  return PreparedSpawn{*std::move(recipe), std::move(options)};
+  PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
+  prepared.options.unique = true;
+  return prepared;
 }
 
 // The names of a goaktd are free when its session has ended. GoAkt nodes have no sessions.
@@ -183,7 +179,7 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
     std::string name(address->name());
     auto actor = prepare_relocated(node, record);
     if (!actor) return refuse(std::move(name), false, actor.error().message);
-    actor->options.arrival = std::move(arrival);
+    actor->recipe.arrival = std::move(arrival);
     names.push_back(std::move(name));
     prepared.push_back(*std::move(actor));
   };

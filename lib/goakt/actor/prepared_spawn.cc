@@ -1,0 +1,35 @@
+#include "goakt/actor/prepared_spawn.h"
+
+#include "goakt/actor/extension.h"
+
+#include <utility>
+
+namespace goakt {
+
+PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
+                            const KindOptions& requested) {
+  SpawnOptions options = std::move(defaults);
+  if (requested.passivation) {
+    options.passivation = requested.passivation;
+    options.long_lived = false;
+  }
+  if (requested.supervisor) options.supervisor = requested.supervisor;
+  options.stashing = options.stashing || requested.stashing;
+  if (requested.reentrancy) options.reentrancy = requested.reentrancy;
+  for (const auto& added : requested.dependencies) {
+    std::erase_if(options.dependencies,
+                  [&](const auto& known) { return known->id() == added->id(); });
+    options.dependencies.push_back(added);
+  }
+  if (requested.init_timeout) options.init_timeout = requested.init_timeout;
+  options.relocatable = options.relocatable && requested.relocatable;
+  if (!requested.role.empty()) options.role = requested.role;
+  if (requested.singleton) {
+    recipe.singleton = requested.singleton;
+    options.passivation = Passivation::long_lived();
+    options.relocatable = true;
+  }
+  return {std::move(recipe), std::move(options)};
+}
+
+}  // namespace goakt
