@@ -1,6 +1,7 @@
 #include "tests/golden/remoting_nodes.h"
 
 #include "goakt/actor/extension.h"
+#include "goakt/actor/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/remote_topics.h"
 #include "goakt/net/connect.h"
@@ -190,8 +191,9 @@ Node::Node(int port, net::Loops& loops) : port_(port) {
   SystemOptions options;
   options.passivation_timeout = std::chrono::minutes(2);  // as GoAkt
   options.port = port;
-  options.topic_relay = std::make_shared<cluster::RemoteTopics>();
-  auto system = ActorSystem::create(port == 21507 ? "peer" : "golden", std::move(options));
+  auto system =
+      RemoteAccess::create_system(port == 21507 ? "peer" : "golden", std::move(options),
+                                  {.topic_relay = std::make_shared<cluster::RemoteTopics>()});
   REQUIRE(system);
   system_ = *std::move(system);
   REQUIRE(system_->start());

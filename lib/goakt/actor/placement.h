@@ -1,13 +1,10 @@
 #pragma once
 
-#include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
-#include "goakt/base/result.h"
 
 #include <cstdint>
 #include <map>
 #include <string>
-#include <string_view>
 
 namespace goakt {
 
@@ -42,19 +39,6 @@ struct SpawnOnOptions {
   // possible. In another one, a random member runs it. Errors: datacenter_record_not_found,
   // no_eligible_node (all that match are drained), datacenter_not_ready, datacenter_stale_records.
   DatacenterSelector datacenter = {};
-};
-
-// Spawns actors on the members of a cluster. Implemented by cluster/. Thread-safe.
-class Placer {
- public:
-  Placer() = default;
-  Placer(const Placer&) = delete;
-  Placer& operator=(const Placer&) = delete;
-  virtual ~Placer() = default;
-
-  // See ActorSystem::spawn_on. Blocks.
-  [[nodiscard]] virtual Result<Pid> spawn(std::string_view name, std::string_view kind,
-                                          const SpawnOnOptions& options) = 0;
 };
 
 }  // namespace goakt

@@ -159,7 +159,7 @@ Task<Status> ReceiveContext::send_when_room(Pid to, Message message) {
 }
 
 Result<Pid> ReceiveContext::resolve(std::string_view name) const {
-  Directory* const directory = cell_of(*this).system->options.directory.get();
+  Directory* const directory = cell_of(*this).system->ports.directory.get();
   if (directory == nullptr) return system().actor_of(name);
   auto local = find_actor(system(), name, NameMatch::exact, ActorScope::user);
   // Around a move, the handle of the name keeps messages from overtaking those to the other node.

@@ -34,8 +34,16 @@ const RemoteActor* remote_actor(const Pid& pid) {
 
 RemoteAccess::RemoteAccess(ActorSystem& system) : facade_(system), system_(system.internals()) {}
 
+void RemoteAccess::set_placer(std::shared_ptr<Placer> placer) const {
+  system_.placer = std::move(placer);
+}
+
 const SystemOptions& RemoteAccess::options() const {
   return system_.options;
+}
+
+const ClusterPorts& RemoteAccess::ports() const {
+  return system_.ports;
 }
 
 Clock& RemoteAccess::clock() const {
@@ -258,7 +266,7 @@ void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
 }
 
 void RemoteAccess::node_left(const std::string& node) const {
-  if (const auto& directory = system_.options.directory) directory->forget_node(node);
+  if (const auto& directory = system_.ports.directory) directory->forget_node(node);
   system_.remote_watches.end(node, system_.clock.wall());
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/cluster_ports.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
@@ -23,6 +24,7 @@
 namespace goakt {
 
 class ActorSystem;
+class Placer;
 struct SystemOptions;
 
 namespace internal {
@@ -90,11 +92,20 @@ class RemoteAskHandler {
 // after the end of the system.
 class GOAKT_API RemoteAccess {
  public:
+  // As ActorSystem::create, for a member of a cluster.
+  [[nodiscard]] static Result<std::unique_ptr<ActorSystem>> create_system(std::string_view name,
+                                                                          SystemOptions options,
+                                                                          ClusterPorts ports);
+
   explicit RemoteAccess(ActorSystem& system);
+
+  // Sets what ActorSystem::spawn_on uses. Call it before the system starts.
+  void set_placer(std::shared_ptr<Placer> placer) const;
 
   ActorSystem& system() const noexcept { return facade_; }
 
   const SystemOptions& options() const;
+  const ClusterPorts& ports() const;
   Clock& clock() const;
   // goakt://SYSTEM@HOST:PORT/
   std::string prefix() const;

@@ -9,6 +9,8 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/make_dependency.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/placer.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/topic_relay.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/memory.h"
@@ -79,11 +81,17 @@ Status check_options(const SystemOptions& o) {
 
 Result<std::unique_ptr<ActorSystem>> ActorSystem::create(std::string_view name,
                                                          SystemOptions options) {
+  return RemoteAccess::create_system(name, std::move(options), {});
+}
+
+Result<std::unique_ptr<ActorSystem>> RemoteAccess::create_system(std::string_view name,
+                                                                 SystemOptions options,
+                                                                 ClusterPorts ports) {
   GOAKT_CHECK(names::check_system(name));
   GOAKT_CHECK(names::check_host_port(options.host, options.port));
   GOAKT_CHECK(check_options(options));
-  return std::unique_ptr<ActorSystem>(
-      new ActorSystem(std::make_unique<System>(std::string(name), std::move(options))));
+  return std::unique_ptr<ActorSystem>(new ActorSystem(
+      std::make_unique<System>(std::string(name), std::move(options), std::move(ports))));
 }
 
 Status ActorSystem::start() {
@@ -133,16 +141,12 @@ Result<Pid> ActorSystem::spawn_singleton(std::string_view name, std::string_view
   return spawn_on(name, kind, {.actor = std::move(options)});
 }
 
-void ActorSystem::set_placer(std::shared_ptr<Placer> placer) {
-  system_->placer = std::move(placer);
-}
-
 void ActorSystem::name_kind(const std::type_info& actor_class, std::string_view kind) {
   system_->name_kind(actor_class, kind);
 }
 
 Result<Pid> ActorSystem::actor_of(std::string_view name) const {
-  Directory* const directory = system_->options.directory.get();
+  Directory* const directory = system_->ports.directory.get();
   if (directory == nullptr)
     return find_actor(*this, name, NameMatch::unambiguous, ActorScope::user);
   auto local = find_actor(*this, name, NameMatch::exact, ActorScope::user);
@@ -254,7 +258,7 @@ Result<TopicStats> ActorSystem::topic_stats(std::string_view topic,
                                             std::chrono::nanoseconds timeout) const {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   TopicStats stats;
-  if (TopicRelay* const relay = system_->options.topic_relay.get()) {
+  if (TopicRelay* const relay = system_->ports.topic_relay.get()) {
     GOAKT_TRY(stats.nodes, relay->count_nodes(topic, timeout));
   }
   stats.subscribers = system_->topics.subscribers(topic);

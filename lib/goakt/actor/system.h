@@ -140,9 +140,6 @@ class GOAKT_API ActorSystem {
   Result<Pid> spawn_singleton(std::string_view name, std::string_view kind,
                               KindOptions options = {}) const;
 
-  // Sets what spawn_on() uses. Call it before start().
-  void set_placer(std::shared_ptr<Placer> placer);
-
   // Names the kind of a class of actors, for tools and metrics. By default, that is the name of the
   // C++ class. Call it before start().
   void name_kind(const std::type_info& actor_class, std::string_view kind);
@@ -153,8 +150,9 @@ class GOAKT_API ActorSystem {
   //
   // In a cluster that has common names, finds top-level actors on all nodes, and children on this
   // one by PARENT/NAME. The call may then block while the name is being resolved: in handlers, use
-  // ctx.tell and ctx.ask with the name instead. For other datacenters and further errors, see
-  // Directory::discover.
+  // ctx.tell and ctx.ask with the name instead. If no actor of this cluster has the name, the
+  // other datacenters are searched; NAME@DATACENTER searches only that one. Further errors: those
+  // of the store of names.
   Result<Pid> actor_of(std::string_view name) const;
   // Returns true if an actor of that name exists, system actors included.
   bool actor_exists(std::string_view name) const;
@@ -310,6 +308,8 @@ class GOAKT_API ActorSystem {
   internal::System& internals() const { return *system_; }
 
  private:
+  friend class RemoteAccess;
+
   explicit ActorSystem(std::unique_ptr<internal::System> system);
 
   Status publish_message(std::string_view topic, Message message, const PublishOptions& options);

@@ -16,12 +16,10 @@
 namespace goakt {
 
 class Clock;
-class Directory;
 class Error;
 class Extension;
 class Pid;
 class ShutdownHook;
-class TopicRelay;
 
 // What happens to the children of an idle actor.
 enum class PassivationChildren : std::uint8_t {
@@ -70,10 +68,6 @@ struct SystemOptions {
   std::function<void(const Pid& actor, const Error& error)> on_failure = {};
   std::vector<std::shared_ptr<Extension>> extensions = {};
   std::vector<std::shared_ptr<ShutdownHook>> shutdown_hooks = {};
-  // The names of the actors of all nodes of a cluster. Null: names belong to this system only.
-  std::shared_ptr<Directory> directory = {};
-  // Connects topics with those of other nodes. Null: topics belong to this system only.
-  std::shared_ptr<TopicRelay> topic_relay = {};
   // How long published messages with an id are remembered, to drop duplicates. Of more than 262,144
   // messages, the oldest are forgotten earlier.
   std::chrono::nanoseconds message_retention = std::chrono::minutes(2);

@@ -29,7 +29,7 @@ Maintenance::Maintenance(Node& node, cluster::PlacementService& placement,
       .app_version = node.settings().text("cluster.app-version")};
   placement_.states()->change_own([&](cluster::MemberStatus& status) { status = initial; });
   placement_.open({*node.cluster(), node.remoting()->client(), *store, *rules_,
-                   *RemoteAccess(node.system()).options().directory, *node.mover()});
+                   *RemoteAccess(node.system()).ports().directory, *node.mover()});
   // The first spawns already need both. After a failure, the thread tries again.
   static_cast<void>(rules_->read());
   placement_.announce();

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/inspect.h"
 #include "goakt/actor/prepared_spawn.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/shutdown_hook.h"
 #include "goakt/actor/tuning.h"
 #include "goakt/base/address.h"
@@ -149,12 +150,12 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     system_options.port = remoting->port();
     system_options.extensions.push_back(remoting->extension());
   }
-  if (has_cluster_names(settings))
-    system_options.directory = std::make_shared<cluster::ActorDirectory>();
+  ClusterPorts ports;
+  if (has_cluster_names(settings)) ports.directory = std::make_shared<cluster::ActorDirectory>();
   if (settings.flag("cluster.enabled"))
-    system_options.topic_relay = std::make_shared<cluster::RemoteTopics>();
-  GOAKT_TRY(auto system,
-            ActorSystem::create(settings.text("system.name"), std::move(system_options)));
+    ports.topic_relay = std::make_shared<cluster::RemoteTopics>();
+  GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
+                                                     std::move(system_options), std::move(ports)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
   return std::unique_ptr<Node>(new Node(settings, std::move(kinds), std::move(system),
                                         std::move(remoting), std::move(audit_log),

@@ -178,8 +178,8 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
                                                                 std::vector<std::string> records) {
       nodes->add(node, std::move(records));
     };
-  if (auto directory = std::static_pointer_cast<cluster::ActorDirectory>(
-          RemoteAccess(system).options().directory))
+  if (auto directory =
+          std::static_pointer_cast<cluster::ActorDirectory>(RemoteAccess(system).ports().directory))
     options.release_go_records = [directory](const auto& node, const auto& actors,
                                              const auto& grains) -> Status {
       const auto store = directory->store();

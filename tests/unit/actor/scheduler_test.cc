@@ -331,9 +331,7 @@ class Sharing final : public Directory {
 TEST_CASE("nodes share the cron schedules that have a reference") {
   const auto directory = std::make_shared<Sharing>();
   Journal journal;
-  SystemOptions options;
-  options.directory = directory;
-  SeededSystem system(std::move(options));
+  SeededSystem system({}, {.directory = directory});
   const auto sink = system->spawn<Sink>("sink", {}, &journal);
   REQUIRE(sink);
   REQUIRE(system->schedule_cron(*sink, Tick{"shared"}, "*/10 * * * * *", {.reference = "r"}));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 
@@ -22,10 +23,10 @@ namespace goakt::testing {
 // that only the test advances.
 class SeededSystem {
  public:
-  explicit SeededSystem(SystemOptions options = {}) {
+  explicit SeededSystem(SystemOptions options = {}, ClusterPorts ports = {}) {
     options.clock = clock = std::make_shared<FakeClock>();
     if (!options.seed) options.seed = 1;
-    auto made = ActorSystem::create("test", std::move(options));
+    auto made = RemoteAccess::create_system("test", std::move(options), std::move(ports));
     REQUIRE(made);
     system = std::move(*made);
     REQUIRE(system->start());

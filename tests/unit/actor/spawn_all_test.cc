@@ -1,6 +1,7 @@
 #include "goakt/actor/spawn_all.h"
 
 #include "goakt/actor/directory.h"
+#include "goakt/actor/remote.h"
 #include "goakt/base/mutex.h"
 
 #include <doctest/doctest.h>
@@ -65,9 +66,8 @@ class Barrier final : public Directory {
 }  // namespace
 
 TEST_CASE("many actors claim their names in the cluster at the same time") {
-  SystemOptions options;
-  options.directory = std::make_shared<Barrier>(3);
-  const auto system = ActorSystem::create("test", std::move(options));
+  const auto system =
+      RemoteAccess::create_system("test", {}, {.directory = std::make_shared<Barrier>(3)});
   REQUIRE(system);
   REQUIRE((*system)->start());
   const auto seats =

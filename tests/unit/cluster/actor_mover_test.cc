@@ -163,8 +163,8 @@ struct Member {
     options.port = port;
     options.workers = 2;
     options.ask_timeout = kLong;
-    options.directory = directory;
-    system = ActorSystem::create("sys", std::move(options)).value_or(nullptr);
+    system = RemoteAccess::create_system("sys", std::move(options), {.directory = directory})
+                 .value_or(nullptr);
     REQUIRE(system->start());
     client = std::make_shared<remoting::Client>(*system, cable);
     remoting::ServiceOptions serving;

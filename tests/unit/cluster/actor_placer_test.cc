@@ -1,6 +1,7 @@
 #include "goakt/cluster/actor_placer.h"
 
 #include "goakt/actor/prepared_spawn.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/remoting/client.h"
@@ -55,7 +56,7 @@ struct Member {
           chosen.unique = true;
           return system->spawn_recipe(name, std::move(recipe), std::move(chosen));
         });
-    system->set_placer(placer);
+    RemoteAccess(*system).set_placer(placer);
     REQUIRE(system->start());
     client = std::make_shared<remoting::Client>(*system, cable);
     remoting::ServiceOptions serving;

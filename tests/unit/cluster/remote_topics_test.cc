@@ -1,5 +1,6 @@
 #include "goakt/cluster/remote_topics.h"
 
+#include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
 #include "goakt/remoting/client.h"
@@ -72,8 +73,8 @@ struct Member {
          std::shared_ptr<TopicRelay> other_relay = {}) {
     SystemOptions options;
     options.port = port;
-    options.topic_relay = other_relay ? std::move(other_relay) : topics;
-    auto made = ActorSystem::create("sys", std::move(options));
+    auto made = RemoteAccess::create_system(
+        "sys", std::move(options), {.topic_relay = other_relay ? std::move(other_relay) : topics});
     REQUIRE(made);
     system = *std::move(made);
     REQUIRE(system->start());

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/directory.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/placement_requests.h"
 #include "goakt/wire/batch.h"
@@ -60,9 +61,10 @@ class Scribe final : public Actor {
 
 // A node with one connection, without a socket.
 struct Fixture {
-  explicit Fixture(ServiceOptions service_options = {}, SystemOptions options = {}) {
+  explicit Fixture(ServiceOptions service_options = {}, SystemOptions options = {},
+                   ClusterPorts ports = {}) {
     options.port = 9000;
-    auto made = ActorSystem::create("sys", std::move(options));
+    auto made = RemoteAccess::create_system("sys", std::move(options), std::move(ports));
     REQUIRE(made);
     system = *std::move(made);
     REQUIRE(system->start());
@@ -296,9 +298,7 @@ TEST_CASE("a member of a cluster knows the actors of all nodes") {
     Pid scribe;
   };
 
-  SystemOptions options;
-  options.directory = std::make_shared<OneName>();
-  Fixture f({}, std::move(options));
+  Fixture f({}, {}, {.directory = std::make_shared<OneName>()});
   using Lookup = internalpb::RemoteLookupRequest;
   const auto address_of = [&](const std::string& name) {
     return f.call<internalpb::RemoteLookupResponse>(named<Lookup>(name)).address();

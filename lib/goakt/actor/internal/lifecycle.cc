@@ -134,7 +134,7 @@ void unregister(Cell& cell, const std::string& path) {
     system.user_actors.fetch_sub(1, std::memory_order_relaxed);
 
   system.topics.forget(cell);
-  if (has_cluster_name(cell) && !cell.has(kMoved)) system.options.directory->release(cell.name());
+  if (has_cluster_name(cell) && !cell.has(kMoved)) system.ports.directory->release(cell.name());
   // From here on the name is free, and the parent may end, too.
   system.names.erase(cell);
   system.actor_stopped(cell);

@@ -176,7 +176,7 @@ void Scheduler::send(const Job& job, Message message) {
   envelope->origin = origin_of_actor(job.sender);
   System& system = *PidAccess::cell(job.target)->system;
   Pid to = job.target;
-  if (job.is_by_name) to = system.options.directory->handle_of(to.name()).value_or(to);
+  if (job.is_by_name) to = system.ports.directory->handle_of(to.name()).value_or(to);
   deliver_or_dead_letter(system, to, envelope);
 }
 

@@ -251,7 +251,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
   }
   if (has_cluster_name(*reserved.cell)) {
     reserved.claim = std::make_shared<Completion>();
-    system.options.directory->claim(pid_of(*reserved.cell), [claim = reserved.claim](Status done) {
+    system.ports.directory->claim(pid_of(*reserved.cell), [claim = reserved.claim](Status done) {
       claim->finish(std::move(done));
     });
   }
@@ -262,7 +262,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
 Status await_claim(System& system, const Reserved& reserved) {
   if (!reserved.claim) return {};
   Status claimed = await_completion(system, *reserved.claim, system.options.ask_timeout);
-  if (!reserved.claim->done()) system.options.directory->release(reserved.cell->name());
+  if (!reserved.claim->done()) system.ports.directory->release(reserved.cell->name());
   return claimed;
 }
 
@@ -284,9 +284,8 @@ void abandon_cell(Cell& cell, const Arrival* arrival) {
   // An earlier forwarder has got the messages instead of this cell.
   const bool forwards = arrival != nullptr && has_cluster_name(cell) && system.running() &&
                         !system.forwarders.find(cell.name());
-  if (auto route = forwards
-                       ? system.options.directory->route_to_source(pid_of(cell), arrival->source)
-                       : nullptr)
+  if (auto route = forwards ? system.ports.directory->route_to_source(pid_of(cell), arrival->source)
+                            : nullptr)
     return system.forwarders.add_unstarted(cell, arrival->source, std::move(route));
   system.names.erase(cell);
   discard_cell(cell);
@@ -303,7 +302,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
     return unexpected(std::move(in_cluster).error());
   }
   const auto discard = [&](Error error) {
-    if (has_cluster_name(*cell)) system.options.directory->release(cell->name());
+    if (has_cluster_name(*cell)) system.ports.directory->release(cell->name());
     abandon_cell(*cell, arrival.get());
     return unexpected(std::move(error));
   };

@@ -47,7 +47,7 @@ struct SystemGuardian final : Actor {
 // Gets the messages that are published on other nodes. Those of this node do not pass it.
 struct TopicActor final : Actor {
   void receive(ReceiveContext& ctx) override {
-    if (TopicRelay* const relay = ctx.system().internals().options.topic_relay.get())
+    if (TopicRelay* const relay = ctx.system().internals().ports.topic_relay.get())
       relay->receive(ctx);
     else
       ctx.unhandled();
@@ -61,9 +61,10 @@ const Behaviour& no_behaviour() {
 
 }  // namespace
 
-System::System(std::string system_name, SystemOptions system_options)
+System::System(std::string system_name, SystemOptions system_options, ClusterPorts cluster_ports)
     : name(std::move(system_name)),
       options(std::move(system_options)),
+      ports(std::move(cluster_ports)),
       mailbox_soft_limit(static_cast<std::int64_t>(options.mailbox_soft_limit)),
       clock_owner(options.clock),
       clock(clock_owner ? *clock_owner : SystemClock::instance()),
@@ -84,7 +85,7 @@ System::System(std::string system_name, SystemOptions system_options)
                  });
                }),
       timers(clock),
-      scheduler(clock, timers, options.directory),
+      scheduler(clock, timers, ports.directory),
       passivator(*this),
       evictor(*this),
       // Callbacks of subscribers may block.

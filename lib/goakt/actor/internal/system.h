@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/cluster_ports.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell.h"
 #include "goakt/actor/internal/cell_store.h"
@@ -16,6 +17,7 @@
 #include "goakt/actor/internal/topics.h"
 #include "goakt/actor/internal/watchdog.h"
 #include "goakt/actor/metric.h"
+#include "goakt/actor/placer.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
@@ -61,7 +63,7 @@ class System {
  public:
   enum class State : std::uint8_t { created, starting, running, stopping, stopped };
 
-  System(std::string name, SystemOptions options);
+  System(std::string name, SystemOptions options, ClusterPorts ports);
   ~System();
 
   Status start();
@@ -71,6 +73,7 @@ class System {
   ActorSystem* facade = nullptr;
   const std::string name;
   const SystemOptions options;
+  const ClusterPorts ports;
   std::atomic<std::int64_t> mailbox_soft_limit;  // initially that of the options
   const std::shared_ptr<Clock> clock_owner;
   Clock& clock;
@@ -168,7 +171,7 @@ class System {
 
 // Returns true if the actor's name is unique in the whole cluster, not only on this node.
 inline bool has_cluster_name(const Cell& cell) {
-  return GOAKT_UNLIKELY(cell.system->options.directory != nullptr) &&
+  return GOAKT_UNLIKELY(cell.system->ports.directory != nullptr) &&
          cell.parent == cell.system->user && !cell.has(kSystemActor | kInternal);
 }
 

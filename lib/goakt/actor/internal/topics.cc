@@ -77,7 +77,7 @@ Status Topics::publish(const Pid& publisher, std::string_view topic, Message mes
   // Each node drops duplicates when it delivers. This one may have received the message from
   // another node, which has failed before it could send it to all others.
   const bool is_repeated = !options.id.empty() && !is_first({identity, topic, options.id});
-  if (TopicRelay* const relay = system_.options.topic_relay.get())
+  if (TopicRelay* const relay = system_.ports.topic_relay.get())
     relay->publish({topic, options.id, identity, message, is_repeated},
                    pid_of(*system_.topic_actor));
   if (!is_repeated) deliver(topic, std::move(message));

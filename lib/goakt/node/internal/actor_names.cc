@@ -210,9 +210,9 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
     const Logger& log, const std::function<bool()>& is_cancelled,
     std::function<bool(const std::string& kind)> is_relocatable) {
   const RemoteAccess runtime(system);
-  std::unique_ptr<ActorNames> names(new ActorNames(
-      system, shared.store,
-      std::static_pointer_cast<cluster::ActorDirectory>(runtime.options().directory)));
+  std::unique_ptr<ActorNames> names(
+      new ActorNames(system, shared.store,
+                     std::static_pointer_cast<cluster::ActorDirectory>(runtime.ports().directory)));
   const auto announcer = std::make_shared<StoreAnnouncer>(shared.map ? nullptr : membership);
   names->registry_ =
       Registry::create(*names->store_, runtime.clock(),

@@ -99,13 +99,13 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, Remoting& r
       RemoteAccess(system).node_left(event.remoting);
     publish_event(system, event);
   };
-  options.on_peers = [client = remoting.shared_client(), log = options.log,
-                      topics = std::static_pointer_cast<cluster::RemoteTopics>(
-                          RemoteAccess(system).options().topic_relay)](
-                         const std::vector<cluster::NodeMeta>& peers) {
-    if (const Status set = topics->set_peers(*client, peers); !set)
-      log.log(LogLevel::warn, "a member gets no published messages", set.error());
-  };
+  options.on_peers =
+      [client = remoting.shared_client(), log = options.log,
+       topics = std::static_pointer_cast<cluster::RemoteTopics>(
+           RemoteAccess(system).ports().topic_relay)](const std::vector<cluster::NodeMeta>& peers) {
+        if (const Status set = topics->set_peers(*client, peers); !set)
+          log.log(LogLevel::warn, "a member gets no published messages", set.error());
+      };
   auto opened = cluster::Membership::open(std::move(options));
   if (!opened && opened.error().is(ErrorCode::address_in_use)) {
     return unexpected(

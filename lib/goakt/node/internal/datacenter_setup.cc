@@ -106,11 +106,12 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(Node& node,
     placer.timeout = settings.duration("datacenter.request-timeout");
     // ActorSystem::actor_of must report "not found" before its own timeout has elapsed.
     const Duration lookup_timeout = std::min(placer.timeout, node.ask_timeout() * 3 / 4);
-    static_cast<cluster::ActorDirectory&>(*RemoteAccess(node.system()).options().directory)
+    static_cast<cluster::ActorDirectory&>(*RemoteAccess(node.system()).ports().directory)
         .set_other_clusters(
             datacenter::make_actor_finder(datacenters, placer.client, lookup_timeout));
   }
-  node.system().set_placer(std::make_shared<datacenter::DatacenterPlacer>(std::move(placer)));
+  RemoteAccess(node.system())
+      .set_placer(std::make_shared<datacenter::DatacenterPlacer>(std::move(placer)));
   return datacenters;
 }
 

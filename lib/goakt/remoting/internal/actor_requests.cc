@@ -146,7 +146,7 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
                                             Error(ErrorCode::datacenter_record_not_found)));
     const auto found = named_actor(node, query, request, kContext);
     if (query.flush()) return flush(node, found, time_left(node, request), std::move(responder));
-    const auto& directory = node.runtime.options().directory;
+    const auto& directory = node.runtime.ports().directory;
     const bool has_cluster_name = directory && names::check_user_actor(query.name());
     // The directory knows whether an actor stops in order to run on another node.
     if (found && *found != node.runtime.find_moved(query.name()) &&

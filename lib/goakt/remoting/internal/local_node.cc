@@ -64,7 +64,7 @@ Pid LocalNode::find(std::string_view address) const {
 
 LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
   if (const Pid pid = find(address)) return {pid};
-  if (!runtime.options().directory || !address.starts_with(prefix_)) return {};
+  if (!runtime.ports().directory || !address.starts_with(prefix_)) return {};
   // In the order in which an actor that arrives passes these states.
   const std::string_view name = address.substr(prefix_.size());
   if (const Pid moved = runtime.find_moved(name)) return {moved};

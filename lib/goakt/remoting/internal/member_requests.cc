@@ -50,7 +50,7 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
   handle<goaktd::v1::ForgetNamesRequest>(
       handlers,
       [&node](const auto& query, const Request&) -> RequestResult<goaktd::v1::ForgetNamesResponse> {
-        if (const auto& directory = node.runtime.options().directory)
+        if (const auto& directory = node.runtime.ports().directory)
           for (const std::string& name : query.names()) directory->forget_name(name);
         return goaktd::v1::ForgetNamesResponse();
       });
