@@ -1,6 +1,7 @@
 #include "goakt/node/remoting.h"
 
 #include "goakt/actor/remote.h"
+#include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/actor_directory.h"
@@ -87,6 +88,32 @@ void write_audit_line(const AuditLog& audit_log, const remoting::ChangeRecord& c
        {"micros", std::chrono::duration_cast<std::chrono::microseconds>(change.took).count()}});
 }
 
+// Creates the handles of RemoteNodes with the node's client.
+class ClientRemoteNodes final : public remoting::RemoteNodes {
+ public:
+  Result<Pid> pid_of(std::string_view address) const override {
+    GOAKT_TRY(const Address parsed, Address::parse(address));
+    std::shared_ptr<remoting::Client> client;
+    {
+      MutexLock lock(mutex_);
+      client = client_;
+    }
+    if (!client) return fail(ErrorCode::remoting_disabled);
+    return client->pid_of(parsed);
+  }
+
+  // Called after remoting has started, and with null before the system is destroyed. The previous
+  // client is destroyed with the argument, after the mutex has been released.
+  void use(std::shared_ptr<remoting::Client> client) {
+    MutexLock lock(mutex_);
+    client_.swap(client);
+  }
+
+ private:
+  mutable Mutex mutex_;
+  std::shared_ptr<remoting::Client> client_ GOAKT_GUARDED_BY(mutex_);
+};
+
 }  // namespace
 
 struct Remoting::Parts {
@@ -100,8 +127,7 @@ struct Remoting::Parts {
   std::optional<remoting::Server> server;
   std::shared_ptr<remoting::Client> client;
   std::shared_ptr<remoting::Service> service;
-  const std::shared_ptr<remoting::RemoteNodes> for_actors =
-      std::make_shared<remoting::RemoteNodes>();
+  const std::shared_ptr<ClientRemoteNodes> for_actors = std::make_shared<ClientRemoteNodes>();
   std::string host;
   Mutex admin_mutex;
   remoting::AdminHandler admin_handler GOAKT_GUARDED_BY(admin_mutex);
