@@ -19,7 +19,7 @@ if(Python3_FOUND)
     NAME unit.docs
     COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/checks/compile_docs.py ${pages}
             -- ${CMAKE_CXX_COMPILER} -std=c++20 -Wall -Wextra -Wpedantic -Wshadow -Wconversion
-            -Werror -I${PROJECT_SOURCE_DIR}/lib)
+            -Werror -I${PROJECT_SOURCE_DIR}/lib -I${PROJECT_BINARY_DIR}/include)
   goakt_script_test(NAME unit.layers COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/checks/layers.py)
   goakt_script_test(NAME unit.config_keys COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/checks/config_keys.py)
   goakt_script_test(NAME unit.checks COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/checks/checks_test.py)

@@ -2,7 +2,8 @@
 
 #include "bank.pb.h"
 #include "database.h"
-#include "goakt/actor/system.h"
+
+#include <goakt/goakt.h>
 
 #include <chrono>
 #include <memory>

@@ -2,8 +2,9 @@
 #include "branch.h"
 #include "crasher.h"
 #include "database.h"
-#include "goakt/testkit/testkit.h"
 #include "office.h"
+
+#include <goakt/testkit/testkit.h>
 
 #include <doctest/doctest.h>
 

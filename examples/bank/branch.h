@@ -1,8 +1,8 @@
 #pragma once
 
 #include "bank.pb.h"
-#include "goakt/actor/extension.h"
-#include "goakt/actor/system.h"
+
+#include <goakt/goakt.h>
 
 #include <chrono>
 #include <memory>

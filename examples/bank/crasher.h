@@ -1,7 +1,8 @@
 #pragma once
 
 #include "bank.pb.h"
-#include "goakt/actor/system.h"
+
+#include <goakt/goakt.h>
 
 #include <stdexcept>
 

@@ -1,10 +1,10 @@
-#include "goakt/node/plugin.h"
-
 #include "account.h"
 #include "branch.h"
 #include "crasher.h"
 #include "database.h"
 #include "office.h"
+
+#include <goakt/goakt.h>
 
 #include <cstdlib>
 #include <memory>

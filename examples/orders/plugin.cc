@@ -1,8 +1,6 @@
 // Orders are placed in any datacenter, and fulfilled in one that has a warehouse.
 
-#include "goakt/node/plugin.h"
-
-#include "goakt/actor/system.h"
+#include <goakt/goakt.h>
 
 #include <google/protobuf/wrappers.pb.h>
 

@@ -5,7 +5,4 @@ goakt_add_subdirectories(
   discovery cluster/core cluster controlplane controlplane/etcd controlplane/nats datacenter/core datacenter
   observe node admin/client admin daemon)
 
-file(GLOB actor_api CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/lib actor/*.h)
-goakt_library(PLUGIN_API ${actor_api} goakt/node/plugin.h
-              EMBEDDING_API goakt/node/node.h goakt/remoting/remote_nodes.h goakt/base/log_output.h
-                            goakt/testkit/testkit.h)
+goakt_library(PLUGIN_API goakt/goakt.h EMBEDDING_API goakt/node/node.h goakt/testkit/testkit.h)

@@ -56,7 +56,7 @@ class Coroutines(unittest.TestCase):
 class Layers(unittest.TestCase):
     TABLE = layers.Table("base:\nnet: base\nactor: base\ndiscovery: base\nremoting: actor net\n"
                          "node: //discovery/* remoting\n//discovery/*: discovery\n"
-                         "//discovery/mdns: discovery net\n"
+                         "//discovery/mdns: discovery net\n.: node\n"
                          "public goakt/actor/pid.h: goakt/actor/internal/cell.h\n")
 
     def problems(self, path, header):
@@ -64,6 +64,7 @@ class Layers(unittest.TestCase):
 
     def test_allows_what_stands_below(self):
         for path, header in (
+                ("lib/goakt/goakt.h", "goakt/actor/pid.h"),
                 ("lib/goakt/actor/pid.h", "goakt/base/error.h"),
                 ("lib/goakt/remoting/server.cc", "goakt/base/error.h"),
                 ("lib/goakt/actor/pid.cc", "goakt/actor/internal/cell.h"),
@@ -77,6 +78,7 @@ class Layers(unittest.TestCase):
 
     def test_refuses_the_rest(self):
         for path, header in (
+                ("lib/goakt/actor/pid.cc", "goakt/goakt.h"),
                 ("lib/goakt/base/error.h", "goakt/actor/pid.h"),
                 ("lib/goakt/actor/pid.cc", "goakt/net/loop.h"),
                 ("lib/goakt/actor/system.h", "goakt/actor/internal/cell.h"),

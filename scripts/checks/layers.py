@@ -65,7 +65,7 @@ def folder_of(path, table):
         path = path[len("lib/"):]
     folder = os.path.dirname(path)
     if folder.startswith("goakt"):
-        folder = folder[len("goakt"):].lstrip("/")
+        folder = folder[len("goakt"):].lstrip("/") or "."
     else:
         folder = "//" + "/".join(folder.split("/")[:2])
     while folder and not folder.startswith("//") and table.row(folder) is None:

@@ -1,8 +1,6 @@
 #include "cli_ping.pb.h"
 
-#include <goakt/actor/messages.h>
-#include <goakt/actor/system.h>
-#include <goakt/node/plugin.h>
+#include <goakt/goakt.h>
 
 #include <chrono>
 #include <clocale>

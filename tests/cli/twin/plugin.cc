@@ -1,6 +1,6 @@
 #include "cli_ping.pb.h"
 
-#include <goakt/node/plugin.h>
+#include <goakt/goakt.h>
 
 GOAKT_PLUGIN("twin", plugin) {
   plugin.messages<cliping::Ping>();

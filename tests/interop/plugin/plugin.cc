@@ -1,7 +1,4 @@
-#include <goakt/actor/messages.h>
-#include <goakt/actor/system.h>
-#include <goakt/node/plugin.h>
-#include <goakt/remoting/remote_nodes.h>
+#include <goakt/goakt.h>
 
 #include <google/protobuf/empty.pb.h>
 #include <google/protobuf/wrappers.pb.h>

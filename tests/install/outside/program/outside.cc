@@ -1,5 +1,5 @@
 // A user's program: includes and links only what was installed.
-#include <goakt/actor/system.h>
+#include <goakt/goakt.h>
 
 #include <chrono>
 #include <iostream>

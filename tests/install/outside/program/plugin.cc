@@ -2,8 +2,7 @@
 #include "goods/article.pb.h"
 #include "shop.pb.h"
 
-#include <goakt/actor/system.h>
-#include <goakt/node/plugin.h>
+#include <goakt/goakt.h>
 
 namespace {
 
