@@ -1,6 +1,6 @@
-# What `cmake --install` puts where: the library, its headers, the packages of CMake and pkg-config.
-# (goakt_program installs the programs, packaging/ what makes a service of goaktd.) The components
-# are Debian's packages.
+# What `cmake --install` puts where: the libraries, their headers, the packages of CMake and
+# pkg-config. (goakt_program installs the programs, packaging/ what makes a service of goaktd.) The
+# components are Debian's packages.
 include_guard(GLOBAL)
 include(CMakePackageConfigHelpers)
 
@@ -11,6 +11,11 @@ install(TARGETS goakt_shared EXPORT goakt-targets
                 COMPONENT libgoakt1 NAMELINK_COMPONENT libgoakt-dev
         ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libgoakt-dev
         FILE_SET HEADERS DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libgoakt-dev)
+install(TARGETS goakt_adapters EXPORT goakt-targets
+        ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libgoakt-dev)
+install(DIRECTORY discovery controlplane DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/goakt/adapters
+        COMPONENT libgoakt-dev
+        FILES_MATCHING PATTERN *.h PATTERN common EXCLUDE PATTERN internal EXCLUDE)
 install(EXPORT goakt-targets NAMESPACE goakt:: DESTINATION ${package_folder}
         COMPONENT libgoakt-dev)
 

@@ -61,9 +61,10 @@ set(CPACK_DEBIAN_LIBGOAKT-DEV_PACKAGE_NAME libgoakt-dev)
 set(CPACK_DEBIAN_LIBGOAKT-DEV_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBGOAKT-DEV_DESCRIPTION "GoAkt actor system - development files
 Headers, CMake package and pkg-config file, for plugins of goaktd and for
-programs that embed an actor system.")
+programs that embed an actor system, and a static library with the adapters for
+discovery and for control planes.")
 set(CPACK_DEBIAN_LIBGOAKT-DEV_PACKAGE_DEPENDS
-    "libgoakt1 (= ${version}), libexpected-dev, libprotobuf-dev, protobuf-compiler")
+    "libgoakt1 (= ${version}), libexpected-dev, libnats-dev, libprotobuf-dev, protobuf-compiler")
 
 set(CPACK_DEBIAN_GOAKTD-DBG_PACKAGE_NAME goaktd-dbg)
 set(CPACK_DEBIAN_GOAKTD-DBG_PACKAGE_SECTION debug)

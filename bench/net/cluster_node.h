@@ -1,6 +1,7 @@
 #pragma once
 
 #include "bench/net/free_port.h"
+#include "discovery/static/static_provider.h"
 #include "goakt/node/node.h"
 
 #include <cstdint>
@@ -19,6 +20,7 @@ inline std::unique_ptr<node::Node> start_member(std::uint16_t gossip_port, std::
   flags.emplace_back("cluster.peers-port", std::to_string(free_port()));
   flags.emplace_back("remoting.port", std::to_string(free_port()));
   flags.emplace_back("discovery.static.hosts", "127.0.0.1:" + std::to_string(seed));
+  must(kinds.add_discovery_provider("static", discovery::static_from_settings));
   auto node = must(node::Node::create(must(config::Settings::load(flags, {})), std::move(kinds)));
   must(node->start());
   return node;

@@ -1,5 +1,5 @@
 find_package(Protobuf REQUIRED)
-goakt_program(NAME goaktd LINK daemon node protobuf::libprotobuf INSTALL)
+goakt_program(NAME goaktd LINK adapters daemon node protobuf::libprotobuf INSTALL)
 
 # Written by the program from its own table of keys.
 set(docs ${CMAKE_CURRENT_BINARY_DIR}/docs)

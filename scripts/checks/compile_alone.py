@@ -27,7 +27,7 @@ import subprocess
 import sys
 import tempfile
 
-from files import ROOT, finish, project_files, read
+from files import LIBRARIES, ROOT, finish, project_files, read
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 # Flags that only slow this check down, or that are about a unity build.
@@ -82,7 +82,7 @@ def lock_commands(build, pattern):
     """The analysis is about single functions, so it finds the same in a unity file, and much sooner."""
     found, seen = {}, set()
     for entry, names in compilations(build):
-        wanted = {name for name in names if name.startswith("lib/") and re.search(pattern, name)}
+        wanted = {name for name in names if name.startswith(LIBRARIES) and re.search(pattern, name)}
         if not wanted <= seen:
             seen |= wanted
             found[entry["file"]] = (with_clang(flags(entry)), entry["directory"])

@@ -3,7 +3,7 @@
 
 import re
 
-from files import finish, project_files, read
+from files import LIBRARIES, finish, project_files, read
 
 KEYS = re.compile(r"lib/goakt/config/internal/\w+_keys\.cc")
 
@@ -16,7 +16,7 @@ def find_unread(table, code):
 
 
 def main():
-    files = [name for name in project_files(".cc", ".h") if name.startswith("lib/")]
+    files = [name for name in project_files(".cc", ".h") if name.startswith(LIBRARIES)]
     tables = [name for name in files if KEYS.fullmatch(name)]
     code = "".join(read(name) for name in files if name not in tables)
     finish([f"{table}: no code reads {name}" for table in tables for name in find_unread(read(table), code)])

@@ -5,6 +5,8 @@ import subprocess
 import sys
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
+LIBRARIES = ("lib/", "discovery/", "controlplane/")
+PRODUCT = (*LIBRARIES, "cmd/")
 
 
 def project_files(*suffixes):

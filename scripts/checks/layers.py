@@ -10,7 +10,7 @@ import fnmatch
 import os
 import re
 
-from files import finish, project_files, read
+from files import PRODUCT, finish, project_files, read
 
 TABLE = "docs/layers.txt"
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]((?:goakt|discovery|controlplane)/[^">]+)[">]', re.M)
@@ -102,8 +102,7 @@ def check(files, table):
 
 def main():
     table = Table(read(TABLE))
-    places = ("lib/goakt/", "discovery/", "controlplane/", "cmd/")
-    files = {name: read(name) for name in project_files(".h", ".cc") if name.startswith(places)}
+    files = {name: read(name) for name in project_files(".h", ".cc") if name.startswith(PRODUCT)}
     if not files:
         raise SystemExit("found no sources")
     problems = check(files, table)

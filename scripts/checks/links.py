@@ -8,7 +8,7 @@ import re
 from files import ROOT, finish, project_files, read
 
 LINK = re.compile(r"(?<!\!)\[[^\]]*\]\(([^)\s]+)\)|!\[[^\]]*\]\(([^)\s]+)\)")
-PATH = re.compile(r"`((?:lib|cmd|tests|scripts|bench|cmake|examples|packaging|completions)/[\w./-]*\w\.\w+)`")
+PATH = re.compile(r"`((?:lib|discovery|controlplane|cmd|tests|scripts|bench|cmake|examples|packaging|completions)/[\w./-]*\w\.\w+)`")
 FENCE = re.compile(r"^(```|~~~).*?^\1", re.S | re.M)
 
 

@@ -4,7 +4,7 @@ goakt/base/timestamp.h have replacements."""
 
 import re
 
-from files import finish, project_files, read
+from files import PRODUCT, finish, project_files, read
 
 FORBIDDEN = re.compile(
     r"\b(?:is(?:alnum|alpha|digit|lower|print|punct|space|upper|xdigit)|to(?:lower|upper)"
@@ -15,7 +15,7 @@ FORBIDDEN = re.compile(
 def main():
     problems = []
     for name in project_files(".h", ".cc"):
-        if not name.startswith(("lib/", "cmd/")):
+        if not name.startswith(PRODUCT):
             continue
         for number, line in enumerate(read(name).splitlines(), 1):
             for match in FORBIDDEN.finditer(line.split("//")[0]):

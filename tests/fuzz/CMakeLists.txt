@@ -1,7 +1,7 @@
 goakt_fuzz(NAME fuzz.address SOURCES address_fuzz.cc CORPUS corpus/address LINK base)
 goakt_fuzz(NAME fuzz.cron SOURCES cron_fuzz.cc CORPUS corpus/cron LINK base)
 goakt_fuzz(NAME fuzz.discovery SOURCES discovery_fuzz.cc CORPUS corpus/discovery
-           LINK discovery protobuf::libprotobuf)
+           LINK adapters node protobuf::libprotobuf)
 goakt_fuzz(NAME fuzz.dmap SOURCES dmap_fuzz.cc CORPUS corpus/dmap LINK dmap base)
 goakt_fuzz(NAME fuzz.ndjson SOURCES ndjson_fuzz.cc CORPUS corpus/ndjson
            LINK admin node protobuf::libprotobuf)

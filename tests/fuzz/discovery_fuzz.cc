@@ -1,9 +1,9 @@
 // Bytes that discovery providers receive from anybody in the network, for each of their parsers.
 
-#include "goakt/discovery/internal/broadcast_message.h"
-#include "goakt/discovery/internal/dns_message.h"
-#include "goakt/discovery/internal/mdns_service.h"
-#include "goakt/discovery/internal/nats_message.h"
+#include "discovery/common/dns_message.h"
+#include "discovery/mdns/internal/mdns_service.h"
+#include "discovery/selfmanaged/internal/broadcast_message.h"
+#include "goakt/wire/nats_message.h"
 
 #include <google/protobuf/stubs/logging.h>
 
@@ -12,6 +12,7 @@
 #include <string_view>
 
 using namespace goakt::discovery;
+using goakt::wire::NatsMessage;
 
 namespace {
 

@@ -20,5 +20,5 @@ goakt_golden(remoting LINK cluster protobuf::libprotobuf OpenSSL::Crypto
 goakt_golden(olric LINK dmap base
              SOURCES olric_formats_test.cc olric_messages_test.cc olric_routing_test.cc
                      olric_commands_test.cc)
-goakt_golden(discovery LINK discovery base PkgConfig::cpp-httplib OpenSSL::SSL
+goakt_golden(discovery LINK adapters node PkgConfig::cpp-httplib OpenSSL::SSL
              SOURCES discovery_test.cc discovery_http_test.cc)

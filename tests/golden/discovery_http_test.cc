@@ -1,5 +1,5 @@
-#include "goakt/discovery/consul_provider.h"
-#include "goakt/discovery/kubernetes_provider.h"
+#include "discovery/consul/consul_provider.h"
+#include "discovery/kubernetes/kubernetes_provider.h"
 #include "golden.h"
 #include "tests/unit/net/identity.h"
 

@@ -1,9 +1,9 @@
 // Compares the messages of discovery providers with recordings of GoAkt's nodes.
 
-#include "goakt/discovery/internal/broadcast_message.h"
-#include "goakt/discovery/internal/dns_message.h"
-#include "goakt/discovery/internal/mdns_service.h"
-#include "goakt/discovery/internal/nats_message.h"
+#include "discovery/common/dns_message.h"
+#include "discovery/mdns/internal/mdns_service.h"
+#include "discovery/selfmanaged/internal/broadcast_message.h"
+#include "goakt/wire/nats_message.h"
 #include "tests/golden/golden.h"
 
 #include <algorithm>
@@ -14,6 +14,7 @@
 namespace discovery_test {
 
 using namespace goakt::discovery;
+using goakt::wire::NatsMessage;
 using namespace golden;
 
 namespace {

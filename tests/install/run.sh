@@ -47,6 +47,14 @@ quietly "$cmake" -S "$folder/source/program" -B "$folder/build" -G Ninja -DCMAKE
 "$cmake" --build "$folder/build"
 "$folder/build/outside"
 
+# A loopback address of this process, on which the default ports are free.
+ip=127.$(($$ / 250 % 250 + 1)).$(($$ % 250)).1
+[ "$("$folder/build/member" "$ip")" = "member $ip:3320" ]
+if find "$prefix" -name libgoakt.so -exec readelf --dynamic {} + | grep -E 'libnats|libresolv'; then
+  echo "libgoakt.so links a library that only adapters use"
+  exit 1
+fi
+
 # Without CMake, by pkg-config.
 if command -v pkg-config >/dev/null; then
   pc=$(find "$prefix" -name goakt.pc)

@@ -104,7 +104,7 @@ std::string type_text(const Key& key) {
       text = "size";
       break;
     case KeyType::list:
-      text = key.choices.empty() ? "list of strings" : "list of ";
+      text = "list of strings";
       break;
     case KeyType::map:
       text = "table of strings";
@@ -118,7 +118,6 @@ std::string type_text(const Key& key) {
   }
   std::string words;
   for (const std::string& word : choices_of(key)) words += (words.empty() ? "" : ", ") + word;
-  if (key.type == KeyType::list) return text + words;
   if (!words.empty()) text += (text.empty() ? "one of " : ", or ") + words;
   return text;
 }

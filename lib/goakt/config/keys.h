@@ -36,8 +36,8 @@ struct Key {
   std::string_view default_value = {};
   std::int64_t min = 0;  // for numbers and sizes
   std::int64_t max = 0;
-  // "a|b|c": the only valid texts, or the only valid items of a list. For other types: words that
-  // are valid besides numbers and durations, for example "off".
+  // "a|b|c": the only valid texts. For other types: words that are valid besides numbers and
+  // durations, for example "off".
   std::string_view choices = {};
   bool reload = false;  // A running node applies a changed value when it reloads its configuration.
   std::string_view doc = {};

@@ -94,9 +94,6 @@ std::optional<std::string> value_error(const Key& key, const std::string& text) 
       if (text == "true" || text == "false") return std::nullopt;
       return "must be true or false";
     case KeyType::list:
-      for (const std::string& item : parse_list(text))
-        if (auto error = choice_error(key, item)) return "\"" + item + "\" " + *error;
-      return std::nullopt;
     case KeyType::table:
     case KeyType::tables:  // See actors.h.
       return std::nullopt;

@@ -35,9 +35,10 @@ using KeyNames = std::set<std::string, std::less<>>;
 
 // Checks the files that the settings refer to as a start would, without creating any. Prints all
 // errors, except for those that may be due to the defaults of `invalid_keys`. Returns the exit code
-// for the first one, which is where a start would end.
+// for the first one, which is where a start would end. Sets `adapters` to those of the program and
+// its plugins.
 int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
-                const Registrar& registrar, const Registrar& demo) {
+                const Program& program, Adapters& adapters) {
   const bool knows_kinds =
       std::none_of(invalid_keys.begin(), invalid_keys.end(), [](const std::string& key) {
         return key.starts_with("plugins.") || key.starts_with("demo.");
@@ -48,11 +49,13 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
     if (exit == kOk) exit = code;
   };
   if (knows_kinds) {
-    if (const auto kinds = register_kinds(settings, registrar, demo); !kinds)
+    if (const auto kinds = register_kinds(settings, program); !kinds) {
       report(kPlugin, kinds.error());
-    else
+    } else {
+      adapters = kinds->adapters();
       for (const Error& error : read_initial_actors(settings, *kinds).errors)
         report(kConfiguration, error);
+    }
     if (const auto types = load_types(settings); !types) report(kPlugin, types.error());
   }
   if (const Status log = NodeLog::check(settings); !log) report(kIo, log.error());
@@ -61,25 +64,29 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
   return exit;
 }
 
-int check(const CommandLine& line, const Registrar& registrar, const Registrar& demo) {
+int check(const CommandLine& line, const Program& program) {
   CommandLine with_file = line;
   if (!line.arguments.empty()) with_file.config_file = line.arguments.front();
   const config::Sources sources = sources_of(with_file);
   const auto settings = config::Settings::load(sources);
+  Adapters adapters;
   if (!settings) {
     const int exit = print_errors(settings.error());
     KeyNames invalid_keys;
     if (const auto valid = config::Settings::load_valid(sources, invalid_keys))
-      check_files(*valid, invalid_keys, registrar, demo);
+      check_files(*valid, invalid_keys, program, adapters);
     return exit;
   }
   for (const config::Diagnostic& warning : settings->warnings())
     std::fprintf(stderr, "warning: %s: %s\n", warning.location.c_str(), warning.text.c_str());
-  if (const int exit = check_files(*settings, {}, registrar, demo); exit != kOk) return exit;
+  if (const int exit = check_files(*settings, {}, program, adapters); exit != kOk) return exit;
+  // Factories get valid settings only: their errors could repeat a password that is part of a URL.
+  if (const Status made = node::check_adapters(*settings, adapters); !made)
+    return report_error(kConfiguration, made.error(), &*settings);
   if (line.connect) {
     // A server that closes its connection must not end the process.
     std::signal(SIGPIPE, SIG_IGN);
-    const auto errors = node::check_servers(*settings);
+    const auto errors = node::check_servers(*settings, adapters);
     for (const Error& error : errors) report_error(kUnavailable, error, &*settings);
     if (!errors.empty()) return kUnavailable;
   }
@@ -134,8 +141,8 @@ int docs(const CommandLine& line) {
 
 }  // namespace
 
-int run_config_command(const CommandLine& line, const Registrar& registrar, const Registrar& demo) {
-  if (line.command == "config check") return check(line, registrar, demo);
+int run_config_command(const CommandLine& line, const Program& program) {
+  if (line.command == "config check") return check(line, program);
   if (line.command == "config show") return show(line);
   if (line.command == "config defaults") return print(config::defaults_as_toml());
   if (line.command == "config schema") return print(config::json_schema());

@@ -6,6 +6,6 @@
 namespace goakt::daemon {
 
 // Runs `goaktd config ...` and `goaktd docs`. Returns the exit code.
-int run_config_command(const CommandLine& line, const Registrar& registrar, const Registrar& demo);
+int run_config_command(const CommandLine& line, const Program& program);
 
 }  // namespace goakt::daemon

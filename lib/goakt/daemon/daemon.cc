@@ -347,7 +347,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
 
 }  // namespace
 
-int run(int argc, char** argv, const Registrar& registrar, const Registrar& demo) {
+int run(int argc, char** argv, const Program& program) {
   const auto begin = Clock::now();
   const CommandLine line = parse_command_line(argc, argv);
   if (line.exit) return *line.exit;
@@ -356,14 +356,14 @@ int run(int argc, char** argv, const Registrar& registrar, const Registrar& demo
     return kOk;
   }
   if (line.command.starts_with("config ") || line.command == "docs")
-    return run_config_command(line, registrar, demo);
+    return run_config_command(line, program);
   if (line.command.starts_with("token ")) return run_token_command(line);
   auto settings = config::Settings::load(sources_of(line));
   if (!settings) return report_error(settings_exit(settings.error()), settings.error());
   for (const config::Diagnostic& warning : settings->warnings())
     std::fprintf(stderr, "goaktd: warning: %s: %s\n", warning.location.c_str(),
                  warning.text.c_str());
-  auto kinds = register_kinds(*settings, registrar, demo);  // Forks, so no thread may exist.
+  auto kinds = register_kinds(*settings, program);  // Forks, so no thread may exist.
   if (!kinds) return report_error(kPlugin, kinds.error(), &*settings);
 
   if (line.command == "kinds") {

@@ -1,25 +1,31 @@
 #pragma once
 
+#include "goakt/node/adapters.h"
 #include "goakt/node/plugin.h"
 
 #include <functional>
 
 // A node as a program of its own. A program with built-in actors needs only this main():
 //
-//   int main(int argc, char** argv) { return goakt::daemon::run(argc, argv, my_kinds); }
+//   int main(int argc, char** argv) { return goakt::daemon::run(argc, argv, {.kinds = my_kinds}); }
 namespace goakt::daemon {
 
 // Registers the kinds that are compiled into a program.
 using Registrar = std::function<void(Plugin&)>;
+
+// What is compiled into a program. Each part may be empty.
+struct Program {
+  Adapters adapters = {};
+  Registrar kinds = {};
+  // The setting demo.kinds decides whether these are available.
+  Registrar demo_kinds = {};
+};
 
 // Runs goaktd: reads the configuration, loads the plugins, starts the node with its admin API, and
 // handles signals (docs/operations.md) until the node stops. With a command such as `config check`,
 // runs that instead. Returns the exit code (exit_codes.h).
 //
 // Call it first in main(), before any other thread exists: it forks to test plugins.
-//
-// The kinds of `registrar` are always available, those of `demo` depend on the setting demo.kinds.
-// Both may be empty.
-int run(int argc, char** argv, const Registrar& registrar = {}, const Registrar& demo = {});
+int run(int argc, char** argv, const Program& program);
 
 }  // namespace goakt::daemon

@@ -27,11 +27,10 @@ bool has_demo_kinds(const config::Settings& settings) {
 
 }  // namespace
 
-Result<Kinds> register_kinds(const config::Settings& settings, const Registrar& registrar,
-                             const Registrar& demo) {
-  Kinds kinds;
-  GOAKT_CHECK(register_with(kinds, "program", registrar));
-  if (has_demo_kinds(settings)) GOAKT_CHECK(register_with(kinds, "demo", demo));
+Result<Kinds> register_kinds(const config::Settings& settings, const Program& program) {
+  Kinds kinds(program.adapters);
+  GOAKT_CHECK(register_with(kinds, "program", program.kinds));
+  if (has_demo_kinds(settings)) GOAKT_CHECK(register_with(kinds, "demo", program.demo_kinds));
   for (const std::string& name : settings.list("plugins.load"))
     GOAKT_CHECK(load_plugin(plugin_path(name, settings.text("plugins.dir")), kinds));
   return kinds;

@@ -13,7 +13,7 @@ namespace goakt::daemon {
 // and those of plugins. Call it before any other thread exists, see load_plugin(). Error:
 // invalid_argument.
 [[nodiscard]] Result<Kinds> register_kinds(const config::Settings& settings,
-                                           const Registrar& registrar, const Registrar& demo);
+                                           const Program& program);
 
 // Loads the message types in plugins.proto-dir, in addition to those that are compiled in.
 [[nodiscard]] Result<std::shared_ptr<const node::MessageTypes>> load_types(

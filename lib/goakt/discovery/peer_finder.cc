@@ -3,7 +3,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
-#include "goakt/discovery/internal/host_names.h"
+#include "goakt/discovery/host_names.h"
 
 #include <algorithm>
 #include <pthread.h>

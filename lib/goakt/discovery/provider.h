@@ -1,8 +1,12 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/config/settings.h"
 
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,12 +20,13 @@ struct Self {
   std::string address;
 };
 
-// Finds the addresses of other nodes through a server or the network, as the provider of that name
-// in GoAkt does, so that nodes of both find each other.
+// Finds the addresses of other nodes through a server or the network. The providers in
+// discovery/ do that as those of the same name in GoAkt do, so that nodes of both find each other.
 //
-// All functions block, and are called on one thread, except cancel(). Errors: `unreachable`,
-// `request_timeout` and `connection_lost` are temporary, others need another configuration.
-class Provider {
+// All functions block, and are called on one thread, except cancel(). They must not throw. Errors:
+// `unreachable`, `request_timeout` and `connection_lost` are temporary, others need another
+// configuration.
+class GOAKT_API Provider {
  public:
   Provider() = default;
   Provider(const Provider&) = delete;
@@ -53,5 +58,16 @@ class Provider {
   // Thread-safe.
   virtual void cancel() = 0;
 };
+
+// Makes a provider from the settings. It must not connect yet. It is called when the node starts,
+// when a reload changes discovery.*, and by `goaktd config check`. Error: invalid_argument, with a
+// message that begins with the key.
+using Factory =
+    std::function<Result<std::unique_ptr<Provider>>(const Self&, const config::Settings&)>;
+
+// Returns an entry of discovery.options, which holds the settings of providers from plugins. Error:
+// invalid_argument if there is none of that name.
+[[nodiscard]] GOAKT_API Result<std::string> option(const config::Settings& settings,
+                                                   std::string_view name);
 
 }  // namespace goakt::discovery

@@ -1,4 +1,3 @@
 find_package(Protobuf REQUIRED)
-goakt_component(NAME node DEPENDS base config actor observe net remoting cluster discovery
-                datacenter controlplane/etcd controlplane/nats
+goakt_component(NAME node DEPENDS base config actor observe net remoting cluster discovery datacenter
                 EXTERNAL protobuf::libprotobuf)

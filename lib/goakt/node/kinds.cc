@@ -74,4 +74,10 @@ std::vector<std::string> Kinds::names() const {
   return names;
 }
 
+Status Kinds::add_discovery_provider(const std::string& name, discovery::Factory factory) {
+  if (adapters_.discovery_providers.emplace(name, std::move(factory)).second) return {};
+  return fail(ErrorCode::invalid_argument,
+              "the discovery provider " + name + " is registered already");
+}
+
 }  // namespace goakt

@@ -4,6 +4,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/node/adapters.h"
 
 #include <functional>
 #include <map>
@@ -40,10 +41,15 @@ struct StartHook {
   std::function<Status(ActorSystem&)> run;
 };
 
-// What plugins and programs have registered with a node: kinds, dependency types and start hooks.
-// Fill it before the node starts; after that, all threads may read it.
+// What plugins and programs have registered with a node: kinds, dependency types, start hooks and
+// adapters. Fill it before the node starts; after that, all threads may read it.
 class GOAKT_API Kinds {
  public:
+  Kinds() = default;
+
+  // A member of a cluster needs at least one discovery provider.
+  explicit Kinds(Adapters adapters) : adapters_(std::move(adapters)) {}
+
   // Error: invalid_argument if the name is already registered or is not a valid name.
   [[nodiscard]] Status add(Kind kind);
   // Error: invalid_argument if the name is already registered.
@@ -63,10 +69,16 @@ class GOAKT_API Kinds {
   // In the order of their registration.
   const std::vector<StartHook>& start_hooks() const { return start_hooks_; }
 
+  // Error: invalid_argument if the name is already registered.
+  [[nodiscard]] Status add_discovery_provider(const std::string& name, discovery::Factory factory);
+
+  const Adapters& adapters() const { return adapters_; }
+
  private:
   std::map<std::string, Kind, std::less<>> by_name_;
   std::map<std::string, DependencyType, std::less<>> dependencies_;
   std::vector<StartHook> start_hooks_;
+  Adapters adapters_;
 };
 
 }  // namespace goakt

@@ -141,6 +141,8 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   shutdown->on_failure = options.on_failure;
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
     system_options.shutdown_hooks.push_back(std::make_shared<ShutdownStateHook>(shutdown, phase));
+  GOAKT_TRY(auto control_plane,
+            make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
   auto audit_log = std::make_unique<AuditLog>(options.logs);
   GOAKT_CHECK(audit_log->open(settings.text("admin.audit-file")));
   std::unique_ptr<Remoting> remoting;
@@ -157,14 +159,16 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
                                                      std::move(system_options), std::move(ports)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
-  return std::unique_ptr<Node>(new Node(settings, std::move(kinds), std::move(system),
-                                        std::move(remoting), std::move(audit_log),
-                                        std::move(options), std::move(shutdown)));
+  return std::unique_ptr<Node>(new Node(
+      settings, std::move(kinds), std::move(system), std::move(remoting), std::move(control_plane),
+      std::move(audit_log), std::move(options), std::move(shutdown)));
 }
 
 Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorSystem> system,
-           std::unique_ptr<Remoting> remoting, std::unique_ptr<AuditLog> audit_log,
-           NodeOptions options, std::shared_ptr<ShutdownState> shutdown)
+           std::unique_ptr<Remoting> remoting,
+           std::unique_ptr<controlplane::ControlPlane> control_plane,
+           std::unique_ptr<AuditLog> audit_log, NodeOptions options,
+           std::shared_ptr<ShutdownState> shutdown)
     : kinds_(std::move(kinds)),
       options_(std::move(options)),
       shutdown_(std::move(shutdown)),
@@ -193,7 +197,8 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
       return remoting_->tls().prepare_reload();
     });
   }
-  datacenters_ = set_up_datacenters(*this, placer_, options_.log.named("dc"));
+  datacenters_ =
+      set_up_datacenters(*this, std::move(control_plane), placer_, options_.log.named("dc"));
   // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
   // Ids of operations contain only the node, so that any run can tell whose they are.
   const std::string name = settings.text("system.name");
@@ -300,8 +305,9 @@ Status Node::join() {
   if (!settings.flag("cluster.enabled")) return {};
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
-  GOAKT_TRY(JoinedCluster joined, join_cluster(settings, *remoting_, *system_, birthdate_, *store_,
-                                               options_.log, options_.is_cancelled));
+  GOAKT_TRY(JoinedCluster joined,
+            join_cluster(settings, kinds_.adapters(), *remoting_, *system_, birthdate_, *store_,
+                         options_.log, options_.is_cancelled));
   cluster_ = std::move(joined.membership);
   peer_finder_ = std::move(joined.peer_finder);
   reloader_.set_hook("servers",
@@ -338,7 +344,8 @@ Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
       });
   const auto providers = std::make_shared<std::vector<std::unique_ptr<discovery::Provider>>>();
   if (has_changed) {
-    GOAKT_TRY(*providers, make_providers(fresh, describe_self(current, remoting_->host())));
+    GOAKT_TRY(*providers,
+              make_providers(fresh, kinds_.adapters(), describe_self(current, remoting_->host())));
   }
   return PreparedReload{{}, [this, fresh, has_changed, providers] {
                           store_->reload(fresh);

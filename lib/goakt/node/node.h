@@ -110,15 +110,15 @@ struct NodeOptions {
 // and change. The admin API is a thin layer over this class. Thread-safe after start().
 class GOAKT_API Node {
  public:
-  // Binds the remoting port but does not listen yet. Errors: invalid_argument for a system name or
-  // an option, address_in_use, invalid_tls_configuration.
+  // Binds the remoting port but does not listen yet. Errors: invalid_argument for a system name,
+  // an option or a control plane that `kinds` lacks, address_in_use, invalid_tls_configuration.
   [[nodiscard]] static Result<std::unique_ptr<Node>> create(const config::Settings& settings,
                                                             Kinds kinds, NodeOptions options = {});
   // Stops the node if it is running.
   ~Node();
 
   // Starts the actor system and joins the cluster, if there is one. Errors: those of
-  // ActorSystem::start and cluster::Membership::start.
+  // ActorSystem::start and cluster::Membership::start, invalid_argument for a discovery provider.
   [[nodiscard]] Status start();
   // Drains the node (shutdown.drain), stops the remaining actors, leaves the cluster and closes
   // remoting, in this order. Blocks until then.
@@ -268,7 +268,9 @@ class GOAKT_API Node {
   Result<Pid> accept_existing(const SpawnRequest& request, const Pid& existing) const;
 
   Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorSystem> system,
-       std::unique_ptr<Remoting> remoting, std::unique_ptr<AuditLog> audit_log, NodeOptions options,
+       std::unique_ptr<Remoting> remoting,
+       std::unique_ptr<controlplane::ControlPlane> control_plane,
+       std::unique_ptr<AuditLog> audit_log, NodeOptions options,
        std::shared_ptr<ShutdownState> shutdown);
 
   Kinds kinds_;  // declared before the system, whose actors refer to it

@@ -87,6 +87,11 @@ class GOAKT_API Plugin {
     kinds_.add_start_hook({name_, std::move(hook)});
   }
 
+  // Registers a way to find other members, which `discovery.providers` selects by that name.
+  void discovery_provider(const std::string& name, discovery::Factory factory) {
+    check(kinds_.add_discovery_provider(name, std::move(factory)));
+  }
+
   const std::string& name() const { return name_; }
 
   // The error of the first registration that failed.

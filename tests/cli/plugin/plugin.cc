@@ -1,4 +1,5 @@
 #include "cli_ping.pb.h"
+#include "examples/discovery/file_provider.h"
 
 #include <goakt/goakt.h>
 
@@ -152,6 +153,7 @@ goakt::Status start(goakt::ActorSystem& system) {
 GOAKT_PLUGIN("ping", plugin) {
   // As the libraries of some plugins do.
   if (std::getenv("PING_SETS_LOCALE") != nullptr) std::setlocale(LC_ALL, "");
+  plugin.discovery_provider("file", example::file_from_settings);
   plugin.dependency<Note>();
   plugin.actor<Reader>("ping.reader");
   plugin.actor<Ponger>("ping.ponger");

@@ -1,10 +1,10 @@
 #define DOCTEST_CONFIG_IMPLEMENT
 
+#include "controlplane/etcd/etcd_control_plane.h"
+#include "controlplane/nats/nats_control_plane.h"
 #include "goakt/backend/etcd/client.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/controlplane/etcd/etcd_control_plane.h"
-#include "goakt/controlplane/nats/nats_control_plane.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/interop/nats/nats_server.h"
 

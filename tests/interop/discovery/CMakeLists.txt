@@ -9,7 +9,7 @@ set_tests_properties(interop.discovery-peer PROPERTIES FIXTURES_SETUP discovery_
 goakt_test(NAME interop.discovery NO_MAIN
            SOURCES go_peers_test.cc lan_test.cc main.cc ../etcd/etcd_server.cc ../network.cc
                    ../server_process.cc
-           LINK discovery)
+           LINK adapters node)
 target_link_libraries(test_interop_discovery PRIVATE doctest::doctest)
 goakt_script_test(NAME interop.discovery_go
                   COMMAND test_interop_discovery --peer=${discovery_peer})

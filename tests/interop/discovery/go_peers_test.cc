@@ -1,9 +1,9 @@
 // Nodes of GoAkt and ours find each other.
 
-#include "goakt/discovery/etcd_provider.h"
-#include "goakt/discovery/mdns_provider.h"
-#include "goakt/discovery/nats_provider.h"
-#include "goakt/discovery/selfmanaged_provider.h"
+#include "discovery/etcd/etcd_provider.h"
+#include "discovery/mdns/mdns_provider.h"
+#include "discovery/nats/nats_provider.h"
+#include "discovery/selfmanaged/selfmanaged_provider.h"
 #include "tests/interop/discovery/hosts.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/interop/nats/nats_server.h"

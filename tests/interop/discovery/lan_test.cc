@@ -1,5 +1,5 @@
-#include "goakt/discovery/mdns_provider.h"
-#include "goakt/discovery/selfmanaged_provider.h"
+#include "discovery/mdns/mdns_provider.h"
+#include "discovery/selfmanaged/selfmanaged_provider.h"
 #include "tests/interop/discovery/hosts.h"
 #include "tests/interop/server_process.h"
 

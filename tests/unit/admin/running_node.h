@@ -1,5 +1,6 @@
 #pragma once
 
+#include "discovery/static/static_provider.h"
 #include "goakt/admin/service.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
@@ -35,6 +36,7 @@ class Running {
   explicit Running(std::initializer_list<std::pair<std::string, std::string>> more) {
     Kinds kinds;
     Plugin plugin(kinds, "test");
+    plugin.discovery_provider("static", discovery::static_from_settings);
     plugin.actor<Parrot>("test.quiet");
     config::Settings::KeyValues given{{"admin.listen", "127.0.0.1:0"},
                                       {"admin.socket", folder_ / "admin.sock"},

@@ -240,7 +240,6 @@ TEST_CASE("combinations of values that are invalid are reported with their locat
   const auto as_member = [&](const char* key, const char* value) {
     return errors_of({{"cluster.enabled", "true"}, {key, value}});
   };
-  has(as_member("discovery.providers", "static,ectd"), "\"ectd\" must be one of static|");
   has(as_member("discovery.providers", "etcd"), "\"etcd\" requires discovery.etcd.endpoints");
   for (const auto* host : {"10.0.0.1", "10.0.0.1:0", "10.0.0.1:70000", ":3322"})
     has(as_member("discovery.static.hosts", host), "must be a host with a port");

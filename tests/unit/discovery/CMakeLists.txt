@@ -1,1 +1,1 @@
-goakt_test(NAME unit.discovery CONCURRENT LINK discovery)
+goakt_test(NAME unit.discovery CONCURRENT LINK adapters node)

@@ -1,4 +1,4 @@
-#include "goakt/discovery/internal/broadcast_message.h"
+#include "discovery/selfmanaged/internal/broadcast_message.h"
 
 #include <doctest/doctest.h>
 

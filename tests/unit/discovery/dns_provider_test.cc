@@ -1,6 +1,6 @@
-#include "goakt/discovery/dns_provider.h"
+#include "discovery/dns/dns_provider.h"
 
-#include "goakt/discovery/internal/dns_message.h"
+#include "discovery/common/dns_message.h"
 
 #include <doctest/doctest.h>
 

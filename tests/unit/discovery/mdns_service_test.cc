@@ -1,4 +1,4 @@
-#include "goakt/discovery/internal/mdns_service.h"
+#include "discovery/mdns/internal/mdns_service.h"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 #include "goakt/discovery/peer_finder.h"
 
+#include "discovery/static/static_provider.h"
 #include "goakt/base/mutex.h"
-#include "goakt/discovery/static_provider.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/discovery/selfmanaged_provider.h"
+#include "discovery/selfmanaged/selfmanaged_provider.h"
 
 #include "goakt/base/clock.h"
 #include "goakt/base/random.h"

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
 #include <cstdint>
@@ -12,7 +13,7 @@ namespace goakt::http {
 //
 // It has its own parser, because that of cpp-httplib rejects most IPv6 addresses and does not
 // support Unix sockets.
-struct Address {
+struct GOAKT_API Address {
   // Path of the Unix socket. Empty for TCP.
   std::string unix_path;
   std::string host;

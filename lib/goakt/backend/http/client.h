@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/backend/http/address.h"
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
 #include <chrono>
@@ -26,7 +27,7 @@ struct Request {
   std::string content_type;
 };
 
-struct Response {
+struct GOAKT_API Response {
   int status = 0;
   std::vector<Header> headers;
   std::string body;
@@ -38,12 +39,12 @@ struct Response {
 // TLS settings for https.
 struct Tls {
   // CA certificates in PEM format. Empty: those of the operating system.
-  std::string ca_file;
+  std::string ca_file = {};
   // The client's certificate and key in PEM format. Empty: none.
-  std::string cert_file;
-  std::string key_file;
+  std::string cert_file = {};
+  std::string key_file = {};
   // The name that the server's certificate must have. Empty: the host in the address.
-  std::string server_name;
+  std::string server_name = {};
   // Verifies the server's certificate.
   bool verify = true;
 };
@@ -55,7 +56,7 @@ struct Tls {
 // `connection_lost` and `request_timeout` (it is unknown whether the server has processed the
 // request), `permission_denied` (the server has rejected the client's certificate),
 // `invalid_argument` (a file of `Tls` cannot be read).
-class Client {
+class GOAKT_API Client {
  public:
   struct Timeouts {
     std::chrono::milliseconds connect{5'000};
@@ -94,9 +95,9 @@ class Client {
 
 // Returns an error of Client for the log of a node. The hints of the original ones name flags of
 // goaktctl.
-Error with_node_hint(const Error& error);
+GOAKT_API Error with_node_hint(const Error& error);
 
 // Percent-encodes a path segment or a query value.
-std::string encode(std::string_view text);
+GOAKT_API std::string encode(std::string_view text);
 
 }  // namespace goakt::http

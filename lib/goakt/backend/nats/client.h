@@ -2,7 +2,6 @@
 
 #include "goakt/backend/http/client.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
 #include <chrono>
@@ -40,7 +39,7 @@ struct Message {
 };
 
 // Receives the messages of a subject until it is destroyed, which waits for a running call.
-class GOAKT_API Subscription {
+class Subscription {
  public:
   struct Impl;
 
@@ -61,7 +60,7 @@ class GOAKT_API Subscription {
 // `invalid_argument` (of the options, or of a subject).
 //
 // Thread-safe. Subscriptions must be destroyed before the client.
-class GOAKT_API Client {
+class Client {
  public:
   // Blocks until a server has accepted the client or all of them have failed.
   [[nodiscard]] static Result<Client> connect(const Options& options);

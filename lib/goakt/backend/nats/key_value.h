@@ -2,7 +2,6 @@
 
 #include "goakt/backend/nats/client.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
 #include <chrono>
@@ -51,7 +50,7 @@ struct Change {
 
 // Reports all entries of a bucket, and then all changes in order. Continues after a lost
 // connection.
-class GOAKT_API Watch {
+class Watch {
  public:
   struct Impl;
 
@@ -72,7 +71,7 @@ class GOAKT_API Watch {
 
 // A set of entries that the servers keep. Errors: those of Client; `invalid_argument` for keys with
 // other characters than letters, digits and -/_=. Thread-safe.
-class GOAKT_API Bucket {
+class Bucket {
  public:
   // Creates the bucket if it does not exist. Must be destroyed before the client, and its watches
   // before it.

@@ -32,12 +32,13 @@ std::uint16_t admin_port(const config::Settings& settings) {
 }
 
 Result<std::unique_ptr<discovery::PeerFinder>> find_peers(const config::Settings& settings,
+                                                          const Adapters& adapters,
                                                           const std::string& host,
                                                           const Logger& log,
                                                           cluster::Membership& membership) {
   discovery::PeerFinderOptions options;
   options.self = describe_self(settings, host);
-  GOAKT_TRY(options.providers, make_providers(settings, options.self));
+  GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self));
   options.startup_window = settings.duration("cluster.bootstrap-timeout");
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
@@ -76,8 +77,8 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   return meta;
 }
 
-Result<JoinedCluster> join_cluster(const config::Settings& settings, Remoting& remoting,
-                                   ActorSystem& system, WallTime birthdate,
+Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapters& adapters,
+                                   Remoting& remoting, ActorSystem& system, WallTime birthdate,
                                    const SharedStore& store, const Logger& log,
                                    std::function<bool()> is_cancelled) {
   cluster::MembershipOptions options;
@@ -115,7 +116,8 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, Remoting& r
   }
   JoinedCluster joined;
   GOAKT_TRY(joined.membership, std::move(opened));
-  GOAKT_TRY(joined.peer_finder, find_peers(settings, remoting.host(), log, *joined.membership));
+  GOAKT_TRY(joined.peer_finder,
+            find_peers(settings, adapters, remoting.host(), log, *joined.membership));
   GOAKT_CHECK(joined.membership->join(settings.duration("cluster.bootstrap-timeout")));
   return joined;
 }

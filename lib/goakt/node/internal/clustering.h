@@ -7,6 +7,7 @@
 #include "goakt/cluster/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"
+#include "goakt/node/adapters.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/remoting.h"
 
@@ -33,9 +34,9 @@ struct JoinedCluster {
 // topic relay of `system` must be a cluster::RemoteTopics. Errors: those of
 // cluster::Membership::start.
 [[nodiscard]] Result<JoinedCluster> join_cluster(const config::Settings& settings,
-                                                 Remoting& remoting, ActorSystem& system,
-                                                 WallTime birthdate, const SharedStore& store,
-                                                 const Logger& log,
+                                                 const Adapters& adapters, Remoting& remoting,
+                                                 ActorSystem& system, WallTime birthdate,
+                                                 const SharedStore& store, const Logger& log,
                                                  std::function<bool()> is_cancelled);
 
 }  // namespace goakt::node

@@ -4,12 +4,9 @@
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/membership.h"
-#include "goakt/controlplane/etcd/etcd_control_plane.h"
-#include "goakt/controlplane/nats/nats_control_plane.h"
 #include "goakt/datacenter/actor_finder.h"
 #include "goakt/datacenter/datacenter_placer.h"
 #include "goakt/datacenter/datacenters.h"
-#include "goakt/node/internal/providers.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 
@@ -26,38 +23,6 @@ controlplane::Datacenter own_datacenter(const config::Settings& settings) {
           .region = settings.text("datacenter.region"),
           .zone = settings.text("datacenter.zone"),
           .labels = {labels.begin(), labels.end()}};
-}
-
-controlplane::EtcdOptions etcd_plane_options(const config::Settings& settings) {
-  const etcd::Credentials user{.username = settings.text("datacenter.etcd.username"),
-                               .password = settings.text("datacenter.etcd.password")};
-  return {.client = {.endpoints = settings.list("datacenter.etcd.endpoints"),
-                     .credentials = [user] { return user; },
-                     .tls = client_tls(settings, "datacenter.tls.ca", "datacenter.tls.cert",
-                                       "datacenter.tls.key"),
-                     .timeout = settings.duration("datacenter.request-timeout")},
-          .name_space = settings.text("datacenter.etcd.namespace"),
-          .ttl = settings.duration("datacenter.etcd.ttl")};
-}
-
-controlplane::NatsOptions nats_plane_options(const config::Settings& settings, const Logger& log) {
-  return {.client = {.servers = {settings.text("datacenter.nats.url")},
-                     .username = settings.text("datacenter.nats.username"),
-                     .password = settings.text("datacenter.nats.password"),
-                     .credentials_file = settings.text("datacenter.nats.credentials"),
-                     .tls = client_tls(settings, "datacenter.tls.ca", "datacenter.tls.cert",
-                                       "datacenter.tls.key")},
-          .bucket = {.name = settings.text("datacenter.nats.bucket"),
-                     .ttl = settings.duration("datacenter.nats.ttl"),
-                     .timeout = settings.duration("datacenter.request-timeout")},
-          .log = log};
-}
-
-std::unique_ptr<controlplane::ControlPlane> make_control_plane(const config::Settings& settings,
-                                                               const Logger& log) {
-  if (settings.text("datacenter.control-plane") == "etcd")
-    return controlplane::make_etcd(etcd_plane_options(settings));
-  return controlplane::make_nats(nats_plane_options(settings, log));
 }
 
 datacenter::DatacentersOptions datacenter_options(const config::Settings& settings, Logger log) {
@@ -92,15 +57,15 @@ std::string datacenter_id(const config::Settings& settings) {
   return settings.flag("datacenter.enabled") ? own_datacenter(settings).id() : std::string();
 }
 
-std::shared_ptr<datacenter::Datacenters> set_up_datacenters(Node& node,
-                                                            std::shared_ptr<Placer> local,
-                                                            const Logger& log) {
+std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
+    Node& node, std::unique_ptr<controlplane::ControlPlane> control_plane,
+    std::shared_ptr<Placer> local, const Logger& log) {
   const config::Settings settings = node.settings();
   datacenter::DatacenterPlacer::Options placer{std::move(local)};
   std::shared_ptr<datacenter::Datacenters> datacenters;
-  if (settings.flag("datacenter.enabled")) {
+  if (control_plane) {
     datacenters = std::make_shared<datacenter::Datacenters>(datacenter_options(settings, log),
-                                                            make_control_plane(settings, log));
+                                                            std::move(control_plane));
     placer.datacenters = datacenters;
     placer.client = node.remoting()->shared_client();
     placer.timeout = settings.duration("datacenter.request-timeout");
@@ -124,12 +89,6 @@ void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters
     node.events().add({0, SystemClock::instance().wall(), "dc.changed", id, std::string(state)});
   };
   datacenters->start({[&node] { return datacenter_members(node); }, add_event});
-}
-
-Status check_control_plane(const config::Settings& settings) {
-  if (settings.flag("datacenter.enabled"))
-    GOAKT_CHECK(make_control_plane(settings, {})->list_active());
-  return {};
 }
 
 }  // namespace goakt::node

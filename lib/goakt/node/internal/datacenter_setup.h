@@ -4,6 +4,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
+#include "goakt/controlplane/control_plane.h"
 
 #include <memory>
 #include <string>
@@ -21,15 +22,12 @@ class Node;
 std::string datacenter_id(const config::Settings& settings);
 
 // Sets the placer of the node's actor system, which uses `local` within this datacenter, and lets
-// its directory search other datacenters. Does not connect yet. Returns null if datacenters are not
-// enabled. Requires: remoting is being served, and the actor system has not started.
-std::shared_ptr<datacenter::Datacenters> set_up_datacenters(Node& node,
-                                                            std::shared_ptr<Placer> local,
-                                                            const Logger& log);
+// its directory search other datacenters. Does not connect yet. Returns null if there is no control
+// plane. Requires: remoting is being served, and the actor system has not started.
+std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
+    Node& node, std::unique_ptr<controlplane::ControlPlane> control_plane,
+    std::shared_ptr<Placer> local, const Logger& log);
 // Requires: the node has joined its cluster. Stop `datacenters` before the node leaves it.
 void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters);
-
-// Reads from the control plane, if there is one.
-[[nodiscard]] Status check_control_plane(const config::Settings& settings);
 
 }  // namespace goakt::node

@@ -1,27 +1,28 @@
 #pragma once
 
-#include "goakt/backend/http/client.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
+#include "goakt/controlplane/control_plane.h"
 #include "goakt/discovery/provider.h"
+#include "goakt/node/adapters.h"
 
 #include <memory>
 #include <string>
-#include <string_view>
 #include <vector>
 
+// Makes the adapters that the settings name. They do not connect yet.
 namespace goakt::node {
-
-// Returns the files for connections to a server, which the settings of these keys name.
-http::Tls client_tls(const config::Settings& settings, std::string_view ca, std::string_view cert,
-                     std::string_view key);
 
 // Returns what this node publishes, which other members reach at `host`.
 discovery::Self describe_self(const config::Settings& settings, const std::string& host);
 
-// Makes the discovery providers that the settings name. They do not connect yet. Error:
-// invalid_argument.
+// Error: invalid_argument, for an unknown name or from a factory.
 [[nodiscard]] Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
-    const config::Settings& settings, const discovery::Self& self);
+    const config::Settings& settings, const Adapters& adapters, const discovery::Self& self);
+
+// Returns null if datacenters are not enabled. Error: invalid_argument for an unknown name.
+[[nodiscard]] Result<std::unique_ptr<controlplane::ControlPlane>> make_control_plane(
+    const config::Settings& settings, const Adapters& adapters, const Logger& log);
 
 }  // namespace goakt::node

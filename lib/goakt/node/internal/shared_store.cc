@@ -6,7 +6,6 @@
 #include "goakt/cluster/map_store.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/internal/peer_tls.h"
-#include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/split_brain.h"
 
 #include <chrono>
@@ -53,8 +52,9 @@ std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
   etcd::Options options;
   options.endpoints = settings.list("cluster.etcd.endpoints");
   options.credentials = std::move(credentials);
-  options.tls =
-      client_tls(settings, "cluster.etcd.tls.ca", "cluster.etcd.tls.cert", "cluster.etcd.tls.key");
+  options.tls = {.ca_file = settings.text("cluster.etcd.tls.ca"),
+                 .cert_file = settings.text("cluster.etcd.tls.cert"),
+                 .key_file = settings.text("cluster.etcd.tls.key")};
   return std::make_unique<cluster::EtcdStore>(
       std::move(options), "goakt/" + lower_case(settings.text("system.name")) + "/");
 }

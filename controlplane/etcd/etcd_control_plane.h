@@ -1,0 +1,30 @@
+#pragma once
+
+#include "goakt/backend/etcd/types.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/log.h"
+#include "goakt/config/settings.h"
+#include "goakt/controlplane/control_plane.h"
+
+#include <chrono>
+#include <memory>
+#include <string>
+
+namespace goakt::controlplane {
+
+struct EtcdOptions {
+  etcd::Options client;
+  std::string name_space = "/goakt/datacenters";
+  // Rounded down to whole seconds, but at least one.
+  Duration ttl = std::chrono::seconds(30);
+};
+
+// Keeps each record in the key NAMESPACE/ID/datacenterrecord, with a lease of etcd, as GoAkt does.
+// Does not connect yet.
+std::unique_ptr<ControlPlane> make_etcd(EtcdOptions options);
+
+// The factory for Adapters::control_planes, which reads datacenter.etcd.* and datacenter.tls.*.
+std::unique_ptr<ControlPlane> etcd_from_settings(const config::Settings& settings,
+                                                 const Logger& log);
+
+}  // namespace goakt::controlplane

@@ -1,0 +1,214 @@
+#include "controlplane/nats/nats_control_plane.h"
+
+#include "goakt/base/mutex.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace goakt::controlplane {
+
+namespace {
+
+constexpr std::string_view kKeySuffix = ".datacenterrecord";
+constexpr std::chrono::seconds kWatchRetryInterval{1};
+// Every heartbeat is a change, so a watch that reports none for this long begins anew.
+constexpr std::chrono::minutes kMaxSilence{5};
+
+std::string key_of(const std::string& id) {
+  return id + std::string(kKeySuffix);
+}
+
+// Returns nothing if the key is not that of a record.
+std::optional<Record> record_of(const nats::Entry& entry) {
+  if (!entry.key.ends_with(kKeySuffix)) return std::nullopt;
+  return Record::decode(entry.key.substr(0, entry.key.size() - kKeySuffix.size()), entry.revision,
+                        entry.value);
+}
+
+// Opens the bucket when it is needed, and again after an error, because the server may have lost
+// it. Thread-safe.
+class LazyBucket {
+ public:
+  explicit LazyBucket(NatsOptions options) : options_(std::move(options)) {}
+
+  template <class Call>
+  std::invoke_result_t<Call, nats::Bucket&> use(const Call& call) {
+    GOAKT_TRY(const auto connection, open());
+    auto result = call(connection->bucket);
+    drop_if_disconnected();
+    MutexLock lock(mutex_);
+    if (!result && connection_ == connection) connection_.reset();
+    return result;
+  }
+
+  // Ends the calls that would wait for a server that is down.
+  void drop_if_disconnected() {
+    MutexLock lock(mutex_);
+    if (connection_ && connection_->client.close_if_disconnected()) connection_.reset();
+  }
+
+ private:
+  struct Connection {
+    nats::Client client;
+    nats::Bucket bucket;
+  };
+
+  Result<std::shared_ptr<Connection>> open() {
+    drop_if_disconnected();
+    MutexLock lock(mutex_);
+    if (connection_) return connection_;
+    GOAKT_TRY(nats::Client client, nats::Client::connect(options_.client));
+    GOAKT_TRY(nats::Bucket bucket, nats::Bucket::open(client, options_.bucket));
+    check_ttl(bucket);
+    connection_ = std::make_shared<Connection>(Connection{std::move(client), std::move(bucket)});
+    return connection_;
+  }
+
+  // The bucket is not changed, because all datacenters share it.
+  void check_ttl(const nats::Bucket& bucket) const {
+    const auto ttl = bucket.ttl();
+    if (!ttl || ttl->count() == 0 || *ttl >= options_.bucket.ttl) return;
+    constexpr std::chrono::seconds kUnit{1};
+    options_.log.warn(
+        "the bucket removes records before their lease ends",
+        {{"bucket", options_.bucket.name},
+         {"bucketTtlSeconds", *ttl / kUnit},
+         {"ttlSeconds", options_.bucket.ttl / kUnit},
+         {"hint", "raise the maximum age of the bucket in NATS, or lower datacenter.nats.ttl"}});
+  }
+
+  const NatsOptions options_;
+  Mutex mutex_;
+  std::shared_ptr<Connection> connection_ GOAKT_GUARDED_BY(mutex_);
+};
+
+class NatsWatch final : public Watch {
+ public:
+  NatsWatch(LazyBucket& bucket, ControlPlane::Listener listener)
+      : bucket_(bucket), listener_(std::move(listener)), thread_([this] { run(); }) {}
+
+  ~NatsWatch() override {
+    bucket_.drop_if_disconnected();
+    {
+      MutexLock lock(mutex_);
+      is_stopped_ = true;
+      if (current_ != nullptr) current_->cancel();
+    }
+    stopped_.notify_all();
+    thread_.join();
+  }
+
+ private:
+  void run() {
+    for (;;) {
+      // Errors are not reported here: the other calls of the control plane have the same ones.
+      static_cast<void>(bucket_.use([this](const nats::Bucket& open) { return follow(open); }));
+      MutexLock lock(mutex_);
+      if (stopped_.wait_for(lock, kWatchRetryInterval,
+                            [this]() GOAKT_REQUIRES(mutex_) { return is_stopped_; }))
+        return;
+    }
+  }
+
+  Status follow(const nats::Bucket& bucket) {
+    GOAKT_TRY(nats::Watch changes, bucket.watch());
+    MutexLock lock(mutex_);
+    if (is_stopped_) return {};
+    current_ = &changes;
+    lock.unlock();
+    Status ended = report(changes);
+    lock.lock();
+    current_ = nullptr;
+    return ended;
+  }
+
+  Status report(nats::Watch& changes) {
+    using Kind = nats::Change::Kind;
+    for (;;) {
+      GOAKT_TRY(const nats::Change change, changes.next(kMaxSilence));
+      if (change.kind == Kind::caught_up)
+        listener_({Event::Kind::reset});
+      else if (auto record = record_of(change.entry))
+        listener_({change.kind == Kind::put ? Event::Kind::upsert : Event::Kind::remove,
+                   *std::move(record)});
+    }
+  }
+
+  LazyBucket& bucket_;
+  const ControlPlane::Listener listener_;
+  Mutex mutex_;
+  CondVar stopped_;
+  bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
+  nats::Watch* current_ GOAKT_GUARDED_BY(mutex_) = nullptr;
+  std::thread thread_;  // last, because it uses the other members
+};
+
+class NatsControlPlane final : public ControlPlane {
+ public:
+  explicit NatsControlPlane(NatsOptions options)
+      : ControlPlane(options.bucket.ttl, SystemClock::instance()), bucket_(std::move(options)) {}
+
+  Status deregister(const std::string& id) override {
+    return bucket_.use([&](nats::Bucket& open) { return open.remove(key_of(id)); });
+  }
+
+  Result<std::optional<Record>> get(const std::string& id) override {
+    GOAKT_TRY(const auto entry,
+              bucket_.use([&](const nats::Bucket& open) { return open.get(key_of(id)); }));
+    return entry ? record_of(*entry) : std::nullopt;
+  }
+
+  Result<std::vector<Record>> list() override {
+    GOAKT_TRY(const auto entries,
+              bucket_.use([](const nats::Bucket& open) { return open.list(); }));
+    std::vector<Record> records;
+    for (const nats::Entry& entry : entries)
+      if (auto record = record_of(entry)) records.push_back(*std::move(record));
+    return records;
+  }
+
+  std::unique_ptr<Watch> watch(Listener listener) override {
+    return std::make_unique<NatsWatch>(bucket_, std::move(listener));
+  }
+
+ private:
+  // Every write restarts the age of the entry.
+  Result<std::optional<Version>> put_if(const Record& record, Lease) override {
+    return bucket_.use([&](nats::Bucket& open) {
+      return open.put_if(key_of(record.id), record.encode(), record.version);
+    });
+  }
+
+  // An existing bucket keeps the maximum age with which it was created.
+  bool enforces_leases() const override { return false; }
+
+  LazyBucket bucket_;
+};
+
+}  // namespace
+
+std::unique_ptr<ControlPlane> make_nats(NatsOptions options) {
+  return std::make_unique<NatsControlPlane>(std::move(options));
+}
+
+std::unique_ptr<ControlPlane> nats_from_settings(const config::Settings& settings,
+                                                 const Logger& log) {
+  return make_nats({.client = {.servers = {settings.text("datacenter.nats.url")},
+                               .username = settings.text("datacenter.nats.username"),
+                               .password = settings.text("datacenter.nats.password"),
+                               .credentials_file = settings.text("datacenter.nats.credentials"),
+                               .tls = {.ca_file = settings.text("datacenter.tls.ca"),
+                                       .cert_file = settings.text("datacenter.tls.cert"),
+                                       .key_file = settings.text("datacenter.tls.key")}},
+                    .bucket = {.name = settings.text("datacenter.nats.bucket"),
+                               .ttl = settings.duration("datacenter.nats.ttl"),
+                               .timeout = settings.duration("datacenter.request-timeout")},
+                    .log = log});
+}
+
+}  // namespace goakt::controlplane

@@ -1,0 +1,29 @@
+#pragma once
+
+#include "goakt/backend/nats/client.h"
+#include "goakt/backend/nats/key_value.h"
+#include "goakt/base/log.h"
+#include "goakt/config/settings.h"
+#include "goakt/controlplane/control_plane.h"
+
+#include <chrono>
+#include <memory>
+
+namespace goakt::controlplane {
+
+struct NatsOptions {
+  nats::Options client;
+  nats::BucketOptions bucket = {.name = "goakt_datacenters", .ttl = std::chrono::seconds(30)};
+  Logger log = {};
+};
+
+// Keeps each record in the key ID.datacenterrecord of a JetStream bucket, as GoAkt does. The bucket
+// is created whenever it is missing. NATS has no leases: it removes entries at the maximum age of
+// the bucket, and does not report that. Does not connect yet.
+std::unique_ptr<ControlPlane> make_nats(NatsOptions options);
+
+// The factory for Adapters::control_planes, which reads datacenter.nats.* and datacenter.tls.*.
+std::unique_ptr<ControlPlane> nats_from_settings(const config::Settings& settings,
+                                                 const Logger& log);
+
+}  // namespace goakt::controlplane

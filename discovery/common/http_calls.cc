@@ -1,0 +1,75 @@
+#include "discovery/common/http_calls.h"
+
+#include <algorithm>
+#include <chrono>
+#include <sstream>
+#include <string>
+
+namespace goakt::discovery {
+
+namespace {
+
+constexpr std::chrono::milliseconds kMaxConnectTime{5'000};
+
+}  // namespace
+
+Result<http::Response> HttpCalls::send(const http::Request& request, Duration timeout) {
+  return run(request, timeout, nullptr);
+}
+
+Result<http::Response> HttpCalls::stream(const http::Request& request, Duration timeout,
+                                         const http::Client::Receiver& receive) {
+  return run(request, timeout, &receive);
+}
+
+Result<http::Response> HttpCalls::run(const http::Request& request, Duration timeout,
+                                      const http::Client::Receiver* receive) {
+  for (std::size_t left = servers_.size();;) {
+    auto response = attempt(request, timeout, receive);
+    if (response && response->status < 500) return response;
+    MutexLock lock(mutex_);
+    if (is_cancelled_) return response;
+    std::ranges::rotate(servers_, servers_.begin() + 1);
+    if (--left == 0 || response || response.error().code() != ErrorCode::unreachable)
+      return response;
+  }
+}
+
+Result<http::Response> HttpCalls::attempt(const http::Request& request, Duration timeout,
+                                          const http::Client::Receiver* receive) {
+  const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
+  const auto connect_time = std::min(time / std::ssize(servers_), kMaxConnectTime);
+  http::Client client(servers_.front(), {.connect = connect_time, .request = time}, tls_);
+  {
+    MutexLock lock(mutex_);
+    if (is_cancelled_) return fail(ErrorCode::request_canceled);
+    client_ = &client;
+  }
+  auto response = receive ? client.stream(request, *receive) : client.send(request);
+  MutexLock lock(mutex_);
+  client_ = nullptr;
+  if (!response) return unexpected(http::with_node_hint(response.error()));
+  return response;
+}
+
+void HttpCalls::cancel() {
+  MutexLock lock(mutex_);
+  is_cancelled_ = true;
+  if (client_ != nullptr) client_->cancel();
+}
+
+Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
+                                                    std::string_view key,
+                                                    std::string_view default_scheme) {
+  std::vector<http::Address> addresses;
+  std::istringstream list(settings.text(key));
+  for (std::string text; std::getline(list, text, ',');) {
+    text.erase(0, text.find_first_not_of(' '));
+    auto address = http::Address::parse(text, default_scheme);
+    if (!address) return unexpected(std::move(address).error().while_doing(key));
+    addresses.push_back(*std::move(address));
+  }
+  return addresses;
+}
+
+}  // namespace goakt::discovery

@@ -1,0 +1,59 @@
+#pragma once
+
+#include "goakt/backend/http/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/config/settings.h"
+
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::discovery {
+
+// Sends requests to an HTTP server, each over a connection of its own, so that files of
+// certificates are read again for each. One request at a time.
+//
+// After a failure, later requests go to the next server. The request itself is repeated there only
+// if it could not be sent.
+class HttpCalls {
+ public:
+  // `servers` must not be empty.
+  HttpCalls(std::vector<http::Address> servers, http::Tls tls)
+      : servers_(std::move(servers)), tls_(std::move(tls)) {}
+
+  // The server that gets the next request comes first.
+  const std::vector<http::Address>& servers() const { return servers_; }
+
+  // Errors: those of http::Client, request_canceled.
+  [[nodiscard]] Result<http::Response> send(const http::Request& request, Duration timeout);
+  // Passes the body of a successful response to `receive` as it arrives. Returns after `timeout`
+  // without data.
+  [[nodiscard]] Result<http::Response> stream(const http::Request& request, Duration timeout,
+                                              const http::Client::Receiver& receive);
+
+  // Ends the current request and lets later ones fail. Thread-safe. A request that is just
+  // beginning may not notice.
+  void cancel();
+
+ private:
+  [[nodiscard]] Result<http::Response> run(const http::Request& request, Duration timeout,
+                                           const http::Client::Receiver* receive);
+  [[nodiscard]] Result<http::Response> attempt(const http::Request& request, Duration timeout,
+                                               const http::Client::Receiver* receive);
+
+  std::vector<http::Address> servers_;
+  const http::Tls tls_;
+  Mutex mutex_;
+  bool is_cancelled_ GOAKT_GUARDED_BY(mutex_) = false;
+  // That of the current request.
+  http::Client* client_ GOAKT_GUARDED_BY(mutex_) = nullptr;
+};
+
+// Parses a setting that is a comma-separated list of HOST:PORT or URLs. The error names the key.
+[[nodiscard]] Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
+                                                                  std::string_view key,
+                                                                  std::string_view default_scheme);
+
+}  // namespace goakt::discovery

@@ -1,0 +1,190 @@
+#include "discovery/consul/consul_provider.h"
+
+#include "discovery/common/http_calls.h"
+#include "discovery/common/json_members.h"
+#include "goakt/base/host_port.h"
+#include "goakt/discovery/cancellation.h"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace goakt::discovery {
+
+namespace {
+
+using Json = nlohmann::json;
+
+// Consul responds to a blocking query up to a sixteenth later than it was asked to.
+constexpr Duration kBlockingGrace = std::chrono::seconds(5);
+
+// A registration is listed a moment later.
+constexpr unsigned kMaxEmptyAnswers = 3;
+
+Error consul_error(const http::Response& response) {
+  const std::string text =
+      "Consul: " + std::to_string(response.status) + " " + response.body.substr(0, 500);
+  if (response.status == 401 || response.status == 403)
+    return Error(ErrorCode::permission_denied, text)
+        .with_hint(
+            "the token in discovery.consul.token needs write access to the service with the "
+            "name of the system, and read access to nodes");
+  return Error(response.status >= 500 ? ErrorCode::connection_lost : ErrorCode::invalid_argument,
+               text);
+}
+
+class ConsulProvider final : public Provider {
+ public:
+  ConsulProvider(Self self, ConsulOptions options)
+      : self_(std::move(self)),
+        options_(std::move(options)),
+        calls_(options_.agents, options_.tls) {}
+
+  std::string_view name() const override { return "consul"; }
+
+  Status publish(Duration timeout) override;
+  Result<std::vector<std::string>> find(Duration timeout) override;
+  void wait_for_change(Duration timeout) override;
+  Status remove(Duration timeout) override;
+
+  void cancel() override {
+    cancellation_.cancel();
+    calls_.cancel();
+  }
+
+ private:
+  http::Request request(std::string method, std::string target) const;
+  std::string search_target() const;
+  // Returns the body that registers this node.
+  std::string registration() const;
+
+  const Self self_;
+  const ConsulOptions options_;
+  HttpCalls calls_;
+  Cancellation cancellation_;
+  // Identifies the state of the service that find() has seen. Empty: none.
+  std::string index_;
+  // Number of empty answers in a row.
+  unsigned empty_answers_ = 0;
+};
+
+http::Request ConsulProvider::request(std::string method, std::string target) const {
+  http::Request request{.method = std::move(method),
+                        .target = std::move(target),
+                        .headers = {},
+                        .body = {},
+                        .content_type = {}};
+  if (!options_.token.empty()) request.headers.push_back({"X-Consul-Token", options_.token});
+  return request;
+}
+
+std::string ConsulProvider::search_target() const {
+  const std::string name = http::encode(self_.system);
+  std::string target = "/v1/health/service/" + name + "?tag=" + name;
+  if (!options_.datacenter.empty()) target += "&dc=" + http::encode(options_.datacenter);
+  if (options_.only_passing) target += "&passing=1";
+  if (options_.allow_stale) target += "&stale=";
+  return target;
+}
+
+std::string ConsulProvider::registration() const {
+  const HostPort address = parse_host_port(self_.address).value_or(HostPort());
+  // The check begins as passing, because the node listens already.
+  const Json check = {{"TCP", self_.address},
+                      {"Interval", "10s"},
+                      {"Timeout", "3s"},
+                      {"Status", "passing"},
+                      {"DeregisterCriticalServiceAfter", "1m"}};
+  return Json{{"ID", self_.address},     {"Name", self_.system}, {"Tags", {self_.system}},
+              {"Address", address.host}, {"Port", address.port}, {"Check", check}}
+      .dump();
+}
+
+Status ConsulProvider::publish(Duration timeout) {
+  timeout = std::min(timeout, options_.timeout);
+  // An agent that was restarted without its data does not know the node any more.
+  GOAKT_TRY(
+      const http::Response known,
+      calls_.send(request("GET", "/v1/agent/service/" + http::encode(self_.address)), timeout));
+  if (known.status == 200) return {};
+  if (known.status != 404) return unexpected(consul_error(known));
+  http::Request registering =
+      request("PUT", "/v1/agent/service/register?replace-existing-checks=true");
+  registering.body = registration();
+  registering.content_type = "application/json";
+  GOAKT_TRY(const http::Response registered, calls_.send(registering, timeout));
+  if (registered.status != 200) return unexpected(consul_error(registered));
+  return {};
+}
+
+Result<std::vector<std::string>> ConsulProvider::find(Duration timeout) {
+  GOAKT_TRY(const http::Response response,
+            calls_.send(request("GET", search_target()), std::min(timeout, options_.timeout)));
+  if (response.status != 200) return unexpected(consul_error(response));
+  index_ = response.header("X-Consul-Index");
+  const Json entries = Json::parse(response.body, nullptr, false);
+  if (!entries.is_array())
+    return fail(ErrorCode::connection_lost, "Consul: the response is not a list of services");
+  std::vector<std::string> addresses;
+  for (const Json& entry : entries) {
+    const Json& service = member(entry, "Service");
+    std::string host = text_of(member(service, "Address"));
+    if (host.empty()) host = text_of(member(entry, "Node", "Address"));
+    if (!service.is_object() || host.empty()) continue;
+    const std::int64_t port = integer_of(member(service, "Port"));
+    addresses.push_back(port > 0 ? join_host_port(host, port) : host);
+  }
+  // Consul omits what the token may not read. With the filter, an empty list proves nothing.
+  if (!addresses.empty() || options_.only_passing)
+    empty_answers_ = 0;
+  else if (++empty_answers_ > kMaxEmptyAnswers)
+    return unexpected(Error(ErrorCode::permission_denied, "Consul: the service \"" + self_.system +
+                                                              "\" has no nodes, not even this one")
+                          .with_hint("the token in discovery.consul.token needs read access to the "
+                                     "service and to nodes"));
+  return addresses;
+}
+
+void ConsulProvider::wait_for_change(Duration timeout) {
+  if (index_.empty()) return cancellation_.sleep(timeout);
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(timeout);
+  const auto response = calls_.send(request("GET", search_target() + "&index=" + index_ + "&wait=" +
+                                                       std::to_string(seconds.count()) + "s"),
+                                    timeout + timeout / 16 + kBlockingGrace);
+  if (!response || response->status != 200) cancellation_.sleep(std::chrono::seconds(1));
+}
+
+Status ConsulProvider::remove(Duration timeout) {
+  // Is not affected by cancel().
+  HttpCalls last(calls_.servers(), options_.tls);
+  GOAKT_TRY(const http::Response response,
+            last.send(request("PUT", "/v1/agent/service/deregister/" + http::encode(self_.address)),
+                      timeout));
+  if (response.status != 200 && response.status != 404) return unexpected(consul_error(response));
+  return {};
+}
+
+}  // namespace
+
+std::unique_ptr<Provider> make_consul(Self self, ConsulOptions options) {
+  return std::make_unique<ConsulProvider>(std::move(self), std::move(options));
+}
+
+Result<std::unique_ptr<Provider>> consul_from_settings(const Self& self,
+                                                       const config::Settings& settings) {
+  ConsulOptions options;
+  GOAKT_TRY(options.agents, server_addresses(settings, "discovery.consul.address", "http"));
+  options.tls = {.ca_file = settings.text("discovery.consul.tls.ca"),
+                 .cert_file = settings.text("discovery.consul.tls.cert"),
+                 .key_file = settings.text("discovery.consul.tls.key")};
+  options.token = settings.text("discovery.consul.token");
+  options.datacenter = settings.text("discovery.consul.datacenter");
+  options.only_passing = settings.flag("discovery.consul.only-passing");
+  options.allow_stale = settings.flag("discovery.consul.allow-stale");
+  options.timeout = settings.duration("discovery.consul.timeout");
+  return make_consul(self, std::move(options));
+}
+
+}  // namespace goakt::discovery

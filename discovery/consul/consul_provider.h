@@ -1,0 +1,39 @@
+#pragma once
+
+#include "goakt/backend/http/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/discovery/provider.h"
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace goakt::discovery {
+
+struct ConsulOptions {
+  // At least one, usually the agent on this machine. The next one is used if one fails.
+  std::vector<http::Address> agents;
+  http::Tls tls = {};
+  // Empty: no access control.
+  std::string token = {};
+  // In which nodes are searched for. Empty: that of the agent.
+  std::string datacenter = {};
+  // Leaves out nodes whose check fails.
+  bool only_passing = false;
+  // Lets any server respond, so that searches work while Consul has no leader.
+  bool allow_stale = false;
+  // Maximum time of a request.
+  Duration timeout = std::chrono::seconds(10);
+};
+
+// Finds the nodes that are registered in Consul as services with the name and tag of their system,
+// as those of GoAkt are. Consul checks whether they run, and removes those that have failed after a
+// minute.
+std::unique_ptr<Provider> make_consul(Self self, ConsulOptions options);
+
+// The Factory of this provider, which reads discovery.consul.*.
+[[nodiscard]] Result<std::unique_ptr<Provider>> consul_from_settings(
+    const Self& self, const config::Settings& settings);
+
+}  // namespace goakt::discovery

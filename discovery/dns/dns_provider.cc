@@ -1,0 +1,162 @@
+#include "discovery/dns/dns_provider.h"
+
+#include "discovery/common/dns_message.h"
+#include "goakt/base/host_port.h"
+#include "goakt/discovery/cancellation.h"
+#include "goakt/discovery/host_names.h"
+
+#include <algorithm>
+#include <arpa/inet.h>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <netdb.h>
+#include <resolv.h>
+#include <utility>
+
+namespace goakt::discovery {
+
+namespace {
+
+constexpr int kInternetClass = 1;
+
+Result<sockaddr_in> name_server_address(const std::string& server) {
+  const auto parsed = parse_host_port(server);
+  sockaddr_in address{};
+  if (!parsed || ::inet_pton(AF_INET, parsed->host.c_str(), &address.sin_addr) != 1)
+    return fail(ErrorCode::invalid_argument,
+                "the name server \"" + server + "\" is not an IPv4 address with a port");
+  address.sin_family = AF_INET;
+  address.sin_port = htons(parsed->port);
+  return address;
+}
+
+// One call of find(), which may consist of many queries.
+struct DnsSearch {
+  const DnsOptions& options;
+  const Cancellation& cancellation;
+  TimePoint deadline;
+
+  Duration time_left() const { return deadline - SystemClock::instance().now(); }
+
+  Status check_open() const {
+    if (cancellation.is_cancelled()) return fail(ErrorCode::request_canceled);
+    if (time_left() > Duration::zero()) return {};
+    return fail(ErrorCode::request_timeout,
+                "resolve " + options.domain + ": the name server does not respond in time");
+  }
+};
+
+// Returns the records of that type.
+Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType type,
+                                             const DnsSearch& search) {
+  GOAKT_CHECK(search.check_open());
+  const std::string& server = search.options.server;
+
+  struct __res_state resolver {};
+
+  if (::res_ninit(&resolver) != 0) return fail(ErrorCode::unreachable, "cannot start the resolver");
+  const std::unique_ptr<struct __res_state, void (*)(res_state)> closer(&resolver, ::res_nclose);
+  if (!server.empty()) {
+    GOAKT_TRY(resolver.nsaddr_list[0], name_server_address(server));
+    resolver.nscount = 1;
+  }
+  // A query cannot be interrupted, and the resolver counts in whole seconds.
+  const auto seconds_left = std::chrono::ceil<std::chrono::seconds>(search.time_left()).count();
+  resolver.retrans =
+      static_cast<int>(std::clamp<std::int64_t>(seconds_left, 1, std::max(resolver.retrans, 1)));
+  std::array<unsigned char, 64 * 1024> buffer{};
+  const int size = ::res_nsearch(&resolver, name.c_str(), kInternetClass, static_cast<int>(type),
+                                 buffer.data(), static_cast<int>(buffer.size()));
+  if (size < 0)
+    return fail(ErrorCode::unreachable,
+                "resolve " + name + ": " + ::hstrerror(resolver.res_h_errno));
+  auto response = DnsMessage::decode({reinterpret_cast<const char*>(buffer.data()),
+                                      static_cast<std::size_t>(size)})
+                      .value_or(DnsMessage());
+  std::erase_if(response.records, [&](const DnsRecord& record) { return record.type != type; });
+  return std::move(response.records);
+}
+
+// Returns the IP addresses of a host according to the chosen name server.
+Result<std::vector<std::string>> query_ips(const std::string& host, const DnsSearch& search) {
+  std::vector<std::string> ips;
+  Status status;
+  for (const DnsType type : {DnsType::aaaa, DnsType::a}) {
+    if (search.options.ipv6 && type == DnsType::a) continue;
+    auto records = query_records(host, type, search);
+    if (!records) {
+      status = unexpected(std::move(records).error());
+      continue;
+    }
+    // Records with other names than the first are about name servers.
+    for (const DnsRecord& record : *records)
+      if (record.name == records->front().name) ips.push_back(record.ip);
+  }
+  if (ips.empty() && !status) return unexpected(std::move(status).error());
+  return ips;
+}
+
+// Returns HOST:PORT of each SRV record. A chosen name server resolves the hosts too, because the
+// operating system may not know them.
+Result<std::vector<std::string>> find_services(const DnsSearch& search) {
+  const DnsOptions& options = search.options;
+  GOAKT_TRY(const auto records, query_records(options.domain, DnsType::srv, search));
+  std::vector<std::string> addresses;
+  for (const DnsRecord& record : records) {
+    std::vector<std::string> hosts{record.target};
+    if (!options.server.empty()) hosts = query_ips(record.target, search).value_or(hosts);
+    GOAKT_CHECK(search.check_open());
+    for (const std::string& host : hosts) addresses.push_back(join_host_port(host, record.port));
+  }
+  return addresses;
+}
+
+class DnsProvider final : public Provider {
+ public:
+  explicit DnsProvider(DnsOptions options) : options_(std::move(options)) {}
+
+  std::string_view name() const override { return "dns"; }
+
+  bool publishes() const override { return false; }
+
+  Status publish(Duration) override { return {}; }
+
+  Result<std::vector<std::string>> find(Duration timeout) override {
+    const DnsSearch search{options_, cancellation_, SystemClock::instance().now() + timeout};
+    if (options_.domain.starts_with('_')) return find_services(search);
+    if (!options_.server.empty()) return query_ips(options_.domain, search);
+    // The resolver of the operating system has timeouts of its own.
+    GOAKT_TRY(
+        const auto endpoints,
+        resolve_host(options_.domain, 0, options_.ipv6 ? AddressFamily::v6 : AddressFamily::any));
+    std::vector<std::string> addresses;
+    for (const net::Endpoint& endpoint : endpoints) addresses.push_back(endpoint.ip());
+    return addresses;
+  }
+
+  void wait_for_change(Duration timeout) override { cancellation_.sleep(timeout); }
+
+  Status remove(Duration) override { return {}; }
+
+  void cancel() override { cancellation_.cancel(); }
+
+ private:
+  const DnsOptions options_;
+  Cancellation cancellation_;
+};
+
+}  // namespace
+
+std::unique_ptr<Provider> make_dns(DnsOptions options) {
+  return std::make_unique<DnsProvider>(std::move(options));
+}
+
+std::unique_ptr<Provider> dns_from_settings(const Self&, const config::Settings& settings) {
+  return make_dns({.domain = settings.text("discovery.dns.domain"),
+                   .ipv6 = settings.flag("discovery.dns.ipv6"),
+                   .server = settings.text("discovery.dns.server")});
+}
+
+}  // namespace goakt::discovery

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/discovery/provider.h"
+
+#include <memory>
+#include <string>
+
+namespace goakt::discovery {
+
+struct DnsOptions {
+  // A host name whose addresses are those of the nodes, or the name of SRV records, such as
+  // _goakt._tcp.orders.example, which have the ports too.
+  std::string domain;
+  // Uses only IPv6 addresses.
+  bool ipv6 = false;
+  // IPV4:PORT of the name server. Empty: those of the operating system.
+  std::string server = {};
+};
+
+// Finds the nodes that have a DNS record, for example those behind a headless service of
+// Kubernetes. Without SRV records, all nodes must have the same gossip port.
+std::unique_ptr<Provider> make_dns(DnsOptions options);
+
+// The Factory of this provider, which reads discovery.dns.*.
+std::unique_ptr<Provider> dns_from_settings(const Self& self, const config::Settings& settings);
+
+}  // namespace goakt::discovery

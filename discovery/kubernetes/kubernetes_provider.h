@@ -1,0 +1,44 @@
+#pragma once
+
+#include "goakt/backend/http/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/discovery/provider.h"
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::discovery {
+
+struct KubernetesOptions {
+  enum class IpFamily : std::uint8_t { any, v4, v6 };
+
+  // The next one is used if one fails. Empty: the one that Kubernetes gives to each pod in the
+  // environment variables KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.
+  std::vector<http::Address> api_servers = {};
+  // Has the files token, ca.crt and namespace. They are read again for each request, because
+  // Kubernetes replaces them.
+  std::string account_folder = "/var/run/secrets/kubernetes.io/serviceaccount";
+  // Empty: that of this pod.
+  std::string name_space = {};
+  std::vector<std::pair<std::string, std::string>> pod_labels;
+  // If set, the endpoint slices of this service are listed instead of pods.
+  std::string service = {};
+  // The name of the gossip port in the description of the containers, or of the service.
+  std::string port_name;
+  // With `any`, a pod is found at its primary address, and in each of its slices.
+  IpFamily ip_family = IpFamily::any;
+};
+
+// Finds the pods that run and have certain labels, as GoAkt does. They need not be ready. The
+// service account needs the rights to list and to watch pods, or endpoint slices.
+std::unique_ptr<Provider> make_kubernetes(KubernetesOptions options);
+
+// The Factory of this provider, which reads discovery.kubernetes.*.
+[[nodiscard]] Result<std::unique_ptr<Provider>> kubernetes_from_settings(
+    const Self& self, const config::Settings& settings);
+
+}  // namespace goakt::discovery

@@ -1,0 +1,22 @@
+#include "discovery/mdns/mdns_provider.h"
+
+#include "discovery/common/lan_provider.h"
+#include "discovery/mdns/internal/mdns_service.h"
+
+#include <utility>
+
+namespace goakt::discovery {
+
+std::unique_ptr<Provider> make_mdns(Self self, MdnsOptions options) {
+  auto service = std::make_unique<MdnsService>(self, std::move(options));
+  return make_lan_provider(std::move(service), std::move(self));
+}
+
+std::unique_ptr<Provider> mdns_from_settings(const Self& self, const config::Settings& settings) {
+  return make_mdns(self, {.service = settings.text("discovery.mdns.service"),
+                          .domain = settings.text("discovery.mdns.domain"),
+                          .instance = settings.text("discovery.mdns.service-name"),
+                          .ipv6 = settings.flag("discovery.mdns.ipv6")});
+}
+
+}  // namespace goakt::discovery

@@ -1,0 +1,29 @@
+#pragma once
+
+#include "goakt/discovery/provider.h"
+
+#include <memory>
+#include <string>
+
+namespace goakt::discovery {
+
+struct MdnsOptions {
+  // The type of the service that nodes publish.
+  std::string service = "_goakt._tcp";
+  std::string domain = "local";
+  // The name of this node's service. Empty: one that no other node has. Nodes of GoAkt find only
+  // those that have the same name as they.
+  std::string instance = {};
+  // Use IPv6 addresses of other nodes, too.
+  bool ipv6 = false;
+};
+
+// Finds the nodes that publish a service by multicast DNS (DNS-SD, "Bonjour") in the local network.
+// Needs no other program, and runs beside avahi. Nobody proves who he is, so use it only in
+// networks that you trust.
+std::unique_ptr<Provider> make_mdns(Self self, MdnsOptions options);
+
+// The Factory of this provider, which reads discovery.mdns.*.
+std::unique_ptr<Provider> mdns_from_settings(const Self& self, const config::Settings& settings);
+
+}  // namespace goakt::discovery

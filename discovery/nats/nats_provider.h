@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/backend/nats/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/discovery/provider.h"
+
+#include <chrono>
+#include <memory>
+#include <string>
+
+namespace goakt::discovery {
+
+struct NatsOptions {
+  nats::Options client;
+  // Nodes that use the same subject find each other.
+  std::string subject;
+  // Maximum time that nodes have to respond.
+  Duration response_time = std::chrono::seconds(1);
+};
+
+// Finds the nodes that respond to a request through NATS, as those of GoAkt do.
+std::unique_ptr<Provider> make_nats(Self self, NatsOptions options);
+
+// The Factory of this provider, which reads discovery.nats.*.
+std::unique_ptr<Provider> nats_from_settings(const Self& self, const config::Settings& settings);
+
+}  // namespace goakt::discovery

@@ -1,1 +1,0 @@
-goakt_component(NAME controlplane/etcd DEPENDS controlplane backend/etcd)

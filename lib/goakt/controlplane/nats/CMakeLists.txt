@@ -1,1 +1,0 @@
-goakt_component(NAME controlplane/nats DEPENDS controlplane backend/nats)

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "goakt/base/log.h"
+#include "goakt/config/settings.h"
+#include "goakt/discovery/provider.h"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace goakt {
+
+namespace controlplane {
+class ControlPlane;
+}
+
+// The factories from which the settings of a node choose by name. The library has none of its own:
+// the program supplies them, for example from goakt::adapters (docs/using-the-library.md).
+struct Adapters {
+  // It must not connect yet.
+  using ControlPlaneFactory = std::function<std::unique_ptr<controlplane::ControlPlane>(
+      const config::Settings&, const Logger&)>;
+
+  // The choices of discovery.providers.
+  std::map<std::string, discovery::Factory> discovery_providers = {};
+  // The choices of datacenter.control-plane.
+  std::map<std::string, ControlPlaneFactory> control_planes = {};
+};
+
+}  // namespace goakt

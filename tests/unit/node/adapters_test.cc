@@ -1,0 +1,79 @@
+#include "goakt/node/adapters.h"
+
+#include "examples/discovery/file_provider.h"
+#include "goakt/node/node.h"
+#include "goakt/node/plugin.h"
+#include "goakt/node/server_check.h"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <utility>
+
+namespace adapters_test {
+
+using namespace goakt;
+
+namespace {
+
+config::Settings member_with(config::Settings::KeyValues flags) {
+  flags.emplace_back("cluster.enabled", "true");
+  const auto settings = config::Settings::load(flags, {});
+  REQUIRE(settings);
+  return *settings;
+}
+
+// The program has the provider "list", and a plugin adds "file".
+Kinds with_two_providers() {
+  Kinds kinds(Adapters{.discovery_providers = {{"list", example::file_from_settings}}});
+  Plugin plugin(kinds, "test");
+  plugin.discovery_provider("file", example::file_from_settings);
+  REQUIRE(plugin.status());
+  return kinds;
+}
+
+std::string error_of(const Kinds& kinds, config::Settings::KeyValues flags) {
+  const Status checked = node::check_adapters(member_with(std::move(flags)), kinds.adapters());
+  return checked ? "none" : checked.error().message();
+}
+
+}  // namespace
+
+TEST_CASE("the provider of a plugin is selected by its name and gets its options") {
+  const Kinds kinds = with_two_providers();
+  CHECK(error_of(kinds, {{"discovery.providers", "file"}}) ==
+        "discovery.options: requires path=VALUE");
+  const auto errors = node::check_servers(
+      member_with({{"discovery.providers", "file"}, {"discovery.options", "a=b,path=/nowhere"}}),
+      kinds.adapters());
+  REQUIRE(errors.size() == 1);
+  CHECK(errors.front().message() == "discovery.file: cannot read /nowhere");
+}
+
+TEST_CASE("the error for an unknown provider lists those of the program and of plugins") {
+  CHECK(error_of(with_two_providers(), {{"discovery.providers", "fille"}}) ==
+        "discovery.providers: \"fille\" must be one of file|list; did you mean file?");
+}
+
+TEST_CASE("a plugin cannot replace a provider") {
+  Kinds kinds = with_two_providers();
+  Plugin plugin(kinds, "other");
+  plugin.discovery_provider("list", example::file_from_settings);
+  REQUIRE_FALSE(plugin.status());
+  CHECK(plugin.status().error().message() == "the discovery provider list is registered already");
+}
+
+TEST_CASE("a node has no adapters but those that its program passes") {
+  CHECK(error_of(Kinds(), {}) == "discovery.providers: \"static\" is not part of this program");
+  const auto created =
+      node::Node::create(member_with({{"datacenter.enabled", "true"},
+                                      {"datacenter.name", "east"},
+                                      {"datacenter.control-plane", "nats"},
+                                      {"datacenter.nats.url", "nats://127.0.0.1:1"}}),
+                         Kinds());
+  REQUIRE_FALSE(created);
+  CHECK(created.error().message() ==
+        "datacenter.control-plane: \"nats\" is not part of this program");
+}
+
+}  // namespace adapters_test
