@@ -200,12 +200,6 @@ Prepared ping_node(const Request& request, node::Node& node) {
                        }};
 }
 
-bool is_secret(std::string_view key) {
-  for (const std::string_view word : {"password", "token", "secret"})
-    if (key.find(word) != std::string_view::npos && !key.ends_with("-file")) return true;
-  return false;
-}
-
 std::string_view origin_text(config::Origin origin) {
   switch (origin) {
     case config::Origin::environment:
@@ -276,7 +270,7 @@ Json config_json(node::Node& node) {
   Json items = Json::array();
   for (const config::Key& key : config::keys()) {
     Json item;
-    const bool masked = is_secret(key.name) && !settings.text(key.name).empty();
+    const bool masked = key.secret && !settings.text(key.name).empty();
     item.set("key", key.name);
     item.set("value", masked ? std::string("<masked>") : settings.text(key.name));
     item.set("origin", origin_text(settings.origin(key.name))).set("reload", key.reload);
