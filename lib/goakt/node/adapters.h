@@ -24,7 +24,7 @@ struct Adapters {
 
   // The choices of discovery.providers.
   std::map<std::string, discovery::Factory> discovery_providers = {};
-  // The choices of datacenter.control-plane.
+  // The choices of datacenter.control-plane, which accepts the names "etcd" and "nats".
   std::map<std::string, ControlPlaneFactory> control_planes = {};
 };
 

@@ -7,6 +7,8 @@
 
 #include <doctest/doctest.h>
 
+#include <memory>
+#include <stdexcept>
 #include <string>
 #include <utility>
 
@@ -53,6 +55,18 @@ TEST_CASE("the provider of a plugin is selected by its name and gets its options
 TEST_CASE("the error for an unknown provider lists those of the program and of plugins") {
   CHECK(error_of(with_two_providers(), {{"discovery.providers", "fille"}}) ==
         "discovery.providers: \"fille\" must be one of file|list; did you mean file?");
+}
+
+TEST_CASE("a factory that throws or returns no provider is an error of the settings") {
+  using Made = Result<std::unique_ptr<discovery::Provider>>;
+  const Kinds kinds(Adapters{
+      .discovery_providers = {
+          {"throws", [](const auto&, const auto&) -> Made { throw std::runtime_error("stoi"); }},
+          {"null", [](const auto&, const auto&) -> Made { return nullptr; }}}});
+  CHECK(error_of(kinds, {{"discovery.providers", "throws"}}) ==
+        "discovery.providers: throws: its factory threw an exception: stoi");
+  CHECK(error_of(kinds, {{"discovery.providers", "null"}}) ==
+        "discovery.providers: null: its factory returned no provider");
 }
 
 TEST_CASE("a plugin cannot replace a provider") {

@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 
+#include <exception>
 #include <map>
 #include <utility>
 
@@ -31,6 +32,22 @@ Result<const Factory*> find_factory(const std::map<std::string, Factory>& factor
       subject + "must be one of " + choices + (near.empty() ? "" : "; did you mean " + near + "?"));
 }
 
+// The factory may be that of a plugin, and a mistake in its options must not end a running node.
+Result<std::unique_ptr<discovery::Provider>> make_provider(const std::string& name,
+                                                           const discovery::Factory& make,
+                                                           const discovery::Self& self,
+                                                           const config::Settings& settings) {
+  std::string cause = "its factory returned no provider";
+  try {
+    if (auto made = make(self, settings); !made || *made) return made;
+  } catch (const std::exception& error) {
+    cause = std::string("its factory threw an exception: ") + error.what();
+  } catch (...) {
+    cause = "its factory threw an exception";
+  }
+  return fail(ErrorCode::invalid_argument, "discovery.providers: " + name + ": " + cause);
+}
+
 }  // namespace
 
 discovery::Self describe_self(const config::Settings& settings, const std::string& host) {
@@ -44,7 +61,7 @@ Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
   for (const std::string& name : settings.list("discovery.providers")) {
     GOAKT_TRY(const auto* make,
               find_factory(adapters.discovery_providers, "discovery.providers", name));
-    GOAKT_TRY(auto provider, (*make)(self, settings));
+    GOAKT_TRY(auto provider, make_provider(name, *make, self, settings));
     providers.push_back(std::move(provider));
   }
   return providers;
