@@ -1,11 +1,9 @@
 #include "discovery/consul/consul_provider.h"
 
 #include "discovery/common/http_calls.h"
-#include "discovery/common/json_members.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/json.h"
 #include "goakt/discovery/cancellation.h"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -14,8 +12,6 @@
 namespace goakt::discovery {
 
 namespace {
-
-using Json = nlohmann::json;
 
 // Consul responds to a blocking query up to a sixteenth later than it was asked to.
 constexpr Duration kBlockingGrace = std::chrono::seconds(5);
@@ -97,8 +93,12 @@ std::string ConsulProvider::registration() const {
                       {"Timeout", "3s"},
                       {"Status", "passing"},
                       {"DeregisterCriticalServiceAfter", "1m"}};
-  return Json{{"ID", self_.address},     {"Name", self_.system}, {"Tags", {self_.system}},
-              {"Address", address.host}, {"Port", address.port}, {"Check", check}}
+  return Json{{"ID", self_.address},
+              {"Name", self_.system},
+              {"Tags", std::vector<std::string>{self_.system}},
+              {"Address", address.host},
+              {"Port", address.port},
+              {"Check", check}}
       .dump();
 }
 
@@ -124,16 +124,16 @@ Result<std::vector<std::string>> ConsulProvider::find(Duration timeout) {
             calls_.send(request("GET", search_target()), std::min(timeout, options_.timeout)));
   if (response.status != 200) return unexpected(consul_error(response));
   index_ = response.header("X-Consul-Index");
-  const Json entries = Json::parse(response.body, nullptr, false);
+  const Json entries = Json::parse(response.body).value_or(Json());
   if (!entries.is_array())
     return fail(ErrorCode::connection_lost, "Consul: the response is not a list of services");
   std::vector<std::string> addresses;
-  for (const Json& entry : entries) {
-    const Json& service = member(entry, "Service");
-    std::string host = text_of(member(service, "Address"));
-    if (host.empty()) host = text_of(member(entry, "Node", "Address"));
-    if (!service.is_object() || host.empty()) continue;
-    const std::int64_t port = integer_of(member(service, "Port"));
+  for (const Json& entry : entries.items()) {
+    std::string host = entry.text("Service.Address");
+    if (host.empty()) host = entry.text("Node.Address");
+    const Json* service = entry.find("Service");
+    if (service == nullptr || !service->is_object() || host.empty()) continue;
+    const auto port = static_cast<std::int64_t>(service->count("Port").value_or(0));
     addresses.push_back(port > 0 ? join_host_port(host, port) : host);
   }
   // Consul omits what the token may not read. With the filter, an empty list proves nothing.

@@ -1,11 +1,9 @@
 #include "discovery/kubernetes/kubernetes_provider.h"
 
 #include "discovery/common/http_calls.h"
-#include "discovery/common/json_members.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/json.h"
 #include "goakt/discovery/cancellation.h"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -16,8 +14,6 @@
 namespace goakt::discovery {
 
 namespace {
-
-using Json = nlohmann::json;
 
 constexpr const char* kPageSize = "500";
 
@@ -48,21 +44,21 @@ bool has_ip_family(const std::string& ip, KubernetesOptions::IpFamily family) {
 }
 
 // Returns the member `field` of the port with that name, or 0.
-std::int64_t named_port(const Json& ports, const std::string& name, const char* field) {
+std::int64_t named_port(std::span<const Json> ports, const std::string& name, const char* field) {
   for (const Json& port : ports)
-    if (text_of(member(port, "name")) == name) return integer_of(member(port, field));
+    if (port.text("name") == name) return static_cast<std::int64_t>(port.count(field).value_or(0));
   return 0;
 }
 
 // Returns the gossip address of a pod, or nothing if it has none or is being deleted.
 std::vector<std::string> pod_addresses(const Json& pod, const KubernetesOptions& options) {
-  std::string ip = text_of(member(pod, "status", "podIP"));
-  for (const Json& other : member(pod, "status", "podIPs"))
-    if (!has_ip_family(ip, options.ip_family)) ip = text_of(member(other, "ip"));
+  std::string ip = pod.text("status.podIP");
+  for (const Json& other : pod.items("status.podIPs"))
+    if (!has_ip_family(ip, options.ip_family)) ip = other.text("ip");
   if (!has_ip_family(ip, options.ip_family)) return {};
-  if (!member(pod, "metadata", "deletionTimestamp").is_null()) return {};
-  for (const Json& container : member(pod, "spec", "containers")) {
-    const auto port = named_port(member(container, "ports"), options.port_name, "containerPort");
+  if (!pod.text("metadata.deletionTimestamp").empty()) return {};
+  for (const Json& container : pod.items("spec.containers")) {
+    const auto port = named_port(container.items("ports"), options.port_name, "containerPort");
     if (port > 0) return {join_host_port(ip, port)};
   }
   return {};
@@ -70,13 +66,13 @@ std::vector<std::string> pod_addresses(const Json& pod, const KubernetesOptions&
 
 // Returns the gossip addresses in an endpoint slice, without those that are being deleted.
 std::vector<std::string> slice_addresses(const Json& slice, const KubernetesOptions& options) {
-  const auto port = named_port(member(slice, "ports"), options.port_name, "port");
+  const auto port = named_port(slice.items("ports"), options.port_name, "port");
   if (port <= 0) return {};
   std::vector<std::string> addresses;
-  for (const Json& endpoint : member(slice, "endpoints")) {
-    if (member(endpoint, "conditions", "terminating") == true) continue;
-    for (const Json& address : member(endpoint, "addresses"))
-      if (const std::string ip = text_of(address); has_ip_family(ip, options.ip_family))
+  for (const Json& endpoint : slice.items("endpoints")) {
+    if (endpoint.is_true("conditions.terminating")) continue;
+    for (const Json& address : endpoint.items("addresses"))
+      if (const std::string ip = address.text(); has_ip_family(ip, options.ip_family))
         addresses.push_back(join_host_port(ip, port));
   }
   return addresses;
@@ -100,8 +96,8 @@ std::string list_target(const KubernetesOptions& options) {
 }
 
 Error kubernetes_error(const http::Response& response, const std::string& resource) {
-  const Json status = Json::parse(response.body, nullptr, false);
-  std::string reason = text_of(member(status, "message"));
+  const Json status = Json::parse(response.body).value_or(Json());
+  std::string reason = status.text("message");
   if (reason.empty()) reason = response.body.substr(0, 500);
   const std::string text = "Kubernetes: " + std::to_string(response.status) + " " + reason;
   if (response.status == 403)
@@ -190,14 +186,15 @@ Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
     GOAKT_TRY(const http::Response response,
               calls->send(request(query), std::max<Duration>(left, std::chrono::seconds(1))));
     if (response.status != 200) return unexpected(kubernetes_error(response, resource));
-    const Json list = Json::parse(response.body, nullptr, false);
-    if (!member(list, "items").is_array())
+    const Json list = Json::parse(response.body).value_or(Json());
+    const Json* items = list.find("items");
+    if (items == nullptr || !items->is_array())
       return fail(ErrorCode::connection_lost,
                   "Kubernetes: the response is not a list of " + resource);
-    for (const Json& item : member(list, "items"))
+    for (const Json& item : items->items())
       std::ranges::move(addresses_of(item, options_), std::back_inserter(addresses));
-    version_ = text_of(member(list, "metadata", "resourceVersion"));
-    page = text_of(member(list, "metadata", "continue"));
+    version_ = list.text("metadata.resourceVersion");
+    page = list.text("metadata.continue");
   } while (!page.empty());
   return addresses;
 }

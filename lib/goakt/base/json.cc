@@ -158,6 +158,7 @@ struct Json::ToLibrary {
     Library::object_t result;
     // The keys are unique, so the search of ordered_map::emplace is not needed.
     auto& members = static_cast<Library::object_t::Container&>(result);
+    members.reserve(object.size());  // Growing would copy the members, whose keys are const.
     for (const Member& member : object)
       members.emplace_back(member.key, std::visit(*this, member.value.value_));
     return result;

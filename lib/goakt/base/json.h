@@ -16,8 +16,7 @@
 
 namespace goakt {
 
-// A JSON value. Objects keep the order of
-// their members.
+// A JSON value. Objects keep the order of their members.
 //
 //   const Json body = {{"name", "order-7"}, {"labels", {{"team", "shop"}}}};
 //   body.text("labels.team");  // "shop"
