@@ -99,6 +99,7 @@ TEST_CASE("YAML keeps every string a string") {
         "  - []\n"
         "\"y\": true\n");
   CHECK(to_yaml(Json(3)) == "3\n");
+  CHECK(to_yaml(Json("\x7f \xc2\x85 \xc2\xa9")) == "\"\\x7f \\x85 \xc2\xa9\"\n");
 }
 
 TEST_CASE("of several exit codes, the most important one is returned") {
