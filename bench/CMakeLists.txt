@@ -16,6 +16,11 @@ find_package(zstd CONFIG REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS harness/*.cc anchors/*.cc local/*.cc net/*.cc gossip/*.cc)
 add_executable(goakt_bench ${sources})
 add_dependencies(goakt_bench goakt_bench_revision)
+if(NOT CMAKE_BUILD_TYPE STREQUAL Release)
+  # CI only checks that it compiles.
+  set_target_properties(goakt_bench PROPERTIES EXCLUDE_FROM_ALL ON)
+  target_precompile_headers(goakt_bench REUSE_FROM goakt_pch)
+endif()
 # Each file outside the harness is a set of workloads with constants of its own.
 list(FILTER sources EXCLUDE REGEX "/harness/[^/]+$")
 set_source_files_properties(${sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

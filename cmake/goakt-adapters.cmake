@@ -6,7 +6,6 @@
 # of `node` or `daemon`, which decide between the components and libgoakt.
 include_guard(GLOBAL)
 
-find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(libnats REQUIRED libnats)
 
@@ -15,11 +14,11 @@ file(GLOB_RECURSE adapter_sources CONFIGURE_DEPENDS
 add_library(goakt_adapters STATIC ${adapter_sources})
 add_library(goakt::adapters ALIAS goakt_adapters)
 set_target_properties(goakt_adapters PROPERTIES EXPORT_NAME adapters)
-goakt_warnings(goakt_adapters)
+goakt_compile(goakt_adapters)
 target_include_directories(goakt_adapters PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                                                  $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/lib>)
 # By plain names, because users of the installed library do not have imported targets for them. The
 # C library's parser of DNS messages is in libresolv.
 target_link_libraries(goakt_adapters
   PUBLIC $<INSTALL_INTERFACE:goakt::goakt> tl::expected Threads::Threads
-  PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> nats resolv)
+  PRIVATE nats resolv)

@@ -7,7 +7,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 add_compile_options(-fno-semantic-interposition)
-set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsized-deallocation>)
+# Programs too, instead of -fPIE: files that share a precompiled header need the same options.
+add_compile_options(-fPIC)
 set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # libgoakt links what its folders find
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -20,7 +22,9 @@ endif()
 
 find_program(GOAKT_CCACHE ccache)
 if(GOAKT_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${GOAKT_CCACHE})
+  # Without these options, ccache does not store files that use a precompiled header.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${GOAKT_CCACHE})
+  add_compile_options("$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 endif()
 
 find_program(GOAKT_MOLD mold)
@@ -31,14 +35,18 @@ endif()
 if(GOAKT_SANITIZE)
   add_compile_options(-fsanitize=${GOAKT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${GOAKT_SANITIZE})
-  # Tests that count allocations or run a million rounds make themselves smaller with it.
-  add_compile_definitions(GOAKT_SANITIZED=1)
 else()
   add_link_options(LINKER:--no-undefined)
 endif()
 
 # Only for targets of ours: generated code and packages compile without them.
 function(goakt_warnings target)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    # clang checks the lock annotations (base/thread_annotations.h), and g++ everything else.
+    target_compile_options(${target} PRIVATE -Wno-everything -Wthread-safety
+                                             $<$<BOOL:${GOAKT_WERROR}>:-Werror>)
+    return()
+  endif()
   # A unity build makes one file of several, where a local name may equal another file's.
   set(unity $<BOOL:$<TARGET_PROPERTY:UNITY_BUILD>>)
   target_compile_options(${target} PRIVATE -Wall -Wextra -Wpedantic -Wconversion -Wnon-virtual-dtor
@@ -51,6 +59,24 @@ function(goakt_warnings target)
     target_compile_options(${target} PRIVATE -Werror ${false_alarms})
   endif()
 endfunction()
+
+# The target NAME, whose only purpose is to precompile cmake/precompiled.h for others.
+function(goakt_precompiled_header name)
+  file(CONFIGURE OUTPUT ${name}.cc CONTENT "")
+  add_library(${name} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
+  goakt_warnings(${name})  # -Wpedantic changes macros
+  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h)
+endfunction()
+
+# Sets up a target of ours: warnings, and the precompiled header goakt_pch or the one that is named.
+function(goakt_compile target)
+  set(header ${ARGN} goakt_pch)
+  list(GET header 0 header)
+  goakt_warnings(${target})
+  target_precompile_headers(${target} REUSE_FROM ${header})
+endfunction()
+
+goakt_precompiled_header(goakt_pch)
 
 # Adds each folder that matches and has a CMakeLists.txt, in the order given; a folder that appears
 # later is found by the next build.

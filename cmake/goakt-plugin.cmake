@@ -79,8 +79,8 @@ function(goakt_add_plugin)
   if(arg_PROTOS)
     goakt_protobuf(${arg_NAME} ${arg_PROTOS} PROTO_PATH ${arg_PROTO_PATH})
   endif()
-  if(COMMAND goakt_warnings)  # inside the project
-    goakt_warnings(${arg_NAME})
+  if(COMMAND goakt_compile)  # inside the project
+    goakt_compile(${arg_NAME})
     set_target_properties(${arg_NAME} PROPERTIES
                           LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/plugins)
   endif()

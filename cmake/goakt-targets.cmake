@@ -1,4 +1,4 @@
-# The four kinds of targets: component (a folder of lib/goakt), libgoakt itself, program, test.
+# The product's kinds of targets: component (a folder of lib/goakt), libgoakt itself, program.
 #
 # One process must hold one runtime. So whatever runs a node (goaktd, plugins, benchmarks) links
 # libgoakt, and only unit tests and goaktctl link components directly. A component says where it
@@ -57,7 +57,7 @@ function(goakt_component)
   set(scope PUBLIC)
   if(arg_SOURCES)
     add_library(${target} STATIC ${arg_SOURCES})
-    goakt_warnings(${target})
+    goakt_compile(${target})
     target_link_libraries(${target} PRIVATE ${arg_EXTERNAL})
   else()
     set(scope INTERFACE)
@@ -201,7 +201,7 @@ function(goakt_program)
     file(GLOB arg_SOURCES CONFIGURE_DEPENDS *.cc */*.cc)
   endif()
   add_executable(${arg_NAME} ${arg_SOURCES})
-  goakt_warnings(${arg_NAME})
+  goakt_compile(${arg_NAME})
   goakt_link(${arg_NAME} ${arg_LINK})
   target_include_directories(${arg_NAME} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
   file(RELATIVE_PATH to_library ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_LIBDIR})
@@ -229,67 +229,4 @@ function(goakt_link target)
   endforeach()
   goakt_resolve(targets ${on_library} ${ARGN})
   target_link_libraries(${target} PRIVATE ${targets})
-endfunction()
-
-# goakt_test(NAME unit.base      ring.folder[.what]; the ring is a label too
-#            [RING unit]         default: what stands before the first point
-#            [SOURCES ...]       default: *.cc of the folder
-#            [LINK base ...]     components and packages
-#            [CONCURRENT]        also run under ThreadSanitizer by scripts/test
-#            [NO_MAIN]           brings its own main, is no doctest program
-#            [TIMEOUT seconds] [ARGS ...])
-function(goakt_test)
-  cmake_parse_arguments(arg "CONCURRENT;NO_MAIN" "NAME;RING;TIMEOUT" "SOURCES;LINK;ARGS" ${ARGN})
-  if(NOT arg_SOURCES)
-    file(GLOB arg_SOURCES CONFIGURE_DEPENDS *.cc)
-  endif()
-  if(NOT arg_SOURCES)
-    return()
-  endif()
-  if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 120)
-  endif()
-
-  string(REPLACE "." "_" target test_${arg_NAME})
-  string(REPLACE "/" "_" target ${target})
-  add_executable(${target} ${arg_SOURCES})
-  goakt_warnings(${target})
-  goakt_link(${target} ${arg_LINK})
-  target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
-  set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-  if(NOT arg_NO_MAIN)
-    target_link_libraries(${target} PRIVATE goakt_test_main)
-  endif()
-  if(arg_CONCURRENT)
-    # Built alone where only these run (ThreadSanitizer).
-    set_property(GLOBAL APPEND PROPERTY GOAKT_CONCURRENT_TESTS ${target})
-  endif()
-  add_test(NAME ${arg_NAME} COMMAND ${target} ${arg_ARGS})
-  goakt_test_properties(${arg_NAME} "${arg_RING}" ${arg_CONCURRENT} ${arg_TIMEOUT})
-endfunction()
-
-# goakt_script_test(NAME unit.layers [CONCURRENT] [TIMEOUT seconds] COMMAND ...): any command.
-function(goakt_script_test)
-  cmake_parse_arguments(arg "CONCURRENT" "NAME;RING;TIMEOUT" "COMMAND" ${ARGN})
-  if(NOT arg_TIMEOUT)
-    set(arg_TIMEOUT 120)
-  endif()
-  add_test(NAME ${arg_NAME} COMMAND ${arg_COMMAND})
-  goakt_test_properties(${arg_NAME} "${arg_RING}" ${arg_CONCURRENT} ${arg_TIMEOUT})
-endfunction()
-
-function(goakt_test_properties name ring concurrent timeout)
-  if(NOT ring)
-    string(REGEX REPLACE "[.].*" "" ring ${name})
-  endif()
-  set(labels ${ring})
-  if(concurrent)
-    list(APPEND labels concurrent)
-  endif()
-  set(environment
-      "UBSAN_OPTIONS=print_stacktrace=1"
-      "ASAN_OPTIONS=detect_stack_use_after_return=0:strict_string_checks=1"
-      "TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1")
-  set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT ${timeout}
-                       ENVIRONMENT "${environment}" SKIP_RETURN_CODE 77)
 endfunction()

@@ -82,10 +82,12 @@ jobs() {
 }
 
 configure() {
-  local preset=$1 log
+  local preset=$1 log fresh=()
+  # A changed preset may name another compiler, or no longer set what the cache remembers.
+  [ "build/$preset/CMakeCache.txt" -nt CMakePresets.json ] || fresh=(--fresh)
   mkdir -p "build/$preset"
   log=build/$preset/configure.log
-  cmake --preset "$preset" ${GOAKT_LIBDIR:+"-DCMAKE_INSTALL_LIBDIR=$GOAKT_LIBDIR"} >"$log" 2>&1 || {
+  cmake --preset "$preset" "${fresh[@]}" ${GOAKT_LIBDIR:+"-DCMAKE_INSTALL_LIBDIR=$GOAKT_LIBDIR"} >"$log" 2>&1 || {
     cat "$log"
     fail "configuring $preset failed" "the log is $log"
   }
@@ -95,7 +97,7 @@ build() {
   local preset=$1
   shift
   configure "$preset"
-  cmake --build "build/$preset" --parallel "$(jobs)" --target "$@"
+  cmake --build --preset "$preset" --parallel "$(jobs)" --target "$@"
 }
 
 # Sets failed_part to NAME if it fails. Never call it in a condition (`part … ||`): bash would then

@@ -1,13 +1,10 @@
-#!/usr/bin/env python3
 """The checks catch what they are for, and let through what is right."""
-
-import unittest
 
 import coroutines
 import layers
 
 
-class Coroutines(unittest.TestCase):
+class TestCoroutines:
     def faults(self, body):
         return [what for _, what in coroutines.check("Task<> f() {\n" + body + "\n}\n")]
 
@@ -27,8 +24,7 @@ class Coroutines(unittest.TestCase):
                 "run([&] { g(); });\nfor (;;) {\n  co_await f(Agg{2});\n}",
                 "auto l = [&]() -> Task<> { co_await f(Agg{3}); };",
                 "const auto r = co_await ctx.ask<std::vector<int>>(Msg{s}, 2s);"):
-            with self.subTest(body):
-                self.assertTrue(self.faults(body))
+            assert self.faults(body), body
 
     def test_accepts_what_is_right(self):
         for body in (
@@ -46,14 +42,13 @@ class Coroutines(unittest.TestCase):
                 "try {\n  co_await f();\n} catch (const E& e) {\n  g({});\n}",
                 "co_return Agg{1};",
                 "auto l = [&]() -> Task<> { co_await f(); };\nAgg a{1};"):
-            with self.subTest(body):
-                self.assertEqual(self.faults(body), [])
+            assert self.faults(body) == [], body
 
     def test_names_the_line(self):
-        self.assertEqual(coroutines.check("Task<> f() {\n  g();\n  co_await h(\n      A{1});\n}")[0][0], 4)
+        assert coroutines.check("Task<> f() {\n  g();\n  co_await h(\n      A{1});\n}")[0][0] == 4
 
 
-class Layers(unittest.TestCase):
+class TestLayers:
     TABLE = layers.Table("base:\nnet: base\nactor: base\ndiscovery: base\nremoting: actor net\n"
                          "node: //discovery/* remoting\n//discovery/*: discovery\n"
                          "//discovery/mdns: discovery net\n.: node\n"
@@ -73,8 +68,7 @@ class Layers(unittest.TestCase):
                 ("lib/goakt/node/node.cc", "discovery/etcd/etcd.h"),
                 ("discovery/etcd/etcd.cc", "goakt/discovery/provider.h"),
                 ("discovery/mdns/mdns.cc", "goakt/net/loop.h")):
-            with self.subTest(f"{path} -> {header}"):
-                self.assertEqual(self.problems(path, header), [])
+            assert self.problems(path, header) == []
 
     def test_refuses_the_rest(self):
         for path, header in (
@@ -87,9 +81,4 @@ class Layers(unittest.TestCase):
                 ("lib/goakt/actor/x.cc", "goakt/new/x.h"),
                 ("discovery/etcd/etcd.cc", "goakt/net/loop.h"),
                 ("lib/goakt/remoting/server.cc", "discovery/etcd/etcd.h")):
-            with self.subTest(f"{path} -> {header}"):
-                self.assertTrue(self.problems(path, header))
-
-
-if __name__ == "__main__":
-    unittest.main()
+            assert self.problems(path, header), f"{path} -> {header}"

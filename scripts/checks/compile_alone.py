@@ -1,17 +1,18 @@
 #!/usr/bin/env python3
-"""Compiles every source and header of the project by itself.
+"""Compiles sources and headers of the project one by one.
 
 Complete builds are unity builds: one compilation includes several sources, so an #include that is
 missing in one of them goes unnoticed. This check reads the flags of each target from an existing
 build (compile_commands.json) and runs the compiler on single files, without generating code.
 
-    scripts/checks/compile_alone.py build/dev [PATTERN] [--locks]
+    scripts/checks/compile_alone.py build/dev [PATTERN] [--changed [COMMIT]]
 
 Files with similar includes share a precompiled header. It contains only headers that each of them
 includes anyway, so it cannot hide a missing #include.
 
-With --locks it runs clang's thread-safety analysis instead (base/thread_annotations.h), with the
-newest clang that is installed.
+With --changed it checks only the files that have changed since the commit, and those that have lost
+an indirect include. By default, that commit is where the branch has left origin/main. On main itself,
+it is the last commit that is three hours older than HEAD.
 """
 
 import argparse
@@ -22,7 +23,6 @@ import json
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -31,9 +31,11 @@ from files import LIBRARIES, ROOT, finish, project_files, read
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 # Flags that only slow this check down, or that are about a unity build.
-DROPPED = re.compile(r"-fsanitize=\S+|-O\S|-g\d?|-fno-omit-frame-pointer|-Wno-subobject-linkage|.*/ccache")
+DROPPED = re.compile(r"-fsanitize=\S+|-O\S|-g\d?|-fno-omit-frame-pointer|-Wno-subobject-linkage|-Winvalid-pch|.*/ccache")
 # How many files share a precompiled header. Precompiling costs as much as compiling two files.
 MIN_BATCH, MAX_BATCH = 4, 20
+# A clone of main cannot tell which commits are new, so it checks those of this many seconds before HEAD.
+RECENT = 3 * 3600
 
 
 def flags(entry):
@@ -41,21 +43,12 @@ def flags(entry):
     words = shlex.split(entry["command"])
     kept, skip = [], False
     for word in words:
-        if skip or word in ("-o", "-c"):
-            skip = word == "-o"
+        if skip or word in ("-o", "-c", "-include"):
+            skip = word != "-c"
             continue
         if word != entry["file"] and not DROPPED.fullmatch(word):
             kept.append(word)
     return [*kept, "-Wshadow"]
-
-
-def with_clang(words):
-    """The same compilation with clang, which warns of nothing but locks: g++ checks the rest."""
-    clang = next((c for c in ("clang++-19", "clang++-16", "clang++") if shutil.which(c)), None)
-    if clang is None:
-        sys.exit("there is no clang++ (Debian: apt-get install clang-16)")
-    kept = [word for word in words[1:] if not word.startswith("-W") and word != "-fno-semantic-interposition"]
-    return [clang, *kept, "-fsized-deallocation", "-Wno-everything", "-Werror=thread-safety"]
 
 
 def is_included_first(header):
@@ -78,17 +71,6 @@ def compilations(build):
         yield entry, [name for name in names if not name.startswith(("..", "build"))]
 
 
-def lock_commands(build, pattern):
-    """The analysis is about single functions, so it finds the same in a unity file, and much sooner."""
-    found, seen = {}, set()
-    for entry, names in compilations(build):
-        wanted = {name for name in names if name.startswith(LIBRARIES) and re.search(pattern, name)}
-        if not wanted <= seen:
-            seen |= wanted
-            found[entry["file"]] = (with_clang(flags(entry)), entry["directory"])
-    return found
-
-
 def commands(build, pattern):
     """{file of the project: (flags, folder)}; a header takes the flags of a source of its folder."""
     found, by_folder = {}, {}
@@ -107,21 +89,44 @@ def commands(build, pattern):
     return {name: command for name, command in found.items() if re.search(pattern, name)}
 
 
+def git(*words):
+    """Returns the output of git, which is empty if it fails."""
+    return subprocess.run(["git", *words], cwd=ROOT, capture_output=True, text=True).stdout
+
+
 @functools.cache
-def includes(name):
-    """What a file includes, directly or not, as operands of #include.
+def includes(name, commit=None):
+    """What a file includes, directly or not, as operands of #include; by default in the working tree.
 
     Ends at the first macro or condition, because the includes after it may depend on it."""
-    text = re.split(r"^#(?:define|if)", read(name), maxsplit=1, flags=re.M)[0]
+    text = git("show", f"{commit}:{os.path.relpath(os.path.join(ROOT, name), ROOT)}") if commit else read(name)
+    text = re.split(r"^#(?:define|if)", text, maxsplit=1, flags=re.M)[0]
     found = set(re.findall(r"^#include (<.+?>)", text, re.M))
     for header in INCLUDE.findall(text):
         folder = os.path.dirname(name)
         for base in (folder, os.path.dirname(folder), "lib", ""):
             path = os.path.normpath(os.path.join(ROOT, base, header))
             if os.path.isfile(path):
-                found |= {f'"{path}"'} | includes(path)
+                found |= {f'"{path}"'} | includes(path, commit)
                 break
     return found
+
+
+def default_base():
+    """Returns the commit that the changes are based on, or an empty string if that is unknown."""
+    fork = git("merge-base", "HEAD", "origin/main").strip()
+    if fork and fork != git("rev-parse", "HEAD").strip():
+        return fork
+    newest = int(git("log", "-1", "--format=%ct") or 0)
+    return git("rev-list", "-1", "--first-parent", f"--before=@{newest - RECENT}", "HEAD").strip()
+
+
+def changed_since(commit, files):
+    """Returns the files that have changed, or that include a changed header which includes less than before."""
+    changed = set(git("diff", "--name-only", "--no-renames", commit).split())
+    changed |= set(git("ls-files", "--others", "--exclude-standard").split())
+    return {name: command for name, command in files.items()
+            if name in changed or not includes(name, commit) <= includes(name)}
 
 
 def may_precede(name):
@@ -176,14 +181,18 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("build", help="a build folder with compile_commands.json")
     parser.add_argument("pattern", nargs="?", default="", help="regular expression for file names")
-    parser.add_argument("--locks", action="store_true", help="clang's thread-safety analysis")
+    parser.add_argument("--changed", nargs="?", const="", metavar="COMMIT", help="only files affected since then")
     options = parser.parse_args()
-    files = (lock_commands if options.locks else commands)(os.path.abspath(options.build), options.pattern)
+    files = commands(os.path.abspath(options.build), options.pattern)
     if not files:
         sys.exit("no file of the project is compiled in that build")
-    work = [[name] for name in files] if options.locks else batches(files)
+    if options.changed and not git("rev-parse", "--verify", options.changed):
+        sys.exit(f"{options.changed} is not a commit")
+    if options.changed is not None and (base := options.changed or default_base()):
+        print(f"    changes since {git('log', '-1', '--format=%h (%s)', base).strip()}", flush=True)
+        files = changed_since(base, files)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = pool.map(functools.partial(compile_batch, files), work)
+        results = pool.map(functools.partial(compile_batch, files), batches(files))
         problems = [problem for batch in results for problem in batch if problem]
     print(f"    {len(files)} files, {len(problems)} of them with errors")
     finish(problems)

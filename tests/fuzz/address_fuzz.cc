@@ -2,20 +2,16 @@
 // its parts.
 
 #include "goakt/base/address.h"
+#include "tests/fuzz/driver.h"
 
 #include <cstdint>
-#include <cstdlib>
 #include <string_view>
 
-namespace {
+namespace address_fuzz {
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
-}  // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const auto address = goakt::Address::parse(text, goakt::Uuid(1, 2));
   if (!address) {
@@ -35,3 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const fuzz::Registration registration("address", test_input);
+
+}  // namespace address_fuzz

@@ -10,6 +10,7 @@
 #include "goakt/base/json.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
+#include "tests/fuzz/driver.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -19,6 +20,8 @@
 #include <memory>
 #include <string>
 #include <string_view>
+
+namespace admin_fuzz {
 
 namespace {
 
@@ -88,7 +91,7 @@ void read_query(std::string_view text, goakt::admin::Request& request) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   static Target target;
   std::string_view input(reinterpret_cast<const char*>(data), size);
   const std::string_view head = take_line(input);
@@ -118,3 +121,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(goakt::Json::parse(response.body).has_value(), request, response);
   return 0;
 }
+
+const fuzz::Registration registration("admin", test_input);
+
+}  // namespace admin_fuzz

@@ -3,22 +3,22 @@
 
 #include "goakt/config/documents.h"
 #include "goakt/config/settings.h"
+#include "tests/fuzz/driver.h"
 
 #include <cstdint>
-#include <cstdlib>
 #include <fcntl.h>
 #include <string>
 #include <string_view>
 #include <sys/mman.h>
 #include <unistd.h>
 
+namespace config_fuzz {
+
 namespace {
 
 using namespace goakt::config;
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
 // A file that is only in memory, under a name with that ending.
 class MemoryFile {
@@ -62,7 +62,7 @@ goakt::Result<Settings> load(const std::string& path) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
   const MemoryFile file(data[0] == 'j' ? ".json" : ".toml", text);
@@ -77,3 +77,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const Key& key : keys()) require(settings->text(key.name) == repeated->text(key.name));
   return 0;
 }
+
+const fuzz::Registration registration("config", test_input);
+
+}  // namespace config_fuzz

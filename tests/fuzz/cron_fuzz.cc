@@ -2,20 +2,16 @@
 // normalised text is parsed again.
 
 #include "goakt/base/cron.h"
+#include "tests/fuzz/driver.h"
 
 #include <cstdint>
-#include <cstdlib>
 #include <string_view>
 
-namespace {
+namespace cron_fuzz {
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
-}  // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const auto cron = goakt::CronExpression::parse(text);
   if (!cron) {
@@ -36,3 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const fuzz::Registration registration("cron", test_input);
+
+}  // namespace cron_fuzz

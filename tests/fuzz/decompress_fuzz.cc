@@ -4,12 +4,14 @@
 
 #include "goakt/net/compression/compressor.h"
 #include "goakt/net/compression/decompressor.h"
+#include "tests/fuzz/driver.h"
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdlib>
 #include <string>
 #include <string_view>
+
+namespace decompress_fuzz {
 
 namespace {
 
@@ -19,9 +21,7 @@ using goakt::net::Decompressor;
 
 constexpr std::size_t kMostOutput = 1 << 20;
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
 void decode(Compression kind, std::string_view bytes, std::size_t piece, std::size_t room_size) {
   const auto decoder = Decompressor::make(kind);
@@ -63,7 +63,7 @@ void round_trip(Compression kind, std::string_view bytes, std::size_t piece) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   constexpr Compression kKinds[] = {Compression::gzip, Compression::zstd, Compression::brotli};
   const Compression kind = kKinds[data[0] % 3];
@@ -75,3 +75,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     round_trip(kind, bytes, piece * 7);  // expensive, because it creates a compressor each time
   return 0;
 }
+
+const fuzz::Registration registration("decompress", test_input);
+
+}  // namespace decompress_fuzz

@@ -4,12 +4,15 @@
 #include "discovery/mdns/internal/mdns_service.h"
 #include "discovery/selfmanaged/internal/broadcast_message.h"
 #include "goakt/wire/nats_message.h"
+#include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>
 
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
+
+namespace discovery_fuzz {
 
 using namespace goakt::discovery;
 using goakt::wire::NatsMessage;
@@ -22,7 +25,7 @@ void require(bool condition) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   static const auto silence = google::protobuf::SetLogHandler(nullptr);
   static_cast<void>(silence);
   static const MdnsService service({.system = "my-app", .address = "10.0.0.1:3322"},
@@ -41,3 +44,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(NatsMessage::decode(message->encode()) == message);
   return 0;
 }
+
+const fuzz::Registration registration("discovery", test_input);
+
+}  // namespace discovery_fuzz

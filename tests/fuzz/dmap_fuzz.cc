@@ -3,11 +3,14 @@
 #include "goakt/dmap/fragment_pack.h"
 #include "goakt/dmap/resp.h"
 #include "goakt/dmap/routing_table.h"
+#include "tests/fuzz/driver.h"
 
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 #include <string_view>
+
+namespace dmap_fuzz {
 
 using namespace goakt;
 using namespace goakt::dmap;
@@ -65,7 +68,7 @@ void decode_as_table(std::string_view bytes, std::size_t partitions) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   parse_as_request(bytes);
   parse_as_reply(bytes);
@@ -78,3 +81,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const fuzz::Registration registration("dmap", test_input);
+
+}  // namespace dmap_fuzz

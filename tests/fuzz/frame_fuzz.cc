@@ -7,23 +7,23 @@
 #include "goakt/wire/frame.h"
 #include "goakt/wire/payload.h"
 #include "goakt/wire/remote_error.h"
+#include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdlib>
 #include <internal/remoting.pb.h>
 #include <string>
 #include <string_view>
+
+namespace frame_fuzz {
 
 using namespace goakt::wire;
 
 namespace {
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
 bool is_same(const RemoteMessage& ours, std::span<const Header> headers,
              const internalpb::RemoteMessage& theirs) {
@@ -112,7 +112,7 @@ void check_stream(std::string_view bytes) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   static const auto silence = google::protobuf::SetLogHandler(nullptr);
   static_cast<void>(silence);
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
@@ -123,3 +123,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_batch<internalpb::RemoteAskRequest>(bytes, true);
   return 0;
 }
+
+const fuzz::Registration registration("frame", test_input);
+
+}  // namespace frame_fuzz

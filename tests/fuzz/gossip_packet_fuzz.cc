@@ -1,15 +1,18 @@
 // A member under packets that nobody should send: the first byte chooses what the member is like.
 
 #include "goakt/gossip/memberlist.h"
+#include "tests/fuzz/driver.h"
 
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
+namespace gossip_packet_fuzz {
+
 using namespace goakt;
 using namespace goakt::gossip;
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   Config config;
   config.name = "me";
@@ -37,3 +40,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if ((member->suspicion != nullptr) != (member->state == State::suspect)) std::abort();
   return 0;
 }
+
+const fuzz::Registration registration("gossip_packet", test_input);
+
+}  // namespace gossip_packet_fuzz

@@ -2,11 +2,14 @@
 
 #include "goakt/gossip/memberlist.h"
 #include "goakt/gossip/tcp_frame.h"
+#include "tests/fuzz/driver.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
+
+namespace gossip_stream_fuzz {
 
 using namespace goakt;
 using namespace goakt::gossip;
@@ -38,7 +41,7 @@ int read(const WireOptions& wire, StreamReader::Side side, std::string_view byte
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   const auto wire = wire_options_of(data[0]);
@@ -64,3 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (memberlist.streams().inbound() != 0) std::abort();
   return 0;
 }
+
+const fuzz::Registration registration("gossip_stream", test_input);
+
+}  // namespace gossip_stream_fuzz

@@ -3,6 +3,7 @@
 
 #include "goakt/admin/http/http_server.h"
 #include "goakt/admin/router.h"
+#include "tests/fuzz/driver.h"
 
 #include <arpa/inet.h>
 #include <cerrno>
@@ -14,6 +15,8 @@
 #include <string_view>
 #include <sys/socket.h>
 #include <unistd.h>
+
+namespace http_fuzz {
 
 namespace {
 
@@ -75,7 +78,7 @@ std::string exchange(std::uint16_t port, std::string_view bytes) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   static Target target;
   const std::uint16_t port = target.server.listener().port();
   const std::string answer =
@@ -88,3 +91,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(next.find("/alive") != std::string::npos, next);
   return 0;
 }
+
+const fuzz::Registration registration("http", test_input);
+
+}  // namespace http_fuzz

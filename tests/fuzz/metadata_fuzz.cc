@@ -2,23 +2,19 @@
 
 #include "goakt/message/context.h"
 #include "goakt/wire/metadata.h"
+#include "tests/fuzz/driver.h"
 
 #include <cstdint>
-#include <cstdlib>
 #include <string>
 #include <string_view>
 
+namespace metadata_fuzz {
+
 using goakt::wire::Metadata;
 
-namespace {
+using fuzz::require;
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
-
-}  // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   const std::string_view block(reinterpret_cast<const char*>(data), size);
   const auto metadata = Metadata::parse(block);
   if (!metadata) {
@@ -36,3 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(goakt::wire::find_header(metadata->headers, header.key) != nullptr);
   return 0;
 }
+
+const fuzz::Registration registration("metadata", test_input);
+
+}  // namespace metadata_fuzz

@@ -6,22 +6,22 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
+#include "tests/fuzz/driver.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
 #include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <string>
 #include <string_view>
+
+namespace ndjson_fuzz {
 
 namespace {
 
 using google::protobuf::StringValue;
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
 class Sink final : public goakt::Actor {
   StringValue take(const StringValue& message) { return message; }
@@ -59,7 +59,7 @@ bool is_blank(std::string_view line) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   static Target target;
   goakt::admin::Request request;
   request.method = "POST";
@@ -86,3 +86,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(answers.empty());
   return 0;
 }
+
+const fuzz::Registration registration("ndjson", test_input);
+
+}  // namespace ndjson_fuzz

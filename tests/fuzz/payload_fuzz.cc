@@ -2,24 +2,24 @@
 // the same message.
 
 #include "goakt/wire/serializers.h"
+#include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <cstdint>
-#include <cstdlib>
 #include <internal/delivery.pb.h>
 #include <string>
 #include <string_view>
+
+namespace payload_fuzz {
 
 using namespace goakt;
 using namespace goakt::wire;
 
 namespace {
 
-void require(bool holds) {
-  if (!holds) std::abort();
-}
+using fuzz::require;
 
 struct Item {
   std::string sku;
@@ -74,7 +74,7 @@ bool is_empty_answer(const Incoming& incoming) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int test_input(const std::uint8_t* data, std::size_t size) {
   static const auto silence = google::protobuf::SetLogHandler(nullptr);
   static_cast<void>(silence);
   static const Serializers serializers = all();
@@ -101,3 +101,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(second.has_value() && second->to_string() == first);
   return 0;
 }
+
+const fuzz::Registration registration("payload", test_input);
+
+}  // namespace payload_fuzz

@@ -1,7 +1,9 @@
 // Feeds a fuzz driver from files: each file of the corpus folder as it is, then with seeded
 // mutations (bytes flipped, cut, doubled), so that every test run also tries what nobody wrote.
 //
-//   fuzz_x CORPUS [ROUNDS] [SEED]
+//   test_fuzz --driver=NAME CORPUS [ROUNDS] [SEED]
+
+#include "tests/fuzz/driver.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -14,14 +16,12 @@
 #include <string>
 #include <vector>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
-
 namespace {
 
-void feed(const std::string& input) {
+void feed(fuzz::Driver driver, const std::string& input) {
   // A copy of exact size on the heap: AddressSanitizer then sees reads past the end.
   const std::vector<std::uint8_t> bytes(input.begin(), input.end());
-  LLVMFuzzerTestOneInput(bytes.data(), bytes.size());
+  driver(bytes.data(), bytes.size());
 }
 
 std::string mutate(std::string input, std::mt19937_64& random) {
@@ -49,20 +49,21 @@ std::string mutate(std::string input, std::mt19937_64& random) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc < 2) {
-    std::cerr << "usage: " << argv[0] << " CORPUS [ROUNDS] [SEED]\n";
+  const fuzz::Driver driver = fuzz::select_driver(argc, argv);
+  if (argc < 3) {
+    std::cerr << "usage: " << argv[0] << " --driver=NAME CORPUS [ROUNDS] [SEED]\n";
     return 2;
   }
-  const std::uint64_t rounds = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 2000;
-  const std::uint64_t seed = argc > 3 ? std::strtoull(argv[3], nullptr, 10) : 1;
+  const std::uint64_t rounds = argc > 3 ? std::strtoull(argv[3], nullptr, 10) : 2000;
+  const std::uint64_t seed = argc > 4 ? std::strtoull(argv[4], nullptr, 10) : 1;
 
   std::vector<std::filesystem::path> files;
-  for (const auto& entry : std::filesystem::directory_iterator(argv[1])) {
+  for (const auto& entry : std::filesystem::directory_iterator(argv[2])) {
     if (entry.is_regular_file()) files.push_back(entry.path());
   }
   std::sort(files.begin(), files.end());
   if (files.empty()) {
-    std::cerr << argv[1] << " holds no inputs\n";
+    std::cerr << argv[2] << " holds no inputs\n";
     return 1;
   }
 
@@ -71,11 +72,11 @@ int main(int argc, char** argv) {
     std::ifstream stream(file, std::ios::binary);
     inputs.emplace_back(std::istreambuf_iterator<char>(stream), std::istreambuf_iterator<char>());
   }
-  for (const std::string& input : inputs) feed(input);
+  for (const std::string& input : inputs) feed(driver, input);
 
   std::mt19937_64 random(seed);
   for (std::uint64_t round = 0; round < rounds; ++round) {
-    feed(mutate(inputs[random() % inputs.size()], random));
+    feed(driver, mutate(inputs[random() % inputs.size()], random));
   }
   std::cout << files.size() << " inputs and " << rounds << " mutations of them (seed " << seed
             << ")\n";

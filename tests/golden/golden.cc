@@ -1,5 +1,7 @@
 #include "tests/golden/golden.h"
 
+#include "tests/skip.h"
+
 #include <atomic>
 #include <cstdlib>
 #include <exception>
@@ -12,7 +14,7 @@ namespace {
 
 std::filesystem::path root() {
   const char* named = std::getenv("GOAKT_GOLDEN_DIR");
-  return named != nullptr && *named != '\0' ? named : GOAKT_OWN_GOLDEN_DIR;
+  return named != nullptr && *named != '\0' ? named : GOAKT_SOURCE_DIR "/tests/golden";
 }
 
 std::atomic<int> failures{0};
@@ -70,15 +72,13 @@ bool has_vectors(const std::filesystem::path& folder) {
 }  // namespace
 
 bool is_own_copy() {
-  return root() == GOAKT_OWN_GOLDEN_DIR;
+  return root() == GOAKT_SOURCE_DIR "/tests/golden";
 }
 
 std::vector<Json> load(const std::string& protocol, const std::string& file) {
   const auto folder = root() / protocol;
-  if (!is_own_copy() && !has_vectors(folder)) {
-    std::cout << "golden " << protocol << ": absent from the named folder, skipped" << std::endl;
-    std::_Exit(77);
-  }
+  if (!is_own_copy() && !has_vectors(folder))
+    goakt::testing::skip("GOAKT_GOLDEN_DIR has no vectors of " + protocol);
   std::vector<Json> vectors;
   std::ifstream in(folder / file);
   for (std::string line; std::getline(in, line);) {

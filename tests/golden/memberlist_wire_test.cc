@@ -191,7 +191,7 @@ TEST_CASE("memberlist: messages are decoded, and encoded with the same bytes") {
     }
     const auto kind = static_cast<Kind>(message["code"].get<int>());
     if (kind == Kind::user) {
-      CHECK(to_hex(bytes.substr(1)) == message["fields"]["Data"]);
+      CHECK(to_hex(bytes.substr(1)) == message["fields"]["Data"].get<std::string>());
       return;
     }
     const auto fields = fields_of(kind, std::string_view(bytes).substr(1));

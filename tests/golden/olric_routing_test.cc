@@ -55,7 +55,7 @@ std::vector<Push> load_pushes() {
       members = line["members"];
       table = table_of(line["table"], members);
     }
-    if (pushes.empty() || pushes.back().signature != line["signature"])
+    if (pushes.empty() || pushes.back().signature != line["signature"].get<std::string>())
       pushes.push_back({line["run"], line["signature"], line["from"], table, {}, {}});
     const MemberRecord to = member_of(members, line["to"]);
     const Json& report = line["left_over_report"];

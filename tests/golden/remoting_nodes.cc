@@ -49,7 +49,7 @@ struct NotOnTheWire {};
 
 class Echo final : public Actor {
  public:
-  Status pre_start(Context&) override {
+  Status pre_start(goakt::Context&) override {
     static_cast<void>(known_types());
     return {};
   }
@@ -104,7 +104,7 @@ class Sink final : public Actor {
 
 class BadInit final : public Actor {
  public:
-  Status pre_start(Context&) override { return fail("errorString", "init refused"); }
+  Status pre_start(goakt::Context&) override { return fail("errorString", "init refused"); }
 
   void receive(ReceiveContext&) override {}
 };

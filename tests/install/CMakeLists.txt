@@ -1,6 +1,12 @@
-# A program and a plugin built against the installed package, outside the tree. Not under
-# sanitizers: whoever uses such a library must be built with them too.
+# Builds programs and a plugin against the installed package, outside of the tree. Users of a library
+# with sanitizers would need them too.
 if(NOT GOAKT_SANITIZE)
-  goakt_script_test(NAME install.use TIMEOUT 600 COMMAND
+  goakt_command_test(NAME install.use LONG TIMEOUT 900 COMMAND
     ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
+endif()
+
+if(PROJECT_BINARY_DIR STREQUAL ${PROJECT_SOURCE_DIR}/build/release)
+  goakt_command_test(NAME install.packages LONG TIMEOUT 1800 COMMAND ${PROJECT_SOURCE_DIR}/scripts/test-packages)
+  # It links the programs of this build again.
+  set_tests_properties(install.packages PROPERTIES RUN_SERIAL ON)
 endif()

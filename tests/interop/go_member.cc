@@ -1,5 +1,7 @@
 #include "tests/interop/go_member.h"
 
+#include "tests/interop/peers.h"
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -16,8 +18,6 @@ namespace goakt::gossip {
 
 namespace {
 
-std::string program;
-
 // Returns the number with that key in a line of JSON.
 std::size_t number_of(const std::string& line, const std::string& name) {
   const auto at = line.find("\"" + name + "\":");
@@ -27,23 +27,9 @@ std::size_t number_of(const std::string& line, const std::string& name) {
 
 }  // namespace
 
-bool find_go_program(int argc, char** argv) {
-  for (int i = 1; i < argc; ++i) {
-    constexpr std::string_view kFlag = "--peer=";
-    if (std::string_view(argv[i]).starts_with(kFlag)) program = argv[i] + kFlag.size();
-  }
-  if (const char* named = std::getenv("GOAKT_MEMBERLIST_PEER")) program = named;
-  if (::access(program.c_str(), X_OK) == 0) return true;
-  std::printf(
-      "SKIPPED: the program of the real member does not exist: \"%s\"\n"
-      "hint: ctest -R interop.memberlist-peer builds it if Go is installed\n",
-      program.c_str());
-  return false;
-}
-
 GoMember::GoMember(const std::string& name, std::vector<std::string> options,
                    const Location& location) {
-  options.insert(options.begin(), program);
+  options.insert(options.begin(), testing::go_peer("memberlist-peer", "GOAKT_MEMBERLIST_PEER"));
   // These come first, because the last of two equal flags is effective.
   options.insert(options.begin() + 1,
                  {"-name", name, "-profile", "local", "-tcp-timeout", "20s", "-bind", location.ip,

@@ -12,10 +12,6 @@
 
 namespace goakt::gossip {
 
-// Finds the program of the real member, which --peer=PROGRAM or GOAKT_MEMBERLIST_PEER names.
-// Returns false, and prints the reason, if it does not exist.
-bool find_go_program(int argc, char** argv);
-
 // Returns a timeout for a busy machine, if an idle one needs at most `bound`.
 inline constexpr Duration with_margin(Duration bound) {
   return 3 * bound + kTimeout;

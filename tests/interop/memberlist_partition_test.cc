@@ -1,23 +1,20 @@
 // Members of ours and of HashiCorp's memberlist in two networks, whose link is cut and restored.
 
-#define DOCTEST_CONFIG_IMPLEMENT
 #include "tests/interop/go_member.h"
 #include "tests/interop/network.h"
 
 #include <doctest/doctest.h>
 
 #include <chrono>
-#include <csignal>
-#include <cstdio>
 #include <string>
+
+namespace memberlist_partition_test {
 
 using namespace goakt;
 using namespace goakt::gossip;
 using namespace std::chrono_literals;
 
 namespace {
-
-NetworkPair* network_pair = nullptr;
 
 // Maximum time until both sides have declared each other dead: the longest suspicion timeout,
 // because there may be no confirmations, after a round of probes with the worst health score.
@@ -30,7 +27,8 @@ net::Endpoint local_endpoint() {
 }  // namespace
 
 TEST_CASE("members detect a partition, and agree again after it ends and they join") {
-  const Location far{.ip = NetworkPair::kRemoteIp, .network = network_pair->remote_network()};
+  const Location far{.ip = NetworkPair::kRemoteIp,
+                     .network = NetworkPair::enter().remote_network()};
   GoMember go1("go1", {}, far), go2("go2", {}, far);
   TestMember ours1("ours1", like_go(), {.bind = local_endpoint()});
   TestMember ours2("ours2", like_go(), {.bind = local_endpoint()});
@@ -51,14 +49,14 @@ TEST_CASE("members detect a partition, and agree again after it ends and they jo
   CHECK(agree(4, exchange));
 
   for (auto* member : {&ours1, &ours2}) member->forget_events();
-  network_pair->cut();
+  NetworkPair::enter().cut();
   for (auto* member : {&ours1, &ours2})
     for (const auto* lost : {"go1", "go2"})
       CHECK(member->eventually(EventKind::leave, lost, {}, with_margin(kApart)));
   CHECK(agree(2, with_margin(kApart)));
 
   for (auto* member : {&ours1, &ours2}) member->forget_events();
-  network_pair->restore();
+  NetworkPair::enter().restore();
   // One join may be insufficient, because members that declared each other dead accept only
   // messages with a higher incarnation.
   const auto until = std::chrono::steady_clock::now() + exchange;
@@ -74,14 +72,4 @@ TEST_CASE("members detect a partition, and agree again after it ends and they jo
   CHECK(agree(4, exchange));
 }
 
-int main(int argc, char** argv) {
-  if (!find_go_program(argc, argv)) return 77;
-  std::signal(SIGPIPE, SIG_IGN);
-  NetworkPair networks;
-  if (const auto error = networks.create(); !error.empty()) {
-    std::printf("SKIPPED: cannot create a partition: %s\n", error.c_str());
-    return 77;
-  }
-  network_pair = &networks;
-  return doctest::Context(argc, argv).run();
-}
+}  // namespace memberlist_partition_test

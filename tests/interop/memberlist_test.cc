@@ -1,17 +1,17 @@
 // Members of ours and of HashiCorp's memberlist in one cluster.
 
-#define DOCTEST_CONFIG_IMPLEMENT
 #include "goakt/gossip/timing.h"
 #include "tests/interop/go_member.h"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <csignal>
 #include <cstddef>
 #include <memory>
 #include <string>
 #include <vector>
+
+namespace memberlist_test {
 
 using namespace goakt;
 using namespace goakt::gossip;
@@ -249,8 +249,4 @@ TEST_CASE("ten members of both kinds learn of each other and detect crashes in t
   }
 }
 
-int main(int argc, char** argv) {
-  if (!find_go_program(argc, argv)) return 77;
-  std::signal(SIGPIPE, SIG_IGN);
-  return doctest::Context(argc, argv).run();
-}
+}  // namespace memberlist_test

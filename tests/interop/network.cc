@@ -1,5 +1,7 @@
 #include "tests/interop/network.h"
 
+#include "tests/skip.h"
+
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -33,8 +35,17 @@ std::string enter_own_network() {
 
 }  // namespace
 
+NetworkPair& NetworkPair::enter() {
+  static NetworkPair networks;
+  return networks;
+}
+
+NetworkPair::NetworkPair() {
+  testing::require_program("ip", "iproute2");
+  if (const auto error = create(); !error.empty()) testing::skip(error);
+}
+
 std::string NetworkPair::create() {
-  if (!runs("ip link > /dev/null 2>&1")) return "the program `ip` (iproute2) is not installed";
   if (auto error = enter_own_network(); !error.empty()) return error;
   int ready[2];
   if (::pipe(ready) != 0) return std::strerror(errno);

@@ -12,10 +12,10 @@ class NetworkPair {
   static constexpr const char* kLocalIp = "10.77.0.1";
   static constexpr const char* kRemoteIp = "10.77.0.2";
 
-  // Creates the networks and moves the process into the local one. Call before starting threads.
-  // Returns the error, or an empty string.
-  std::string create();
-  NetworkPair() = default;
+  // The first call creates the networks and moves the process into the local one, or skips the
+  // test. Make it before starting threads or servers.
+  static NetworkPair& enter();
+
   ~NetworkPair();
   NetworkPair(const NetworkPair&) = delete;
   NetworkPair& operator=(const NetworkPair&) = delete;
@@ -28,6 +28,10 @@ class NetworkPair {
   void restore();
 
  private:
+  NetworkPair();
+
+  // Returns the error, or an empty string.
+  std::string create();
   bool run_remotely(const std::string& command) const;
 
   pid_t holder_ = 0;

@@ -16,6 +16,10 @@
 
 namespace goakt {
 
+// The clients of servers write to sockets that a killed server has closed. goaktd ignores the
+// signal too.
+const auto previous_sigpipe_handler = std::signal(SIGPIPE, SIG_IGN);
+
 TestFolder::TestFolder() {
   std::string name = std::filesystem::temp_directory_path() / "goakt-test-XXXXXX";
   REQUIRE(::mkdtemp(name.data()) != nullptr);

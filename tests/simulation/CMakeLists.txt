@@ -1,20 +1,32 @@
 # Runs protocol cores on virtual time (world.h).
+set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_library(goakt_simulation OBJECT ${sources} membership/member_machine.cc)
-goakt_warnings(goakt_simulation)
+goakt_compile(goakt_simulation)
 target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
 target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_core)
 
-# The program test_sim_NAME of `sources`, and the test sim.NAME. LINK: components, ARGS: of the test.
+# A test that runs the simulation for a number of seeds, with further options. Under sanitizers it is
+# about fifteen times slower, so it takes a tenth of the seeds.
+function(goakt_sweep test simulation seeds)
+  if(GOAKT_SANITIZE)
+    math(EXPR seeds "(${seeds} + 9) / 10")
+  endif()
+  goakt_command_test(NAME ${test} COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN})
+endfunction()
+
+# The program test_sim_NAME of `sources`, and the test sim.NAME. LINK: components. SWEEP: the number of
+# seeds, and further options.
 macro(goakt_simulation name)
-  cmake_parse_arguments(arg "" "" "LINK;ARGS" ${ARGN})
+  cmake_parse_arguments(arg "" "" "LINK;SWEEP" ${ARGN})
   add_library(goakt_simulation_${name} OBJECT ${sources})
-  goakt_warnings(goakt_simulation_${name})
+  goakt_compile(goakt_simulation_${name})
   target_include_directories(goakt_simulation_${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(goakt_simulation_${name} PRIVATE goakt_gossip goakt_cluster_core)
   set(objects $<TARGET_OBJECTS:goakt_simulation> $<TARGET_OBJECTS:goakt_simulation_${name}>)
-  goakt_test(NAME sim.${name} NO_MAIN SOURCES ${objects} LINK ${arg_LINK} ARGS ${arg_ARGS}
-             TIMEOUT 300)
+  add_executable(test_sim_${name} ${objects})
+  goakt_link(test_sim_${name} ${arg_LINK})
+  goakt_sweep(sim.${name} ${name} ${arg_SWEEP})
 endmacro()
 
 # Planted faults show that the simulation detects errors. Each of these tests runs the protocol core
@@ -45,7 +57,7 @@ function(goakt_faulty_core name)
   set(lib ${PROJECT_SOURCE_DIR}/lib/goakt)
   list(TRANSFORM arg_FOLDERS REPLACE ".+" "${lib}/\\0/*.cc")
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${lib} ${arg_FOLDERS})
-  add_library(faulty_${name} OBJECT)
+  add_library(faulty_${name} OBJECT EXCLUDE_FROM_ALL)
   foreach(source IN LISTS sources)
     set(file ${lib}/${source})
     get_property(text GLOBAL PROPERTY GOAKT_FAULTY_${source})
@@ -57,7 +69,7 @@ function(goakt_faulty_core name)
     endif()
     target_sources(faulty_${name} PRIVATE ${file})
   endforeach()
-  goakt_warnings(faulty_${name})
+  goakt_compile(faulty_${name})
   target_include_directories(faulty_${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(faulty_${name} PUBLIC goakt_base ${arg_LINK})
 endfunction()
@@ -66,19 +78,18 @@ endfunction()
 # `objects` and LINK, which names the faulty cores.
 macro(goakt_fault_tests name)
   cmake_parse_arguments(arg "" "" "LINK" ${ARGN})
-  add_executable(test_sim_${name}_faults ${objects})
+  add_executable(test_sim_${name}_faults EXCLUDE_FROM_ALL ${objects})
+  add_dependencies(planted_faults test_sim_${name}_faults)
   target_link_libraries(test_sim_${name}_faults PRIVATE ${arg_LINK})
-  set_target_properties(test_sim_${name}_faults PROPERTIES
-                        RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
   foreach(fault IN LISTS faults)
     string(REGEX MATCH "(.*)=(.*)" _ ${fault})
-    add_test(NAME sim.${name}.fault.${CMAKE_MATCH_1}
+    goakt_command_test(NAME sim.${name}.fault.${CMAKE_MATCH_1} LONG
              COMMAND test_sim_${name}_faults --fault ${CMAKE_MATCH_1} --from ${CMAKE_MATCH_2}
                      --sweep 300 --expect-violation ${options_of_${CMAKE_MATCH_1}})
-    goakt_test_properties(sim.${name}.fault.${CMAKE_MATCH_1} "" FALSE 300)
   endforeach()
 endmacro()
 
+add_custom_target(planted_faults)
 add_subdirectory(datacenters)
 add_subdirectory(failover)
 add_subdirectory(map)
@@ -90,5 +101,5 @@ goakt_faulty_core(cluster FOLDERS cluster/core
                   LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
 goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goakt_wire)
 goakt_faulty_core(dmap FOLDERS dmap dmap/internal
-                  LINK goakt_gossip nlohmann_json::nlohmann_json ${GOAKT_RE2})
+                  LINK goakt_gossip ${GOAKT_RE2})
 goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)

@@ -23,7 +23,7 @@ class GOAKT_API LogOutput final : public LogSink {
     LogFormat format = LogFormat::json;
     // Empty for standard error.
     std::string file = {};
-    std::size_t queue = 2048;  // Maximum number of lines.
+    std::size_t queue = 2048;  // Maximum number of lines that wait for the writer.
     // A file that would exceed this size is renamed to FILE.1, FILE.1 to FILE.2, and so on up to
     // FILE.<keep>. With `keep` 0 it is truncated instead. 0 disables rotation.
     std::uint64_t max_size = 0;

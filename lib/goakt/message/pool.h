@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/sanitizers.h"
 
 #include <atomic>
 #include <cstddef>
@@ -29,7 +30,7 @@ inline constexpr std::size_t kClassSizes[] = {16, 32, 48, 64, 128, 256, 512};
 inline constexpr std::size_t kClasses = std::size(kClassSizes);
 inline constexpr std::uint32_t kBatchSize = 256;  // Blocks per exchange with the depot.
 
-#if defined(__SANITIZE_ADDRESS__)
+#if GOAKT_ASAN
 // ASan can detect use after free only if each block is allocated separately.
 inline constexpr bool kBypassPool = true;
 #else

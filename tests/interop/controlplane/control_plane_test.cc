@@ -1,4 +1,3 @@
-#define DOCTEST_CONFIG_IMPLEMENT
 
 #include "controlplane/etcd/etcd_control_plane.h"
 #include "controlplane/nats/nats_control_plane.h"
@@ -10,8 +9,6 @@
 
 #include <doctest/doctest.h>
 
-#include <csignal>
-#include <cstdio>
 #include <cstdlib>
 #include <deque>
 #include <optional>
@@ -147,13 +144,3 @@ TEST_CASE("NATS keeps records in GoAkt's bucket, which is reused if it exists") 
 }
 
 }  // namespace control_plane_test
-
-int main(int argc, char** argv) {
-  if (!goakt::etcd::EtcdServer::is_installed()) return 77;
-  if (std::system("command -v nats-server > /dev/null") != 0) {
-    std::puts("SKIPPED: nats-server is not installed");
-    return 77;
-  }
-  std::signal(SIGPIPE, SIG_IGN);
-  return doctest::Context(argc, argv).run();
-}

@@ -7,6 +7,7 @@
 #include "tests/interop/discovery/hosts.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/interop/nats/nats_server.h"
+#include "tests/interop/peers.h"
 
 #include <doctest/doctest.h>
 
@@ -36,10 +37,10 @@ class GoPeer {
  public:
   explicit GoPeer(std::vector<std::string> arguments, Host host = Host::remote)
       : log_((folder_.path() / "log").string()) {
-    arguments.insert(arguments.begin(), go_program);
+    arguments.insert(arguments.begin(), testing::go_peer("discovery-peer", "GOAKT_DISCOVERY_PEER"));
     if (host == Host::remote) {
       const std::string network = "/proc/" + std::to_string(::getpid()) + "/fd/" +
-                                  std::to_string(network_pair->remote_network());
+                                  std::to_string(NetworkPair::enter().remote_network());
       arguments.insert(arguments.begin(), {"nsenter", "--net=" + network});
     }
     process_.start(std::move(arguments), log_);
@@ -64,7 +65,7 @@ class GoPeer {
 
 }  // namespace
 
-TEST_CASE("nodes of GoAkt and ours find each other through NATS" * doctest::skip(!has_nats())) {
+TEST_CASE_FIXTURE(TwoHosts, "nodes of GoAkt and ours find each other through NATS") {
   const nats::NatsServer server("", NetworkPair::kLocalIp);
   const GoPeer theirs({"nats", kGoAddress, server.url()});
   NatsOptions options;
@@ -76,8 +77,7 @@ TEST_CASE("nodes of GoAkt and ours find each other through NATS" * doctest::skip
   CHECK(theirs.prints(local_node().address));
 }
 
-TEST_CASE("nodes of GoAkt and ours find each other through etcd" *
-          doctest::skip(!etcd::EtcdServer::is_installed())) {
+TEST_CASE_FIXTURE(TwoHosts, "nodes of GoAkt and ours find each other through etcd") {
   const etcd::EtcdServer server;
   const GoPeer theirs({"etcd", kGoAddress, server.endpoint()}, Host::local);
   const auto ours = make_etcd(local_node(), {.client = server.options()});
@@ -86,7 +86,7 @@ TEST_CASE("nodes of GoAkt and ours find each other through etcd" *
   CHECK(theirs.prints(local_node().address));
 }
 
-TEST_CASE("nodes of GoAkt and ours find each other by broadcasts") {
+TEST_CASE_FIXTURE(TwoHosts, "nodes of GoAkt and ours find each other by broadcasts") {
   const GoPeer theirs({"selfmanaged", kGoAddress, "10.77.0.255"});
   const auto ours = make_selfmanaged(local_node(), {});
   REQUIRE(ours->publish(kTimeout));
@@ -94,14 +94,16 @@ TEST_CASE("nodes of GoAkt and ours find each other by broadcasts") {
   CHECK(theirs.prints(local_node().address));
 }
 
-TEST_CASE("our nodes find those of GoAkt by multicast DNS if their services have the same name") {
+TEST_CASE_FIXTURE(
+    TwoHosts,
+    "our nodes find those of GoAkt by multicast DNS if their services have the same name") {
   const GoPeer theirs({"mdns", kGoAddress, "orders-node"});
   const auto ours = make_mdns(local_node(), {.instance = "orders-node"});
   REQUIRE(ours->publish(kTimeout));
   CHECK(finds(*ours, {local_node().address, kGoAddress}));
 }
 
-TEST_CASE("programs for multicast DNS find our nodes") {
+TEST_CASE_FIXTURE(TwoHosts, "programs for multicast DNS find our nodes") {
   const auto ours = make_mdns(local_node(), {.instance = "Node 1 (main)"});
   REQUIRE(ours->publish(kTimeout));
   const GoPeer program({"browse", "_goakt._tcp"});

@@ -17,11 +17,10 @@ using gossip::NetworkPair;
 // Generous, because the machine may be busy.
 constexpr Duration kTimeout = std::chrono::seconds(60);
 
-inline NetworkPair* network_pair = nullptr;
-// A discovery provider of GoAkt. Empty: there is none.
-inline std::string go_program;
-
-bool has_nats();
+// The fixture of test cases that need these hosts.
+struct TwoHosts {
+  TwoHosts() { NetworkPair::enter(); }
+};
 
 discovery::Self local_node();
 discovery::Self remote_node();

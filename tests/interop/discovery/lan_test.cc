@@ -2,6 +2,7 @@
 #include "discovery/selfmanaged/selfmanaged_provider.h"
 #include "tests/interop/discovery/hosts.h"
 #include "tests/interop/server_process.h"
+#include "tests/skip.h"
 
 #include <doctest/doctest.h>
 
@@ -51,12 +52,8 @@ void check_two_hosts(const Make& make, bool says_goodbye) {
 // avahi-daemon on the other host, which publishes a node.
 class Avahi {
  public:
-  static bool is_installed() {
-    static const bool result = std::system("avahi-daemon --version > /dev/null 2>&1") == 0;
-    return result;
-  }
-
   Avahi() {
+    testing::require_program("avahi-daemon", "avahi-daemon");
     folder_.write("node.service",
                   "<service-group><name>a node</name><service><type>_goakt._tcp</type>"
                   "<port>3322</port><txt-record>cluster=orders</txt-record></service>"
@@ -66,7 +63,7 @@ class Avahi {
     const std::string services = "mount --bind " + folder_.path().string() + " /etc/avahi/services";
     process_.start({"nsenter",
                     "--net=/proc/" + std::to_string(::getpid()) + "/fd/" +
-                        std::to_string(network_pair->remote_network()),
+                        std::to_string(NetworkPair::enter().remote_network()),
                     "unshare", "--mount", "sh", "-c",
                     services + " && mount -t tmpfs none /run && exec avahi-daemon -f " + settings +
                         " --no-drop-root --no-chroot --no-rlimits"},
@@ -80,15 +77,15 @@ class Avahi {
 
 }  // namespace
 
-TEST_CASE("two hosts find each other by broadcasts without a default route") {
+TEST_CASE_FIXTURE(TwoHosts, "two hosts find each other by broadcasts without a default route") {
   check_two_hosts([](Self self) { return make_selfmanaged(std::move(self), {}); }, false);
 }
 
-TEST_CASE("two hosts find each other by multicast DNS until one of them leaves") {
+TEST_CASE_FIXTURE(TwoHosts, "two hosts find each other by multicast DNS until one of them leaves") {
   check_two_hosts([](Self self) { return make_mdns(std::move(self), {}); }, true);
 }
 
-TEST_CASE("a service that avahi publishes is found" * doctest::skip(!Avahi::is_installed())) {
+TEST_CASE_FIXTURE(TwoHosts, "a service that avahi publishes is found") {
   const auto ours = make_mdns(local_node(), {});
   REQUIRE(ours->publish(kTimeout));
   const Avahi avahi;

@@ -1,10 +1,10 @@
 #include "tests/interop/etcd/etcd_server.h"
 
 #include "goakt/backend/http/client.h"
+#include "tests/skip.h"
 
 #include <doctest/doctest.h>
 
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <utility>
@@ -19,14 +19,9 @@ std::string url(std::uint16_t port) {
 
 }  // namespace
 
-bool EtcdServer::is_installed() {
-  if (std::system("etcd --version > /dev/null 2>&1") == 0) return true;
-  std::printf("SKIPPED: etcd is not installed\nhint: apt-get install etcd-server\n");
-  return false;
-}
-
 EtcdServer::EtcdServer(std::vector<std::string> flags)
     : flags_(std::move(flags)), usual_port_(free_tcp_port()), peer_port_(free_tcp_port()) {
+  testing::require_program("etcd", "etcd-server");
   start();
 }
 

@@ -12,10 +12,7 @@ namespace goakt::etcd {
 // A real etcd on free ports of loopback, with its data in a temporary folder.
 class EtcdServer {
  public:
-  // Returns true if etcd is installed, else prints why the tests are skipped.
-  static bool is_installed();
-
-  // `flags` are further ones of etcd.
+  // `flags` are further ones of etcd. Skips the test if etcd is not installed.
   explicit EtcdServer(std::vector<std::string> flags = {});
   EtcdServer(const EtcdServer&) = delete;
   EtcdServer& operator=(const EtcdServer&) = delete;

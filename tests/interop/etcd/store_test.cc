@@ -4,12 +4,10 @@
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/unit/cluster_core/store_contract.h"
 
-#define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
 
 #include <atomic>
 #include <chrono>
-#include <csignal>
 #include <string>
 #include <thread>
 #include <vector>
@@ -334,9 +332,3 @@ TEST_CASE("of two nodes that claim 200 names at once, exactly one gets each name
 }
 
 }  // namespace etcd_store_test
-
-int main(int argc, char** argv) {
-  if (!goakt::etcd::EtcdServer::is_installed()) return 77;
-  std::signal(SIGPIPE, SIG_IGN);
-  return doctest::Context(argc, argv).run();
-}

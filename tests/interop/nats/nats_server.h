@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "tests/interop/server_process.h"
+#include "tests/skip.h"
 
 #include <chrono>
 #include <string>
@@ -19,6 +20,7 @@ class NatsServer {
   explicit NatsServer(const std::string& settings = {}, const std::string& ip = "127.0.0.1")
       : address_(ip + ":" + std::to_string(free_tcp_port())),
         file_(folder_.write("nats.conf", "listen: \"" + address_ + "\"\n" + settings)) {
+    testing::require_program("nats-server", "nats-server");
     start();
   }
 

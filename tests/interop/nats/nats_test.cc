@@ -5,12 +5,9 @@
 #include "tests/interop/nats/nats_server.h"
 #include "tests/unit/net/identity.h"
 
-#define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
 
 #include <chrono>
-#include <csignal>
-#include <cstdio>
 #include <cstdlib>
 #include <memory>
 #include <string>
@@ -286,12 +283,3 @@ TEST_CASE("errors name their cause, but no password") {
 }
 
 }  // namespace nats_test
-
-int main(int argc, char** argv) {
-  if (std::system("nats-server --version > /dev/null 2>&1") != 0) {
-    std::printf("SKIPPED: nats-server is not installed\nhint: apt-get install nats-server\n");
-    return 77;
-  }
-  std::signal(SIGPIPE, SIG_IGN);
-  return doctest::Context(argc, argv).run();
-}

@@ -1,7 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_datacenters --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(datacenters LINK datacenter/core gossip cluster/core base ARGS --sweep 100)
+goakt_simulation(datacenters LINK datacenter/core gossip cluster/core base SWEEP 100)
 
 set(controller datacenter/core/controller.cc)
 set(view datacenter/core/view.cc)

@@ -5,12 +5,10 @@ list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
      ../../unit/cluster_core/memory_store.cc
      ../moves/ledger.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
-goakt_simulation(failover LINK gossip dmap/io cluster/core base ARGS --sweep 14)
-add_test(NAME sim.failover.moves COMMAND test_sim_failover --moves --sweep 12)
-goakt_test_properties(sim.failover.moves "" FALSE 300)
+goakt_simulation(failover LINK gossip dmap/io cluster/core base SWEEP 14)
+goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
-add_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
-goakt_test_properties(sim.failover.missed-refutation "" FALSE 300)
+goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
 
 goakt_planted_fault(both-halves-win cluster/core/split_brain_strategy.cc 6
   "2 * side.members > side.total" "2 * side.members >= side.total")

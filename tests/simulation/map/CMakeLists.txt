@@ -1,7 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_map --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(map LINK gossip dmap cluster/core base ARGS --sweep 100)
+goakt_simulation(map LINK gossip dmap cluster/core base SWEEP 100)
 
 goakt_planted_fault(backups-not-written dmap/internal/key_service.cc 1
   "core_.holders(route, CopyKind::backup)" "std::vector<MemberRecord>()")

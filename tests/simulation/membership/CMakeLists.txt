@@ -2,20 +2,17 @@
 #   build/release/tests/test_sim_membership --sweep 10000 --large
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX /member_machine.cc)  # in goakt_simulation
-goakt_simulation(membership LINK gossip cluster/core base ARGS --from 9 --sweep 42)
+goakt_simulation(membership LINK gossip cluster/core base SWEEP 42 --from 9)
 
 # These choose their seeds by the date.
 function(goakt_rotating_sweep name)
-  add_test(NAME ${name} COMMAND test_sim_membership --today ${ARGN})
-  goakt_test_properties(${name} "" FALSE 900)
+  goakt_command_test(NAME ${name} LONG TIMEOUT 900 COMMAND test_sim_membership --today ${ARGN})
 endfunction()
 goakt_rotating_sweep(sim.membership.today --sweep 180)
-# A large cluster takes 20 seconds under sanitizers. CI runs this test in the release build too.
-goakt_rotating_sweep(sim.membership.large --sweep $<IF:$<CONFIG:Release>,18,2> --large)
+goakt_rotating_sweep(sim.membership.large --sweep 18 --large)
 
 # So many members leave at once that their messages do not fit into one packet.
-add_test(NAME sim.membership.mass-leave COMMAND test_sim_membership --seed 5288 --large)
-goakt_test_properties(sim.membership.mass-leave "" FALSE 300)
+goakt_command_test(NAME sim.membership.mass-leave COMMAND test_sim_membership --seed 5288 --large)
 
 goakt_planted_fault(confirmations-ignored gossip/membership.cc 24
   "!member->suspicion->confirm(message.from)" "true")

@@ -2,7 +2,7 @@
 #   build/release/tests/test_sim_moves --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../names/store.cc ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(moves LINK gossip cluster/core base ARGS --sweep 60)
+goakt_simulation(moves LINK gossip cluster/core base SWEEP 60)
 
 goakt_planted_fault(late-request-accepted cluster/core/registry.cc 1
   "reject(claim, outdated_move())" "write(claim, written->entry.version)")

@@ -2,16 +2,13 @@
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(names LINK gossip cluster/core base ARGS --sweep 100)
-add_test(NAME sim.names.today COMMAND test_sim_names --today --sweep 100)
-goakt_test_properties(sim.names.today "" FALSE 600)
-add_test(NAME sim.names.relocation COMMAND test_sim_names --relocation --sweep 60)
-goakt_test_properties(sim.names.relocation "" FALSE 600)
+goakt_simulation(names LINK gossip cluster/core base SWEEP 100)
+goakt_command_test(NAME sim.names.today LONG COMMAND test_sim_names --today --sweep 100)
+goakt_sweep(sim.names.relocation names 60 --relocation)
 
 # A late release reaches a store that has lost its data and has used the same version again.
 foreach(seed 2700 4780)
-  add_test(NAME sim.names.reused-version-${seed} COMMAND test_sim_names --relocation --seed ${seed})
-  goakt_test_properties(sim.names.reused-version-${seed} "" FALSE 300)
+  goakt_command_test(NAME sim.names.reused-version-${seed} COMMAND test_sim_names --relocation --seed ${seed})
 endforeach()
 
 goakt_planted_fault(never-suspended cluster/core/node_lease.cc 1

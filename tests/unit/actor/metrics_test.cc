@@ -1,5 +1,6 @@
 #include "goakt/actor/inspect.h"
 #include "goakt/actor/metric.h"
+#include "goakt/base/sanitizers.h"
 #include "seeded_system.h"
 
 #include <doctest/doctest.h>
@@ -84,7 +85,7 @@ TEST_CASE("a running system has metrics: dead letters, actors, uptime, memory") 
   CHECK(metric->dead_letters == 0);
   CHECK(metric->actors == 3);
   CHECK(metric->uptime == 90s);
-#ifndef GOAKT_SANITIZED  // the sanitizer's allocator does not report memory in use
+#if !GOAKT_ASAN && !GOAKT_TSAN  // the sanitizer's allocator does not report memory in use
   CHECK(metric->memory_used > 0);
 #endif
   CHECK(metric->memory_size > metric->memory_available);

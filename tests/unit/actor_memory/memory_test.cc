@@ -1,4 +1,5 @@
 #include "goakt/actor/system.h"
+#include "goakt/base/sanitizers.h"
 
 #include <doctest/doctest.h>
 
@@ -10,7 +11,7 @@
 
 namespace memory_test {
 
-#if !defined(GOAKT_SANITIZED)
+#if !GOAKT_ASAN && !GOAKT_TSAN
 // Counts all allocations of the process, including operator new.
 namespace {
 std::atomic<std::uint64_t> allocations{0};
@@ -66,7 +67,7 @@ std::unique_ptr<ActorSystem> started() {
 
 }  // namespace
 
-#if !defined(GOAKT_SANITIZED)
+#if !GOAKT_ASAN && !GOAKT_TSAN
 namespace {
 
 bool wait_for(std::uint64_t handled) {
@@ -106,7 +107,7 @@ TEST_CASE("a local tell of 32 bytes allocates nothing once the pools are warm") 
 #endif
 
 TEST_CASE("a million actors are spawned and stopped") {
-#if defined(GOAKT_SANITIZED)
+#if GOAKT_ASAN || GOAKT_TSAN
   constexpr std::size_t kActors = 20'000;
 #else
   constexpr std::size_t kActors = 1'000'000;

@@ -1,5 +1,6 @@
 #include "goakt/admin/client/client.h"
 
+#include "tests/skip.h"
 #include "tests/unit/admin/support.h"
 
 #include <doctest/doctest.h>
@@ -58,8 +59,9 @@ TEST_CASE("the default list ends with the loopback port and names only sockets t
   CHECK(list.addresses.back().to_string() == "http://127.0.0.1:4258");
 }
 
-TEST_CASE("the socket of another user is used if only root can have created its directory" *
-          doctest::skip(::geteuid() != 0)) {
+TEST_CASE("the socket of another user is used if only root can have created its directory") {
+  if (::geteuid() != 0)
+    return goakt::testing::skip_case("the case with the socket of another user needs root");
   std::string run = "/tmp/goakt-run-XXXXXX";
   REQUIRE(::mkdtemp(run.data()) != nullptr);
   const std::string socket = run + "/goaktd/admin.sock";

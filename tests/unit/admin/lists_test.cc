@@ -110,10 +110,10 @@ TEST_CASE("a cursor of another run of the node has expired") {
 }
 
 // A million where it is quick enough; the shape of the work is the same with fewer.
-#ifdef GOAKT_SANITIZED
-constexpr std::size_t kMany = 30'000;
-#else
+#ifdef NDEBUG
 constexpr std::size_t kMany = 1'000'000;
+#else
+constexpr std::size_t kMany = 30'000;
 #endif
 
 TEST_CASE("pages cover a very large number of actors, and tree and top respond in time") {

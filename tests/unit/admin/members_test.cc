@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-// Requests that nodes forward to each other. Clusters are tested in tests/integration/cluster.
+// Requests that nodes forward to each other. Clusters are tested in tests/integration.
 namespace members_test {
 
 using namespace goakt;

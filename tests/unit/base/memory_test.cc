@@ -1,5 +1,7 @@
 #include "goakt/base/memory.h"
 
+#include "goakt/base/sanitizers.h"
+
 #include <doctest/doctest.h>
 
 #include <cstring>
@@ -57,7 +59,7 @@ TEST_CASE("memory that is touched becomes resident") {
   CHECK(memory::resident() >= before + kSize / 2);
 }
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#if !GOAKT_ASAN && !GOAKT_TSAN
 TEST_CASE("allocated memory counts as used") {
   const auto before = memory::used();
   const std::unique_ptr<char[]> block(new char[16 << 20]);

@@ -46,7 +46,7 @@ std::string pictures(const Schema& schema, std::span<const Json> things) {
 
 // GOAKT_UPDATE_GOLDEN=1 writes the files; review the changes with git diff.
 TEST_CASE("each type of object is printed as in its golden file, at every width") {
-  const std::filesystem::path folder = GOAKT_TEST_DATA_DIR;
+  const std::filesystem::path folder = GOAKT_SOURCE_DIR "/tests/unit/goaktctl/golden";
   const bool update = std::getenv("GOAKT_UPDATE_GOLDEN") != nullptr;
   const auto samples = Json::parse(read_file(folder / "samples.json"));
   REQUIRE(samples);
@@ -62,8 +62,8 @@ TEST_CASE("each type of object is printed as in its golden file, at every width"
 }
 
 TEST_CASE("every field of a table exists in the sample of its kind") {
-  const auto samples =
-      Json::parse(read_file(std::filesystem::path(GOAKT_TEST_DATA_DIR) / "samples.json"));
+  const auto samples = Json::parse(read_file(
+      std::filesystem::path(GOAKT_SOURCE_DIR "/tests/unit/goaktctl/golden") / "samples.json"));
   REQUIRE(samples);
   for (const Schema& schema : all_schemas()) {
     CAPTURE(schema.kind);

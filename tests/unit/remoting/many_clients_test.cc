@@ -1,5 +1,6 @@
 // Ten thousand clients of one node at the same time.
 
+#include "tests/skip.h"
 #include "tests/unit/remoting/sockets.h"
 
 #include <algorithm>
@@ -167,10 +168,9 @@ class Clients {
 
 TEST_CASE("a node serves ten thousand clients at the same time") {
   const FileLimit limit;
-  if (!limit.is_enough()) {
-    MESSAGE("SKIPPED: needs a limit of " << kFiles << " open files (ulimit -Hn)");
-    return;
-  }
+  if (!limit.is_enough())
+    return goakt::testing::skip_case("the case with ten thousand clients needs a limit of " +
+                                     std::to_string(kFiles) + " open files (ulimit -Hn)");
   Clients clients;
   const SocketNode node;
   internalpb::RemoteLookupRequest query;

@@ -21,7 +21,7 @@ bool register_membarrier() {
 const bool kMembarrier = register_membarrier();
 
 void heavy_fence() {
-#if defined(__SANITIZE_THREAD__)
+#if GOAKT_TSAN
   light_fence();
 #else
   if (kMembarrier) {

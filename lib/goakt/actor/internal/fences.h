@@ -1,5 +1,7 @@
 #pragma once
 
+#include "goakt/base/sanitizers.h"
+
 #include <atomic>
 
 namespace goakt::internal {
@@ -11,12 +13,12 @@ namespace goakt::internal {
 
 // Set if membarrier(2) is available.
 extern const bool kMembarrier;
-#if defined(__SANITIZE_THREAD__)
+#if GOAKT_TSAN
 inline std::atomic<int> fence_word{0};
 #endif
 
 inline void light_fence() {
-#if defined(__SANITIZE_THREAD__)
+#if GOAKT_TSAN
   // TSan does not model fences, but it orders read-modify-writes of one word: the second one sees
   // everything that happened before the first.
   fence_word.fetch_add(0, std::memory_order_acq_rel);

@@ -1,32 +1,41 @@
 #!/usr/bin/env python3
 """What users must not write does not compile, and the compiler says why in one line.
 
-usage: refused.py COMPILER SOURCE INCLUDE_DIRECTORY...
+usage: refused.py SOURCE COMPILER FLAG...
 """
+import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 
 
-def compile_case(compiler, source, includes, case):
-    command = [compiler, "-std=c++20", "-fsyntax-only", f"-DCASE={case}", source]
-    command += [f"-I{directory}" for directory in includes]
-    return subprocess.run(command, capture_output=True, text=True)
+def precompile(compiler, text, folder):
+    """Returns the compiler's command with the includes of the source as a precompiled header."""
+    header = pathlib.Path(folder, "includes.h")
+    header.write_text("".join(re.findall(r"^#include .*\n", text, re.M)), encoding="utf-8")
+    subprocess.run([*compiler, "-x", "c++-header", header], check=True)
+    return [*compiler, "-include", header]
 
 
-def main():
-    compiler, source, *includes = sys.argv[1:]
-    with open(source, encoding="utf-8") as file:
-        cases = re.findall(r"#elif CASE == (\d+)  // expect( only)?: (.*)", file.read())
+def compile_case(compiler, source, case):
+    return subprocess.run([*compiler, "-fsyntax-only", f"-DCASE={case}", source], capture_output=True, text=True)
+
+
+def main(folder):
+    source, *compiler = sys.argv[1:]
+    code = pathlib.Path(source).read_text(encoding="utf-8")
+    compiler = precompile(compiler, code, folder)
+    cases = re.findall(r"#elif CASE == (\d+)  // expect( only)?: (.*)", code)
     if not cases:
         sys.exit("no cases found")
     failures = 0
-    good = compile_case(compiler, source, includes, 0)
+    good = compile_case(compiler, source, 0)
     if good.returncode != 0:
         failures += 1
         print("what is allowed does not compile:\n" + good.stderr)
     for case, only, text in cases:
-        result = compile_case(compiler, source, includes, case)
+        result = compile_case(compiler, source, case)
         errors = [line for line in result.stderr.splitlines() if "error:" in line]
         if result.returncode == 0:
             failures += 1
@@ -41,4 +50,5 @@ def main():
     sys.exit(1 if failures else 0)
 
 
-main()
+with tempfile.TemporaryDirectory() as temporary:
+    main(temporary)

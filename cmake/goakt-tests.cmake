@@ -1,0 +1,91 @@
+# The tests that ctest runs. Their names are ring.folder[.topic], and the ring is a label.
+#
+# Options of all tests:
+#   CONCURRENT       also runs under ThreadSanitizer (label `concurrent`)
+#   LONG             runs in CI, but not in scripts/test (label `long`)
+#   TIMEOUT seconds  default: 300
+include_guard(GLOBAL)
+
+find_package(doctest CONFIG QUIET)
+if(NOT doctest_FOUND)
+  message(WARNING "No doctest (Debian: doctest-dev): the tests are not built")
+  set(GOAKT_TESTS OFF)
+  return()
+endif()
+
+add_library(goakt_test_options INTERFACE)
+target_link_libraries(goakt_test_options INTERFACE doctest::doctest)
+target_include_directories(goakt_test_options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
+target_compile_definitions(goakt_test_options INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS
+                           GOAKT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+# Optimizing a test takes longer than running it.
+target_compile_options(goakt_test_options INTERFACE $<$<CONFIG:Debug>:-O0>)
+
+goakt_precompiled_header(goakt_test_pch)
+target_link_libraries(goakt_test_pch PRIVATE goakt_test_options)
+
+add_library(goakt_test_main OBJECT tests/main.cc)
+target_link_libraries(goakt_test_main PRIVATE goakt_test_options)
+
+# goakt_command_test(NAME unit.docs COMMAND ... [options]): any command. Exit code 77 means skipped.
+function(goakt_command_test)
+  cmake_parse_arguments(arg "CONCURRENT;LONG" "NAME;TIMEOUT" "COMMAND" ${ARGN})
+  string(REGEX REPLACE "[.].*" "" labels ${arg_NAME})
+  if(arg_CONCURRENT)
+    list(APPEND labels concurrent)
+  endif()
+  if(arg_LONG)
+    list(APPEND labels long)
+  endif()
+  if(NOT arg_TIMEOUT)
+    set(arg_TIMEOUT 300)
+  endif()
+  set(environment
+      "UBSAN_OPTIONS=print_stacktrace=1"
+      "ASAN_OPTIONS=detect_stack_use_after_return=0:strict_string_checks=1"
+      "TSAN_OPTIONS=halt_on_error=1:second_deadlock_stack=1")
+  add_test(NAME ${arg_NAME} COMMAND ${arg_COMMAND})
+  set_tests_properties(${arg_NAME} PROPERTIES LABELS "${labels}" TIMEOUT ${arg_TIMEOUT}
+                       ENVIRONMENT "${environment}" SKIP_RETURN_CODE 77)
+endfunction()
+
+# goakt_test_program(NAME test_unit_actor
+#                    SOURCES actor/*.cc ...  files or patterns
+#                    LINK actor ...          components and packages
+#                    [CONCURRENT]            is part of the target concurrent_tests
+#                    [OWN_MAIN])             is no doctest program
+#
+# Each program compiles the templates that it uses again, so small tests share one.
+function(goakt_test_program)
+  cmake_parse_arguments(arg "CONCURRENT;OWN_MAIN" "NAME" "SOURCES;LINK" ${ARGN})
+  add_executable(${arg_NAME})
+  foreach(source IN LISTS arg_SOURCES)
+    if(source MATCHES "[*]")
+      file(GLOB source CONFIGURE_DEPENDS ${source})
+    endif()
+    target_sources(${arg_NAME} PRIVATE ${source})
+  endforeach()
+  goakt_compile(${arg_NAME} goakt_test_pch)
+  goakt_link(${arg_NAME} ${arg_LINK})
+  target_link_libraries(${arg_NAME} PRIVATE goakt_test_options)
+  set_target_properties(${arg_NAME} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+  if(NOT arg_OWN_MAIN)
+    target_link_libraries(${arg_NAME} PRIVATE goakt_test_main)
+  endif()
+  if(arg_CONCURRENT)
+    set_property(GLOBAL APPEND PROPERTY GOAKT_CONCURRENT_TESTS ${arg_NAME})
+  endif()
+endfunction()
+
+# goakt_doctest(NAME unit.base PROGRAM test_unit FILES base/* ... [options]): the test cases that a
+# program has from these files or patterns.
+function(goakt_doctest)
+  cmake_parse_arguments(arg "CONCURRENT;LONG" "NAME;PROGRAM;TIMEOUT" "FILES" ${ARGN})
+  list(TRANSFORM arg_FILES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
+  list(JOIN arg_FILES "," files)
+  list(FILTER ARGN INCLUDE REGEX "^(CONCURRENT|LONG)$")
+  goakt_command_test(NAME ${arg_NAME} TIMEOUT ${arg_TIMEOUT} ${ARGN}
+                     COMMAND ${arg_PROGRAM} --source-file=${files})
+  # doctest succeeds if its filter matches nothing.
+  set_tests_properties(${arg_NAME} PROPERTIES FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+endfunction()

@@ -1,0 +1,61 @@
+"""Runs the console sessions of the documentation, and checks all other commands in it against --help."""
+import re
+import subprocess
+import sys
+
+import pytest
+
+from support import build
+
+DOCUMENTS = sorted(str(path.relative_to(build.SOURCE)) for pattern in (
+    "README.md", "docs/*.md", "docs/actors/*.md", "docs/recipes/*.md", "docs/kubernetes/*.md", "docs/operations/*.md")
+    for path in build.SOURCE.glob(pattern))
+SLOW = ("docs/goaktctl.md", "docs/operations/rolling-update.md")
+
+WRONG = r"""
+```console
+$ echo one
+two
+$ echo one; echo two
+one
+$ echo one
+$ false
+$ echo one
+one
+two
+$ printf 'a\nb\n'
+...
+c
+```
+
+Neither `goaktctl actor lst` nor `goaktctl ls --kin x` nor `goaktd --admin.lsten x` is spelled well.
+
+```console
+$ sh -c 'echo also; exit 3'
+also
+$ echo $?
+3
+$ printf 'a\nb\nc   d\n'
+...
+c d
+```
+"""
+
+
+def run(document):
+    return subprocess.run([sys.executable, "tests/docs/run.py", "--bin", build.goaktd().parent, document], cwd=build.SOURCE,
+                          stdout=subprocess.PIPE, text=True, check=False)
+
+
+@pytest.mark.parametrize("document", [pytest.param(each, marks=[pytest.mark.slow] if each in SLOW else []) for each in DOCUMENTS])
+def test_document(document):
+    result = run(document)
+    if result.returncode != 0:
+        pytest.fail(result.stdout, pytrace=False)
+
+
+def test_each_error_in_a_document_is_reported(folder):
+    (folder / "wrong.md").write_text(WRONG, encoding="utf-8")
+    result = run(folder / "wrong.md")
+    assert result.returncode == 1
+    assert re.search(r"^9 commands run, .* 3 others .*, 9 failed$", result.stdout, re.MULTILINE)

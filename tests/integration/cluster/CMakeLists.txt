@@ -1,1 +1,0 @@
-goakt_integration_test(cluster 900)

@@ -1,1 +1,0 @@
-goakt_integration_test(discovery_servers 1500)

@@ -1,1 +1,0 @@
-goakt_integration_test(drain 600)

@@ -1,1 +1,0 @@
-goakt_integration_test(remoting 300)

@@ -1,0 +1,70 @@
+"""Tests clusters whose members have clocks that are an hour apart."""
+import contextlib
+import datetime
+import glob
+import signal
+import time
+
+import pytest
+
+from support import build
+from support.actors import ask_while_relocated, wait_until_relocated
+from support.cluster import Cluster, events, wait_for_members
+from support.waiting import eventually
+
+FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
+pytestmark = [
+    pytest.mark.skipif(FAKETIME is None, reason="libfaketime is not installed; apt-get install libfaketime"),
+    pytest.mark.skipif(build.is_sanitized(),
+                       reason="libfaketime and the sanitizers replace the same functions; use a build without them"),
+]
+
+
+def shifted(hours):
+    """Returns the environment of a process whose wall clock is wrong."""
+    return {"LD_PRELOAD": FAKETIME, "FAKETIME": f"{hours:+}h", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+            "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
+
+
+def check_clocks(cluster, hours):
+    """Nodes join one after the other, one is killed, and one leaves. The actors of the remaining ones keep their state."""
+    ids = [cluster.id(number) for number in range(3)]
+    names = [[f"n{number}-{i}" for i in range(4)] for number in range(3)]
+    with contextlib.ExitStack() as stack:
+        nodes = []
+        for number, shift in enumerate(hours):
+            node = stack.enter_context(cluster.start(number, environment=shifted(shift))).ready()
+            nodes.append(node)
+            born = wait_for_members(node, ids[:number + 1])[ids[number]]["birthdate"]
+            assert round((datetime.datetime.fromisoformat(born).timestamp() - time.time()) / 3600) == shift, "the clock"
+            node.ctl("spawn", "single", "--kind", "demo.counter", "--singleton")
+            for name in names[number]:
+                node.ctl("spawn", name, "--kind", "demo.counter")
+        everything = ["single", *sum(names, [])]
+        for name in everything:
+            nodes[2].ctl("spawn", name, "--kind", "demo.counter", code=4)
+            assert ask_while_relocated(nodes[1], name) == '"5"', name
+        for gone, end in enumerate((signal.SIGKILL, signal.SIGTERM)):
+            nodes[gone].send(end)
+            nodes[gone].process.wait()
+            eventually("the departure is noticed", lambda gone=gone: ids[gone] in (
+                events(nodes[2], "node.failed") + events(nodes[2], "node.left")))
+            wait_until_relocated(nodes[2], everything, ids[gone + 1:])
+        # Each of the two waits has added 1.
+        for name in names[2]:
+            assert ask_while_relocated(nodes[2], name) == '"12"', name
+
+
+@pytest.mark.slow
+def test_clocks_can_be_an_hour_apart_with_etcd(folder, etcd):
+    check_clocks(Cluster(folder, 3, *etcd.store_flags), (0, 1, -1))
+
+
+@pytest.mark.slow
+def test_later_members_can_have_clocks_that_are_ahead(folder):
+    check_clocks(Cluster(folder, 3), (-1, 0, 1))
+
+
+@pytest.mark.slow
+def test_later_members_can_have_clocks_that_are_behind(folder):
+    check_clocks(Cluster(folder, 3), (1, 0, -1))

@@ -1,0 +1,171 @@
+"""Tests commands that reach all members of a cluster through one endpoint."""
+import json
+import signal
+import urllib.parse
+
+import pytest
+
+from support import build
+from support.admin import UnixConnection
+from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, healthy, members, rows, three_nodes, wait_for_members
+from support.waiting import eventually
+
+
+@pytest.mark.slow
+def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(folder):
+    with three_nodes(Cluster(folder, 3)) as (first, _, third):
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        third.ctl("spawn", "one", "--kind", "demo.counter")
+        third.send(signal.SIGSTOP)
+        eventually("the relocation", lambda: first.lines("relocation finished"), CRASH_DETECTION)
+        third.send(signal.SIGCONT)
+
+        def is_found_elsewhere():
+            status, body = UnixConnection(third).ask("GET", "/v1/actors/one")
+            assert status != 404, f"a running actor is missing: {body}"
+            return status == 200 and json.loads(body)["node"] != json.loads(third.ctl("node", "get", "self", "-o", "json"))["id"]
+        eventually("it finds the actor", is_found_elsewhere, CRASH_DETECTION)
+
+
+def test_an_actor_that_is_stopping_after_a_lost_split_is_not_reported_as_missing(folder):
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('cli_plugin')}")
+    stopping = folder / "stopping"
+    cluster.environment = {"PING_STOPPING": str(stopping)}
+    with three_nodes(cluster) as (first, _, third):
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        third.ctl("spawn", "one", "--kind", "ping.lingerer")
+        third.send(signal.SIGSTOP)
+        eventually("the relocation", lambda: first.lines("relocation finished"), CRASH_DETECTION)
+        third.send(signal.SIGCONT)
+        eventually("its stop", stopping.exists, CRASH_DETECTION)
+        for method, path in (("GET", "/v1/actors/one"), ("DELETE", "/v1/actors/one?ifExists=true&dryRun=true")):
+            status, body = UnixConnection(third).ask(method, path)
+            assert status != 404 and "does not exist" not in body, f"{method} reports a running actor as missing: {body}"
+
+
+def test_a_singleton_that_is_stopping_for_another_node_is_not_reported_as_missing(folder):
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('cli_plugin')}", "--remoting.insecure=true", NO_DRAIN)
+    stopping = folder / "stopping"
+    cluster.environment = {"PING_STOPPING": str(stopping)}
+    with three_nodes(cluster) as (first, second, _):
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        first.ctl("spawn", "one", "--kind", "ping.lingerer", "--singleton")
+        first.send(signal.SIGTERM)
+        eventually("its stop", stopping.exists)
+        status, body = UnixConnection(second).ask("GET", "/v1/actors/one")
+        assert status != 404, f"the singleton is missing: {body}"
+
+
+def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1, "--remoting.compression=zstd") as second:
+        first.ready(), second.ready()
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        assert f"{cluster.id(1)} does not respond to remoting" in first.ctl("cluster", "check", code=11)
+
+
+@pytest.mark.slow
+def test_one_endpoint_reaches_all_nodes(folder):
+    cluster = Cluster(folder, 3)
+    ids = [cluster.id(number) for number in range(3)]
+    with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2) as third:
+        for node in (first, second, third):
+            node.ready()
+            wait_for_members(node, ids)
+        second.ctl("spawn", "till", "--kind", "demo.counter")
+        third.ctl("spawn", "shop", "--kind", "demo.counter")
+
+        place, _ = rows(first, "cluster", "where", "till")
+        assert [(one["name"], one["node"], one["actorKind"]) for one in place] == [("till", ids[1], "demo.counter")]
+        assert "actor-not-found" in first.ctl("cluster", "where", "nobody", code=3)
+        version = json.loads(first.ctl("version", "-o", "json"))["server"]["version"]
+        for one in members(first).values():
+            assert one["version"] == version, f"version of {one['id']}"
+            assert {"load", "actors", "mailbox", "uptimeSeconds"} <= set(one), f"incomplete member: {one}"
+        assert json.loads(first.ctl("cluster", "check", "--min-members", "3")) == {"healthy": True, "findings": []}
+        assert first.ctl("cluster", "check", "-o", "table").strip() == "healthy", "text in a pipe"
+        assert "fewer than 4" in first.ctl("cluster", "check", "--min-members", "4", code=11)
+
+        listed, _ = rows(first, "ls", "--nodes", "all", "--sort", "name")
+        assert [(one["name"], one["node"]) for one in listed] == [("shop", ids[2]), ("till", ids[1])]
+        assert {one["node"] for one in rows(first, "tree", "--nodes", "all")[0]} == set(ids)
+        top, _ = rows(first, "top", "--nodes", "all")
+        assert {(one["name"], one["node"]) for one in top} == {("till", ids[1]), ("shop", ids[2])}
+        assert {one["node"] for one in rows(first, "events", "--nodes", f"{ids[1]},{ids[2]}", "--once")[0]} == set(ids[1:])
+        assert "till" in first.ctl("ls", "--node", ids[1]), "another node"
+        assert "gives other nodes the role viewer" in first.ctl("logs", "--node", ids[1], code=5), "log without TLS"
+        assert "node-not-found" in first.ctl("tree", "--nodes", "10.0.0.1:1", code=3), "no member"
+
+        for words in (("tree",), ("top",), ("events", "--once")):
+            third.send(signal.SIGSTOP)
+            found, missing = rows(first, *words, "--nodes", "all", code=10)
+            third.send(signal.SIGCONT)
+            wait_for_members(first, ids)
+            assert ids[1] in {one["node"] for one in found}, f"{words}: no rows of {ids[1]}: {found}"
+            assert missing == f"no response from {ids[2]} in time (node-timeout)"
+        third.send(signal.SIGSTOP)
+        # The node that waits for the frozen one says so before goaktctl gives up.
+        assert f"no response from {ids[2]} in time" in first.ctl("ls", "--node", ids[2], "--timeout", "5s", code=7), "frozen node"
+        assert f"no response from 127.0.0.1:{cluster.remoting[2]} in time" in \
+            first.ctl("send", "shop", "--int", "1", "--node", ids[2], "--timeout", "5s", code=7), "frozen node"
+        assert ids[1] in first.ctl("members", "--endpoint", f"unix://{third.folder}/admin.sock", "--endpoint",
+                                   f"unix://{first.folder}/admin.sock", "--timeout", "5s"), "frozen endpoint"
+        eventually("the check fails", lambda: not healthy(first), CRASH_DETECTION)
+
+
+def test_the_events_of_an_actor_are_those_of_all_nodes(folder):
+    cluster = Cluster(folder, 2)
+    ids = [cluster.id(number) for number in range(2)]
+    with cluster.start(0) as first, cluster.start(1) as second:
+        for node in (first, second):
+            node.ready()
+            wait_for_members(node, ids)
+        second.ctl("spawn", "sum", "--kind", "demo.counter")
+        for words in (("actor", "watch", "sum", "--once"), ("events", "--actor", "sum", "--once"),
+                      ("event", "list", "--actor", "sum")):
+            found, _ = rows(first, *words)
+            assert [(one["type"], one["node"]) for one in found] == [("actor.started", ids[1])]
+
+
+def test_trusted_members_change_each_other(folder):
+    cluster = Cluster(folder, 2, "--remoting.insecure=true")
+    ids = [cluster.id(number) for number in range(2)]
+    with cluster.start(0) as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        wait_for_members(first, ids)
+        first.ctl("node", "log-level", ids[1], "debug")
+        assert json.loads(second.ctl("node", "get", "self", "-o", "json"))["logLevel"] == "debug", "log level"
+        assert "would" in first.ctl("reload", "--node", ids[1], "--dry-run"), "dry run"
+        first.ctl("debug", "bundle", "--nodes", "all", "-f", f"{folder}/all.tar.zst")
+        path = "/v1/nodes/" + urllib.parse.quote(ids[1], safe="")
+        audited = [line for line in second.lines("request") if line["path"] == path]
+        assert [(line["caller"], line["method"], line["status"]) for line in audited] == [("socket", "PATCH", 200)]
+
+
+def test_commands_find_the_actors_of_other_nodes(folder, etcd):
+    cluster = Cluster(folder, 2, *etcd.store_flags, "--demo.kinds=true")
+    with cluster.start(0, f"--plugin={build.plugin('cli_plugin')}") as first, cluster.start(1) as second:
+        ids = [cluster.id(0), cluster.id(1)]
+        for node in (first, second):
+            node.ready()
+            wait_for_members(node, ids)
+        second.ctl("spawn", "sum", "--kind", "demo.counter")
+        first.ctl("spawn", "part", "--kind", "demo.echo", "--parent", "sum")
+        children, _ = rows(first, "ls", "--parent", "sum")
+        assert [(one["name"], one["actorKind"], one["node"]) for one in children] == [("part", "demo.echo", ids[1])]
+        assert "exists" in first.ctl("spawn", "part", "--kind", "demo.echo", "--parent", "sum", code=4), "taken name"
+        assert "part" in first.ctl("spawn", "part", "--kind", "demo.echo", "--parent", "sum", "--if-absent"), "existing child"
+
+        first.ctl("schedule", "once", "sum", "--in", "1ms", "--int", "7")
+        eventually("the scheduled message", lambda: second.ctl("ask", "sum", "--int", "0").strip() == '"7"')
+        assert json.loads(first.ctl("schedule", "every", "sum/part", "--every", "1h", "--string", "x", "--ref", "tick", "-o",
+                                    "json"))["node"] == ids[0]
+        first.ctl("schedule", "cancel", "tick", "-y")
+        assert f"the actor sum runs on {ids[1]}" in first.ctl("trace", "sum", "--for", "1s", code=3)
+        assert f"--node {ids[1]}" in first.ctl("bench", "ask", "--target", "sum", "-y", code=3)
+
+        # A kind is found on any node, and has all that have registered it.
+        def nodes_of(kind):
+            return json.loads(second.ctl("kind", "get", kind, "-o", "json"))["nodes"]
+        assert sorted(nodes_of("demo.counter")) == sorted(ids), "nodes of a common kind"
+        assert nodes_of("ping.narrow") == [ids[0]], "nodes of a kind of the other node"

@@ -1,0 +1,222 @@
+"""Tests the start of goaktd: its folders, addresses, configuration, plugins and first actors."""
+import json
+import os
+import pty
+import signal
+import socket
+import subprocess
+import tempfile
+
+import pytest
+
+from support import build
+from support.actors import with_stuck_actor
+from support.node import Node, run_goaktd
+from support.waiting import DEADLINE, eventually
+
+
+def test_two_nodes_cannot_share_a_data_directory(folder):
+    with Node(folder / "one", f"--data.dir={folder}/data") as first:
+        first.ready()
+        with Node(folder / "two", f"--data.dir={folder}/data") as second:
+            second.ends(73)
+        assert f'data.dir: "{folder}/data" is in use by another node' in second.stderr()
+        checked = run_goaktd(f"--data.dir={folder}/data", "config", "check")
+        assert checked.returncode == 0, f"config check: {checked.stderr}"
+        first.stop()
+    with Node(folder / "three", f"--data.dir={folder}/data") as third:
+        third.ready()
+
+
+@pytest.mark.slow
+def test_the_locale_of_a_plugin_does_not_change_formats(folder):
+    subprocess.run(["localedef", "-i", "de_DE", "-f", "UTF-8", f"{folder}/de_DE.UTF-8"], check=True, timeout=DEADLINE)
+    environment = {"PING_SETS_LOCALE": "1", "LC_ALL": "de_DE.UTF-8", "LOCPATH": str(folder)}
+    with with_stuck_actor(folder, environment=environment) as node:
+        node.ready()
+        bench = json.loads(node.ctl("bench", "tell", "-y", "--messages", "100", "-o", "json"))
+        assert bench["messages"] == 100, "messages of the benchmark"
+        assert 'le="0.001"' in node.ctl("api", "GET", "/metrics")
+        node.stop()
+
+
+def test_a_folder_that_others_may_change_is_not_used(folder):
+    shared = tempfile.mkdtemp(prefix="goaktd-", dir="/tmp")
+    try:
+        os.chmod(shared, 0o755)
+        with Node(folder, f"--admin.socket={shared}/admin.sock") as node:
+            node.ends(77)
+        assert "is not a private directory" in node.stderr()
+    finally:
+        os.rmdir(shared)
+
+
+def test_a_configured_port_in_use_is_refused(folder):
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        port = other.getsockname()[1]
+        path = folder / "node.toml"
+        path.write_text(f'[admin]\nlisten = "127.0.0.1:{port}"\n', encoding="utf-8")
+        result = run_goaktd("-c", str(path), f"--admin.socket={folder}/admin.sock", cwd=folder)
+    assert result.returncode == 71
+    assert f"node.toml:2:1: admin.listen: cannot listen on 127.0.0.1:{port}" in result.stderr
+    assert "hint: choose another address" in result.stderr
+
+
+def start_at_terminal(folder):
+    """Starts goaktd without configuration on a terminal. Returns the process and its output."""
+    ours, theirs = pty.openpty()
+    environment = {**os.environ, "RUNTIME_DIRECTORY": folder, "STATE_DIRECTORY": f"{folder}/state", "HOME": folder}
+    process = subprocess.Popen([build.goaktd()], stderr=theirs, stdout=subprocess.DEVNULL, env=environment, cwd=folder)
+    os.close(theirs)
+    os.set_blocking(ours, False)
+    said = []
+
+    def greeted():
+        try:
+            said.append(os.read(ours, 4096).decode())
+        except BlockingIOError:
+            pass
+        return "".join(said) if "goaktctl" in "".join(said) and " tree" in "".join(said) else None
+    return process, eventually("the greeting", greeted)
+
+
+def test_a_default_address_in_use_gives_way(folder):
+    os.chmod(folder, 0o700)
+    nodes = []
+    try:
+        first, _ = start_at_terminal(folder)
+        nodes.append(first)
+        second, said = start_at_terminal(folder)
+        nodes.append(second)
+        assert "the default address is in use by another node" in said
+        assert f"data    {folder}/state" in said, "data folder"
+        admin = next(line for line in said.splitlines() if line.startswith("  admin"))
+        path, url = (word.strip(",") for word in admin.split()[1:])
+        port = url.rsplit(":", 1)[1]
+        assert path == f"unix://{folder}/admin-{port}.sock"
+        assert f"goaktctl --endpoint {path} tree" in said, "suggested command"
+        result = subprocess.run([build.goaktctl(), "--endpoint", path, "health"], capture_output=True, text=True,
+                                timeout=DEADLINE, check=False)
+        assert result.returncode == 0, f"health: {result.stderr}"
+    finally:
+        for process in nodes:
+            process.terminate()
+        codes = [process.wait(DEADLINE) for process in nodes]
+    assert codes == [0, 0], "exit codes"
+
+
+def test_check_and_start_report_the_same_errors(folder):
+    (folder / "tokens").write_text("# fine\ngarbage\nviewer:x:12\n", encoding="utf-8")
+    (folder / "junk.pem").write_text("junk", encoding="utf-8")
+    (folder / "node.toml").write_text(f"""[log]
+level = "loud"
+[admin]
+listen = "0.0.0.0:0"
+token-file = "{folder}/tokens"
+audit-file = "/nonexistent/audit.log"
+[admin.tls]
+roles = ["CN=a:boss", "CN=b:viewer", "nonsense"]
+""", encoding="utf-8")
+    wanted = ["node.toml:2:1: log.level: \"loud\" must be one of",
+              "node.toml:4:1: admin.listen: 0.0.0.0 is reachable from other machines",
+              f"node.toml:5:1: admin.token-file: {folder}/tokens:2 is not a token",
+              f"node.toml:5:1: admin.token-file: {folder}/tokens:3 is not a token",
+              "node.toml:6:1: admin.audit-file: \"/nonexistent/audit.log\" cannot be written: No such file",
+              "node.toml:8:1: admin.tls.roles: \"CN=a:boss\" is not a rule",
+              "node.toml:8:1: admin.tls.roles: \"nonsense\" is not a rule"]
+
+    def errors_of(*words):
+        result = run_goaktd("-c", "node.toml", f"--admin.socket={folder}/admin.sock", *words, cwd=folder)
+        assert result.returncode == 78, f"exit code of {words}"
+        return result.stderr
+    for words in ((), ("config", "check")):
+        text = errors_of(*words)
+        for part in wanted:
+            assert part in text, f"goaktd {words}"
+        assert len(text.splitlines()) == len(wanted), f"lines of {words}"
+    (folder / "node.toml").write_text(f"""[admin.tls]
+cert = "{folder}/junk.pem"
+key = "{folder}/junk.pem"
+client-ca = "{folder}/junk.pem"
+""", encoding="utf-8")
+    for words in ((), ("config", "check")):
+        text = errors_of(*words)
+        for line, key in ((2, "cert"), (3, "key"), (4, "client-ca")):
+            assert f"node.toml:{line}:1: admin.tls.{key}: {folder}/junk.pem" in text, f"goaktd {words}"
+
+
+def write_actors(folder, text):
+    path, plugin = folder / "node.toml", build.plugin("cli_plugin")
+    path.write_text(f'plugins.load = ["{plugin}"]\n{text}', encoding="utf-8")
+    return str(path)
+
+
+def test_actors_of_the_configuration_and_of_plugins_start_with_each_start(folder):
+    path = write_actors(folder, """
+[[actors]]
+name = "pong"
+kind = "ping.ponger"
+passivate-after = "1h"
+
+[[actors]]
+name = "note"
+kind = "ping.reader"
+parent = "pong"
+dependencies = [{type = "ping.Note", text = "milk"}]
+""")
+    for start in (1, 2):
+        with Node(folder, "-c", path, environment={"PING_START": "spawn"}) as node:
+            node.said("goaktd ready", start)
+            logged = node.said("first ponger", start)[-1]
+            assert (logged["logger"], logged["start"]) == ("actor", "spawn"), "the log entry of a plugin"
+            assert "milk" in node.ctl("ask", "pong/note", "--json", "{}"), "its dependency"
+            assert "3600000" in node.ctl("get", "pong", "-o", "json"), "its passivation"
+            node.ctl("get", "first")
+            if start == 2:
+                write_actors(folder, "")
+                node.send(signal.SIGHUP)
+                assert node.said("configuration reloaded")[0]["needsRestart"] == "actors", "needs a restart"
+                node.ctl("get", "pong")
+            node.stop()
+
+
+def test_an_invalid_actor_is_found_by_the_start_and_by_both_checks(folder):
+    path = write_actors(folder, "")
+
+    def run(*words):
+        return run_goaktd("-c", path, f"--admin.socket={folder}/admin.sock", *words, cwd=folder)
+    for actors, error in (
+            ('[[actors]]\nname = "a"\nkind = "ping.pongr"', 'actors: a: no kind "ping.pongr" is registered\n'
+             '  hint: did you mean ping.ponger?'),
+            ('[[actors]]\nname = "a"\nkind = "ping.ponger"\npasivate-after = "1s"',
+             "node.toml:2:1: actors: a: unknown option pasivate-after; did you mean passivate-after?"),
+            ('[[actors]]\nname = "a"\nkind = "ping.ponger"\n[[actors]]\nname = "a"\nkind = "ping.reader"',
+             "node.toml:5:1: actors: a: the list has another actor of this name"),
+            ('[[actors]]\nname = "a"\nkind = "ping.reader"\ndependencies = [{type = "ping.Note", text = "torn"}]',
+             "the note is torn")):
+        write_actors(folder, actors)
+        for words in ((), ("config", "check"), ("--dry-run",)):
+            result = run(*words)
+            assert result.returncode == 78, f"exit code of goaktd {words}: {result.stderr}"
+            assert error in result.stderr, f"goaktd {words}"
+    write_actors(folder, '[[actors]]\nname = "a"\nkind = "ping.ponger"')
+    assert run("--dry-run").stdout == f"valid: {path}\n", "a valid list"
+
+
+def test_an_actor_or_a_hook_that_does_not_start_ends_the_node(folder):
+    for start, parent, error in (
+            ("spawn", "none", "node.toml:2:3: actors: none/a: its parent none does not exist"),
+            ("fail", "first", "plugin ping: its start hook failed: the table is locked"),
+            ("throw", "first", "plugin ping: its start hook failed: exception: no ball")):
+        path = write_actors(folder, f'[[actors]]\nname = "a"\nkind = "ping.ponger"\nparent = "{parent}"')
+        with Node(folder, "-c", path, environment={"PING_START": start}) as node:
+            node.ends(1)
+            assert error in node.stderr()
+            assert node.lines("goaktd ready") == []
+
+
+def test_a_start_hook_that_waits_can_be_stopped(folder):
+    with Node(folder, f"--plugin={build.plugin('cli_plugin')}", "--log.level=debug", environment={"PING_START": "wait"}) as node:
+        assert "/first" in node.said("actor started")[0]["actor"], "actor of the hook"
+        node.stop()
+        node.said("goaktd stopped before it was ready")

@@ -1,0 +1,111 @@
+"""Tests discovery with a real Consul."""
+import signal
+
+from support.certificates import make_loopback_certificate
+from support.consul import Consul
+from support.discovery import DiscoveringCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
+from support.ports import free_ports
+from support.waiting import eventually
+
+
+def test_consul_connects_three_nodes(folder):
+    with Consul(folder) as consul:
+        check_three_nodes(DiscoveringCluster(folder, 3, *consul.flags), consul)
+
+
+def test_consul_has_the_record_of_a_node_while_it_runs(folder):
+    with Consul(folder) as consul, one_node(folder, *consul.flags) as node:
+        def records():
+            return [[each[key] for key in ("ID", "Service", "Tags", "Address", "Port")]
+                    for each in consul.call("GET", "agent/services").values()]
+        wanted = [[f"127.0.0.1:{node.port}", "orders", ["orders"], "127.0.0.1", node.port]]
+        eventually("the node is registered", lambda: records() == wanted)
+        consul.stop()
+        consul.start()
+        consul.wait_until_ready()
+        eventually("the node is registered again", lambda: records() == wanted)
+        node.stop()
+        assert records() == []
+
+
+def test_consul_lists_the_services_with_the_name_and_the_tag_of_the_system(folder):
+    with Consul(folder) as consul, one_node(folder, *consul.flags) as node:
+        consul.add(1, Name="payments")
+        consul.add(2, Tags=["payments"])
+        consul.add(3, Address="::1")
+        consul.call("PUT", "catalog/register", {
+            "Node": "other", "Address": "127.0.0.4", "Service": {"Service": "orders", "Tags": ["orders"], "Port": 4}})
+        finds(node, f"127.0.0.1:{node.port}", "[::1]:3", "127.0.0.4:4")
+
+
+def test_consul_reports_newcomers_at_once(folder):
+    with Consul(folder) as consul, one_node(folder, *consul.flags) as node:
+        check_changes_are_found_at_once(node, consul)
+
+
+def test_consul_that_hangs_is_an_error_until_it_responds_again(folder):
+    with Consul(folder) as consul, one_node(folder, *consul.flags, "--discovery.consul.timeout=2s") as node:
+        consul.process.send_signal(signal.SIGSTOP)
+        fails(node, "timed out")
+        consul.process.send_signal(signal.SIGCONT)
+        finds(node, f"127.0.0.1:{node.port}")
+
+
+def test_consul_requires_rights_for_the_service_and_for_nodes(folder):
+    tokens = {"master": Consul.ADMIN_TOKEN, "agent": Consul.ADMIN_TOKEN}
+    with Consul(folder, primary_datacenter="dc1", acl={"enabled": True, "default_policy": "deny", "tokens": tokens}) as consul:
+        service, nodes = 'service "orders" { policy = "write" }\n', 'node_prefix "" { policy = "read" }\n'
+        for token, error in (("unknown-token", "403 .*ACL not found"),
+                             (consul.create_token("nodes", nodes), "403 Permission denied"),
+                             (consul.create_token("service", service), "has no nodes, not even this one")):
+            with one_node(folder, *consul.flags, f"--discovery.consul.token={token}") as node:
+                assert "discovery.consul.token" in fails(node, error)["hint"]
+                assert token not in node.log(), "the token in the log"
+                node.stop()
+        with one_node(folder, *consul.flags, f"--discovery.consul.token={consul.create_token('both', service + nodes)}") as node:
+            finds(node, f"127.0.0.1:{node.port}")
+
+
+def test_consul_and_the_node_verify_the_certificates_of_each_other(folder):
+    (server, server_key), (client, client_key) = (make_loopback_certificate(folder, name) for name in ("server", "client"))
+    [port] = free_ports(1)
+    flags = ("--discovery.providers=consul", f"--discovery.consul.address=https://127.0.0.1:{port}", "--cluster.bootstrap-timeout=1s")
+    authority = f"--discovery.consul.tls.ca={server}"
+    identity = (f"--discovery.consul.tls.cert={client}", f"--discovery.consul.tls.key={client_key}")
+    with Consul(folder, port, cert_file=str(server), key_file=str(server_key), ca_file=str(client), verify_incoming_https=True):
+        with one_node(folder, *flags, *identity) as node:
+            fails(node, "certificate")
+        with one_node(folder, *flags, authority) as node:
+            fails(node, "certificate")
+        with one_node(folder, *flags, authority, *identity) as node:
+            finds(node, f"127.0.0.1:{node.port}")
+
+
+def test_consul_searches_another_data_center(folder):
+    with Consul(folder, datacenter="west") as west, Consul(folder, datacenter="east", retry_join_wan=[west.wan_address]) as east:
+        west.add(1)
+        east.add(2)
+        with one_node(folder, *east.flags, "--discovery.consul.datacenter=west") as node:
+            finds(node, "127.0.0.1:1")
+
+
+def test_consul_leaves_out_failing_nodes_on_request(folder):
+    with Consul(folder) as consul:
+        consul.add(1, Check={"TTL": "1h", "Status": "critical"})
+        for only_passing, more in (("false", ["127.0.0.1:1"]), ("true", [])):
+            with one_node(folder, *consul.flags, f"--discovery.consul.only-passing={only_passing}",
+                          "--discovery.consul.allow-stale=true", "--cluster.bootstrap-timeout=1s") as node:
+                finds(node, f"127.0.0.1:{node.port}", *more)
+                node.stop()
+
+
+def test_consul_agents_replace_those_that_are_down_or_hang(folder):
+    with Consul(folder) as first, Consul(folder) as second, one_node(
+            folder, "--discovery.providers=consul", "--discovery.consul.timeout=2s",
+            f"--discovery.consul.address=127.0.0.1:1, {first.address},{second.address}") as node:
+        second.add(2)
+        finds(node, f"127.0.0.1:{node.port}")
+        first.process.send_signal(signal.SIGSTOP)
+        finds(node, f"127.0.0.1:{node.port}", "127.0.0.1:2")
+        node.stop()
+        assert list(second.call("GET", "agent/services")) == ["node-2"]

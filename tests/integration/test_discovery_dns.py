@@ -1,0 +1,66 @@
+"""Tests discovery with a real dnsmasq."""
+import signal
+
+import pytest
+
+from support.cluster import members
+from support.discovery import ListedCluster, check_three_nodes, fails, finds, one_node
+from support.dnsmasq import NameServer
+from support.waiting import eventually
+
+
+def dns_node(folder, server, domain, *flags):
+    return one_node(folder, "--discovery.providers=dns", f"--discovery.dns.domain={domain}", "--cluster.bootstrap-timeout=1s",
+                    *flags, preexec_fn=server.use)
+
+
+@pytest.mark.slow
+def test_dnsmasq_connects_three_nodes(folder):
+    with NameServer(folder) as server:
+        check_three_nodes(ListedCluster(server, folder, "--discovery.providers=dns", f"--discovery.dns.domain={server.SERVICE}",
+                                        preexec_fn=server.use), server, "node.orders.test")
+
+
+@pytest.mark.slow
+def test_dnsmasq_has_the_addresses_of_nodes_with_the_same_port(folder):
+    with NameServer(folder, "--host-record=all.test,127.0.0.1,::1", "--host-record=all.test,127.0.0.2") as server:
+        with dns_node(folder, server, "all.test") as first, dns_node(
+                folder, server, "all.test", "--remoting.bind=127.0.0.2", f"--cluster.discovery-port={first.port}"):
+            finds(first, "127.0.0.1", "127.0.0.2", "::1")
+            eventually("both nodes are members", lambda: len(members(first)) == 2)
+        with dns_node(folder, server, "all.test", "--discovery.dns.ipv6=true") as node:
+            finds(node, "::1")
+
+
+@pytest.mark.slow
+def test_dnsmasq_is_chosen_as_the_name_server(folder):
+    with NameServer(folder, "--port=5399", "--host-record=all.test,127.0.0.1,::1") as server:
+        server.add(1)
+        chosen = f"--discovery.dns.server={server.address}:5399"
+        for domain, addresses in (("all.test", ["127.0.0.1", "::1"]), (server.SERVICE, ["127.0.0.1:1"])):
+            with dns_node(folder, server, domain, chosen) as node:
+                finds(node, *addresses)
+        for flag, error in ((chosen, "Unknown host"), ("--discovery.dns.server=ns.test", "not an IPv4 address")):
+            with dns_node(folder, server, "unknown.test", flag) as node:
+                fails(node, error)
+
+
+def test_dnsmasq_has_more_records_than_fit_into_a_datagram(folder):
+    with NameServer(folder) as server:
+        server.serve(set(range(200, 350)))
+        with dns_node(folder, server, server.SERVICE) as node:
+            finds(node, *(f"node.orders.test:{port}" for port in server.ports))
+
+
+@pytest.mark.slow
+def test_dnsmasq_does_not_have_a_name_or_refuses_it_or_hangs(folder):
+    with NameServer(folder) as server:
+        for domain, error in (("unknown.test", "not known"), (server.SERVICE, "Unknown host"),
+                              ("refused.example", "Temporary failure")):
+            with dns_node(folder, server, domain) as node:
+                fails(node, f"{domain}.*{error}")
+        server.process.send_signal(signal.SIGSTOP)
+        with dns_node(folder, server, "node.orders.test") as node:
+            fails(node, "Temporary failure")
+            server.process.send_signal(signal.SIGCONT)
+            finds(node, "127.0.0.1")

@@ -1,0 +1,144 @@
+"""Tests clusters whose names are in an etcd as it is run in production."""
+import json
+import signal
+import threading
+
+import pytest
+
+from support.actors import actors_of, spawned
+from support.admin import admin_of
+from support.certificates import make_loopback_certificate
+from support.cluster import Cluster, wait_for_members
+from support.etcd import Etcd, start_etcd_members
+from support.node import run_goaktd
+from support.waiting import eventually
+
+COMPACTION = ("--auto-compaction-mode=revision", "--auto-compaction-retention=100")
+
+
+def etcd_with_tls(folder, *flags):
+    return Etcd(folder, *COMPACTION, f"--cert-file={folder}/etcd.pem", f"--key-file={folder}/etcd.key", *flags, scheme="https")
+
+
+class Spawner:
+    """Spawns actors on a node, one after the other, until the end of the test."""
+
+    def __init__(self, node):
+        self.connection = admin_of(node)
+        self.spawned = []
+        self.is_stopping = False
+        self.thread = threading.Thread(target=self.run)
+
+    def __enter__(self):
+        self.thread.start()
+        return self
+
+    def __exit__(self, *_):
+        self.is_stopping = True
+        self.thread.join()
+
+    def run(self):
+        number = 0
+        while not self.is_stopping:
+            name = f"n{number}"
+            self.connection.request("POST", "/v1/actors", json.dumps({"name": name, "kind": "demo.counter"}),
+                                    {"Content-Type": "application/json"})
+            response = self.connection.getresponse()
+            response.read()
+            if response.status == 201:
+                self.spawned.append(name)
+            # After an error, it is unknown whether the actor exists.
+            number += 1
+
+
+@pytest.mark.slow
+def test_no_name_is_lost_or_has_two_owners_while_members_of_etcd_fail(folder):
+    servers = start_etcd_members(folder, 3, *COMPACTION)
+    endpoints = ",".join(server.endpoint for server in servers)
+    cluster = Cluster(folder, 2, "--cluster.store=etcd", f"--cluster.etcd.endpoints={endpoints}")
+    with cluster.start(0) as first, cluster.start(1) as second:
+        nodes = first.ready(), second.ready()
+        # Both try to spawn the same names.
+        with Spawner(first) as one, Spawner(second) as two:
+            def progress():
+                count = len(one.spawned) + len(two.spawned)
+                eventually("further actors", lambda: len(one.spawned) + len(two.spawned) >= count + 20)
+            progress()
+            for server in servers:
+                server.stop()
+                progress()
+                server.start()
+                eventually("the member is healthy", lambda: all(each.succeeds("endpoint", "health") for each in servers))
+                progress()
+        assert set(one.spawned) & set(two.spawned) == set(), "spawned twice"
+        actors = [set(actors_of(node, "--limit", "0")) for node in nodes]
+        assert actors[0] & actors[1] == set(), "names with two owners"
+        for spawner, running in zip((one, two), actors):
+            assert set(spawner.spawned) - running == set(), "lost actors"
+
+
+@pytest.mark.slow
+def test_actors_continue_when_the_password_and_the_certificate_of_etcd_are_replaced(folder):
+    make_loopback_certificate(folder, "etcd")
+    config = folder / "node.toml"
+
+    def configure(password):
+        config.write_text(f'[cluster]\netcd.password = "{password}"\n[discovery]\netcd.password = "{password}"\n', encoding="utf-8")
+
+    configure("first")
+    with etcd_with_tls(folder) as etcd:
+        root = f"--cacert={folder}/etcd.pem", "--user=root:root"
+        eventually("etcd", lambda: etcd.succeeds(root[0], "endpoint", "health"))
+        for words in (("user", "add", "root:root"), ("role", "add", "root"), ("user", "grant-role", "root", "root"),
+                      ("user", "add", "node:first"), ("role", "add", "node"), ("user", "grant-role", "node", "node"),
+                      ("role", "grant-permission", "--prefix=true", "node", "readwrite", "goakt/orders/"),
+                      ("role", "grant-permission", "--prefix=true", "node", "readwrite", "Orders/"), ("auth", "enable")):
+            assert etcd.succeeds(root[0], *words), " ".join(words)
+        flags = [f"--{use}.etcd.{key}={value}" for use in ("cluster", "discovery") for key, value in (
+            ("endpoints", etcd.endpoint), ("username", "node"), ("tls.ca", f"{folder}/etcd.pem"))]
+        cluster = Cluster(folder, 2, "-c", str(config), "--demo.kinds=true", "--system.name=Orders", "--cluster.store=etcd",
+                          "--discovery.providers=etcd", *flags)
+        with cluster.start(0) as first, cluster.start(1) as second:
+            for node in (first, second):
+                node.ready()
+                wait_for_members(node, [cluster.id(number) for number in range(2)])
+            first.ctl("spawn", "sum", "--kind", "demo.counter")
+            assert second.ctl("ask", "sum", "--int", "50").strip() == '"50"'
+
+            assert etcd.succeeds(*root, "user", "passwd", "node", "--interactive=false", stdin="second\n"), "new password"
+            assert "authentication failed" in first.said("discovery fails, trying again")[0]["error"]
+            configure("second")
+            for node in (first, second):
+                node.send(signal.SIGHUP)
+                assert node.said("configuration reloaded")[0]["changed"] == "cluster.etcd.password,discovery.etcd.password"
+            eventually("discovery", lambda: "failing" not in first.ctl("discovery", "status"))
+            assert second.ctl("ask", "sum", "--int", "1").strip() == '"51"'
+            eventually("a new name", lambda: spawned(second, "other"))
+
+            etcd.stop()
+            make_loopback_certificate(folder, "etcd")
+            etcd.start()
+            eventually("a new name", lambda: spawned(second, "third"))
+            assert second.ctl("ask", "sum", "--int", "1").strip() == '"52"'
+            eventually("discovery", lambda: "failing" not in first.ctl("discovery", "status"))
+
+
+def test_a_client_certificate_that_etcd_refuses_is_explained(folder):
+    make_loopback_certificate(folder, "etcd")
+    tls = f"--cacert={folder}/etcd.pem", f"--cert={folder}/etcd.pem", f"--key={folder}/etcd.key"
+    with etcd_with_tls(folder, "--client-cert-auth", f"--trusted-ca-file={folder}/etcd.pem") as etcd:
+        command = ["config", "check", "--connect", "--cluster", *etcd.store_flags, f"--cluster.etcd.tls.ca={folder}/etcd.pem",
+                   "--cluster.etcd.username=root", "--cluster.etcd.password=root", f"--data.dir={folder}/data"]
+
+        def check(*flags):
+            return run_goaktd(*command, *flags, cwd=folder).stderr
+
+        eventually("etcd", lambda: etcd.succeeds(*tls, "endpoint", "health"))
+        for words in (("user", "add", "root:root"), ("role", "add", "root"), ("user", "grant-role", "root", "root"),
+                      ("auth", "enable")):
+            assert etcd.succeeds(*tls, *words), " ".join(words)
+        rejected = check()
+        assert "the server has rejected the client certificate" in rejected, "no certificate"
+        assert "tls.cert" in rejected
+        assert "without a CommonName" in check(f"--cluster.etcd.tls.cert={folder}/etcd.pem",
+                                               f"--cluster.etcd.tls.key={folder}/etcd.key"), "a certificate with a name"

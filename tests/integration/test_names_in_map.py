@@ -1,0 +1,179 @@
+"""Tests clusters whose names are in the distributed map, which is the default."""
+import socket
+import threading
+
+import pytest
+
+from support.actors import spawn_with_barrier, spawned
+from support.admin import metric
+from support.certificates import make_certificate, tls_flags
+from support.cluster import CRASH_DETECTION, Cluster, events, rows, wait_for_members
+from support.waiting import DEADLINE, eventually
+
+
+def spawn(node, name, *flags, code=0):
+    return node.ctl("spawn", name, "--kind", "demo.counter", *flags, code=code)
+
+
+def ask(node, name):
+    return node.ctl("ask", name, "--int", "1").strip()
+
+
+def partitions(node, *flags):
+    return rows(node, "cluster", "partitions", *flags)[0]
+
+
+def settled(node, ids):
+    """Returns true if the partitions belong to these members and none is being moved."""
+    found = partitions(node)
+    return {one["owner"] for one in found} == set(ids) and not any(one["movingFrom"] for one in found)
+
+
+def test_actors_are_found_by_name_on_every_node(folder):
+    cluster = Cluster(folder, 3)
+    ids = [cluster.id(number) for number in range(3)]
+    with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2) as third:
+        nodes = [first, second, third]
+        for node in nodes:
+            node.ready()
+            wait_for_members(node, ids)
+        for number in range(30):
+            spawn(nodes[number % 3], f"n{number}")
+        for number in range(30):
+            assert ask(nodes[(number + 1) % 3], f"n{number}") == '"1"'
+            assert "already-exists" in spawn(nodes[(number + 2) % 3], f"n{number}", code=4), "taken name"
+        second.ctl("kill", "n0", "-y")
+        third.ctl("get", "n0", code=3)
+        spawn(third, "n0")
+        assert ask(first, "n0") == '"1"', "the new actor"
+
+        eventually("the partitions are distributed", lambda: settled(second, ids))
+        found = partitions(second)
+        assert [one["id"] for one in found] == list(range(271))
+        # The names, a session for each node, and the identity of the store.
+        assert sum(one["entries"] for one in found) == 30 + 3 + 1
+        assert {len(one["backups"]) for one in found} == {1}
+        [place] = partitions(first, "--name", "n1")
+        assert place["entries"] > 0, "the partition of a name"
+        assert partitions(third, "--name", "n1") == [place], "the same for all members"
+        assert "MOVING FROM" in first.ctl("cluster", "partitions")
+        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == 34
+        assert sum(metric(node, "goakt_map_partitions_owned") for node in nodes) == 271
+        assert len({metric(node, "goakt_map_epoch") for node in nodes}) == 1
+
+
+def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        nodes = [node.ready() for node in (first, second)]
+        for node in nodes:
+            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        names = [f"n{number}" for number in range(200)]
+        barrier, statuses = threading.Barrier(2), ([], [])
+        threads = [threading.Thread(target=spawn_with_barrier, args=(node, names, barrier, each))
+                   for node, each in zip(nodes, statuses)]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
+        assert {tuple(sorted(pair)) for pair in zip(*statuses)} == {(201, 409)}, "results of each name"
+
+
+@pytest.mark.slow
+def test_names_survive_joins_and_leaves(folder):
+    cluster = Cluster(folder, 3)
+    ids = [cluster.id(number) for number in range(3)]
+    names = [f"n{number}" for number in range(50)]
+    with cluster.start(2) as last:
+        last.ready()
+        for name in names:
+            spawn(last, name)
+        with cluster.start(0) as first, cluster.start(1) as second:
+            for node in (first, second):
+                node.ready()
+                wait_for_members(node, ids)
+            for name in names:
+                assert ask(first, name)[0] == '"', "after the joins"
+            eventually("the partitions are distributed", lambda: settled(last, ids))
+            for node in (first, second):
+                spawn(node, f"own-{node.folder.name}", "--no-relocatable")
+                node.stop()
+        wait_for_members(last, ids[2:])
+        for name in names:
+            assert "already-exists" in spawn(last, name, code=4), "after the leaves"
+        for name in ("own-0", "own-1"):
+            spawn(last, name)
+        assert sum(one["entries"] for one in partitions(last)) == len(names) + 2 + 1 + 1
+        assert last.lines("the store of names does not respond; actors wait until it does") == [], "the actors have not paused"
+
+
+def test_a_crash_frees_the_names_of_that_node_only(folder):
+    cluster = Cluster(folder, 3)
+    ids = [cluster.id(number) for number in range(3)]
+    names = [f"n{number}" for number in range(30)]
+    with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2) as third:
+        for node in (first, second, third):
+            node.ready()
+            wait_for_members(node, ids)
+        eventually("the partitions are distributed", lambda: settled(first, ids))
+        for name in names:
+            spawn(second, name)
+        spawn(first, "lost", "--no-relocatable")
+        first.kill()
+        eventually("event about the crash", lambda: events(second, "node.failed") == ids[:1], CRASH_DETECTION)
+        eventually("the partitions are distributed", lambda: settled(second, ids[1:]))
+        for name in names:
+            assert "already-exists" in spawn(third, name, code=4), "names of another node"
+            assert ask(third, name) == '"1"', "its actors"
+        eventually("the name is free", lambda: spawned(third, "lost"))
+        for node in (second, third):
+            assert node.lines("the store of names does not respond; actors wait until it does") == []
+
+
+@pytest.mark.slow
+def test_a_member_without_the_others_pauses_its_actors(folder):
+    cluster = Cluster(folder, 2, "--cluster.minimum-peers-quorum=2")
+    with cluster.start(0) as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        spawn(first, "sum")
+        second.kill()
+        first.said("the store of names does not respond; actors wait until it does")
+        assert "cluster" in spawn(first, "late", code=6)
+        with cluster.start(1) as again:
+            first.said("the store of names responds again; actors continue")
+            again.said("goaktd ready", 2)  # The log of the killed process continues.
+            assert ask(again, "sum") == '"1"', "the same actor"
+
+
+def test_the_map_over_tls(folder):
+    make_certificate(folder, "nodes")
+    cluster = Cluster(folder, 2, *tls_flags(folder, "nodes", authority="nodes"))
+    with cluster.start(0) as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        spawn(first, "sum")
+        assert ask(second, "sum") == '"1"'
+        with socket.create_connection(("127.0.0.1", cluster.peers[0]), DEADLINE) as raw:
+            raw.settimeout(DEADLINE)
+            raw.sendall(b"*1\r\n$4\r\nping\r\n")
+            try:
+                answer = raw.recv(4096)
+            except ConnectionResetError:
+                answer = b""
+            assert b"PONG" not in answer, "answer without TLS"
+
+
+def test_a_port_of_the_map_in_use_makes_the_start_exit_with_71(folder):
+    cluster = Cluster(folder, 1)
+    with socket.socket(socket.AF_INET, socket.SOCK_STREAM) as other:
+        other.bind(("127.0.0.1", cluster.peers[0]))
+        other.listen()
+        with cluster.start(0) as node:
+            node.ends(71)
+            assert "cluster.peers-port: " in node.stderr()
+
+
+def test_other_clusters_have_no_partitions(folder):
+    cluster = Cluster(folder, 1, "--cluster.store=none")
+    with cluster.start(0) as node:
+        node.ready()
+        assert "has no distributed map" in node.ctl("cluster", "partitions", code=13)

@@ -1,0 +1,159 @@
+"""Compares what goaktctl shows with what a real node sends.
+
+A column whose path the node does not send shows "-" for ever, which no test with invented documents notices.
+"""
+import contextlib
+import json
+import subprocess
+
+from support import build
+from support.admin import admin_of
+from support.cluster import Cluster
+from support.datacenters import NatsPlane, wait_for_state
+from support.protos import compile_proto
+from support.waiting import eventually
+
+# The commands whose output has the objects of each schema.
+SHOWN_BY = {
+    "Actor": [["ls"]],
+    "ActorRate": [["top", "--once"], ["top", "--once", "--by", "deadletters"]],
+    "Node": [["node", "list"]],
+    "Partition": [["cluster", "partitions"]],
+    "DiscoveryProvider": [["discovery", "status"]],
+    "Placement": [["placement", "get"]],
+    "Datacenter": [["dc", "list"]],
+    "Kind": [["kind", "list"]],
+    "Type": [["type", "list"], ["type", "show", "shop.Order"]],
+    "Schedule": [["schedule", "list"]],
+    "DeadLetter": [["deadletter", "list"]],
+    "Event": [["event", "list"]],
+    "LogLine": [["log", "tail"]],
+    "Operation": [["op", "list"]],
+    "Metric": [["metrics"]],
+    "Setting": [["config", "show", "--origin"]],
+    "Plan": [["kill", "a", "--dry-run"]],
+    "TraceEntry": [],  # see trace()
+    "Topic": [],  # see topic()
+    "Publication": [],
+}
+# These objects are made by goaktctl itself.
+OWN = {"Context", "Count", "Condition"}
+# Columns that this node cannot fill.
+NOT_HERE = {("Node", "problem"),          # of a member with invalid metadata
+            ("Partition", "backups"),     # of several members
+            ("Partition", "movingFrom"),  # while a member joins or leaves
+            ("DiscoveryProvider", "publishedSince"),  # a static list publishes nothing
+            ("DiscoveryProvider", "failingSince"),
+            ("DiscoveryProvider", "lastError"),
+            ("TraceEntry", "from")}  # of a message that another actor has sent; the demo actors send none
+
+
+def unique(pairs):
+    """For json.loads: refuses an object that has a key twice."""
+    found = dict(pairs)
+    assert len(found) >= len(pairs), f"a key occurs twice: {[key for key, _ in pairs]}"
+    return found
+
+
+def strict(text):
+    """Parses one JSON document, or one per line."""
+    try:
+        return [json.loads(text, object_pairs_hook=unique)]
+    except json.JSONDecodeError:
+        return [json.loads(line, object_pairs_hook=unique) for line in text.splitlines()]
+
+
+def objects(text):
+    return [each for document in strict(text) for each in (document.get("items", [document]))]
+
+
+def value_at(item, path):
+    for key in path.split("."):
+        item = item.get(key) if isinstance(item, dict) else None
+    return item
+
+
+def trace(node):
+    """Returns the entries of a trace of the actor a, which gets messages meanwhile."""
+    with subprocess.Popen([build.goaktctl(), "trace", "a", "--max", "1", "--bodies", "-o", "ndjson"],
+                          env=node.environment, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as process:
+        eventually("a traced message", lambda: node.ctl("actor", "send", "a", "--string", "x")
+                   and process.poll() is not None)
+        return process.stdout.read()
+
+
+def topic(node):
+    """Returns a topic with a subscriber, and a message that is published to it."""
+    with subprocess.Popen([build.goaktctl(), "topic", "tail", "news", "-o", "ndjson"], env=node.environment,
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as process:
+        found = eventually("a topic", lambda: objects(node.ctl("topic", "list", "-o", "json")))
+        found += objects(node.ctl("topic", "get", "news", "-o", "json"))
+        node.ctl("topic", "publish", "news", "--string", "x")
+        published = objects(process.stdout.readline())
+        process.terminate()
+        return {"Topic": found, "Publication": published}
+
+
+@contextlib.contextmanager
+def busy_node(folder):
+    compile_proto(folder)
+    with NatsPlane(folder) as plane:
+        flags = ("--demo.kinds=true", "--cluster.roles=web", "--cluster.app-version=1.0",
+                 f"--plugins.proto-dir={folder}/proto", f"--admin.audit-file={folder}/audit.log",
+                 "--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.region=eu", "--datacenter.zone=a")
+        with Cluster(folder, 1, *flags, *plane.flags).start(0) as node:
+            yield node
+
+
+def make_objects(node):
+    """Makes at least one object of every schema, with every member that has a column."""
+    node.ctl("spawn", "a", "--kind", "demo.echo")
+    node.ctl("spawn", "b", "--kind", "demo.counter", "--parent", "a")
+    node.ctl("schedule", "cron", "a", "--ref", "nightly", "--cron", "0 0 3 * * *", "--string", "x")
+    node.ctl("send", "a/b", "--string", "not handled")
+    letters = eventually("a dead letter", lambda: objects(node.ctl("deadletter", "list", "-o", "json")))
+    node.ctl("deadletter", "replay", letters[0]["id"])
+    node.ctl("bench", "tell", "--messages", "10", "-y")
+    node.ctl("placement", "set", "--kind", "order", "--role", "web")
+    node.ctl("placement", "pin", "a", "self")
+    wait_for_state(node, "fra", "active")
+    node.ctl("dc", "drain", "fra", "-y", "--reason", "repairs")
+    wait_for_state(node, "fra", "draining")
+    node.ctl("cordon", "self", "--reason", "new disk")
+
+
+def test_every_column_of_every_table_is_filled(folder):
+    with busy_node(folder) as node:
+        node.ready()
+        make_objects(node)
+        schemas = {each["name"] for each in objects(node.ctl("schema", "-o", "json"))}
+        assert schemas == set(SHOWN_BY) | OWN
+        of_topics = topic(node)
+        empty = []
+        for schema, commands in SHOWN_BY.items():
+            shown = [each for words in commands for each in objects(node.ctl(*words, "-o", "json"))]
+            shown += objects(trace(node)) if schema == "TraceEntry" else of_topics.get(schema, [])
+            for column in objects(node.ctl("schema", schema, "--table", "-o", "json")):
+                path = column["path"]
+                if (schema, path) not in NOT_HERE and all(value_at(each, path) in (None, "") for each in shown):
+                    empty.append(f"{schema}.{path}")
+        assert empty == [], "columns without a value"
+
+
+def test_no_json_has_a_key_twice(folder):
+    with busy_node(folder) as node:
+        node.ready()
+        make_objects(node)
+        connection = admin_of(node)
+        paths = [path for path in connection.ask("GET", "/v1/openapi.yaml")[1].splitlines()
+                 if path.startswith("  /") and "{" not in path.split(":")[0]]
+        assert len(paths) > 20, "there are paths"
+        for path in [line.split(":")[0].strip() for line in paths] + ["/v1/actors/a", "/v1/nodes/self/config",
+                                                                      "/readyz?verbose=1"]:
+            text = connection.ask("GET", path)[1]
+            if text.startswith(("{", "[")):
+                strict(text)
+        node.ctl("kill", "a", "-y")
+        for log in (node.log(), (folder / "audit.log").read_text(encoding="utf-8")):
+            lines = strict(log[:log.rfind("\n") + 1])
+            assert len(lines) > 1, "there are lines"

@@ -1,0 +1,156 @@
+"""Tests clusters of goaktd and GoAkt (Go) nodes, whichever is the leader."""
+import json
+import subprocess
+
+import pytest
+
+from support import build
+from support.actors import actors_of
+from support.go_peers import GoMember, Peer, mixed_cluster, news_of, string
+from support.node import Node
+from support.ports import free_ports
+from support.waiting import eventually
+
+pytestmark = pytest.mark.go
+
+
+def use_each_other(node, go):
+    node.ctl("spawn", "ours", "--kind", "main.echo")
+    assert "/ours" in go.finds("ours"), "found by the Go node"
+    assert go.asks("ask", "ours", "hi", event="answer")["text"] == "re:hi", "asked by the Go node"
+    go.asks("spawn", "theirs", event="spawned")
+    assert string(node, "theirs", "hi") == "re:hi", "asked by goaktd"
+    assert "already-exists" in node.ctl("spawn", "theirs", "--kind", "main.echo", code=4), "one owner"
+    assert "ours theirs" in go.asks("list", "all", event="actors")["names"], "all actors"
+    places = {go.asks("spawn", f"placed{i}", "round-robin", event="spawned")["address"].split("/")[2] for i in range(4)}
+    assert len(places) == 2, "nodes that got actors"
+    node.ctl("kill", "theirs", "-y")
+    # GoAkt removes the record after it has responded.
+    eventually("stopped by goaktd", lambda: go.finds("theirs") == "")
+    go.asks("stop", "ours")
+    assert "actor-not-found" in node.ctl("get", "ours", code=3), "stopped by the Go node"
+
+
+def test_actors_are_found_by_name_if_goaktd_leads(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go):
+        use_each_other(node, go)
+
+
+def test_actors_are_found_by_name_if_goakt_leads(folder):
+    with mixed_cluster(folder, "go") as (node, go):
+        use_each_other(node, go)
+
+
+def names_stored_by(node):
+    """Names whose records are in the memory of the goaktd. GoAkt 4.2.13 has no copies of the others: it does not start
+    with more than one replica."""
+    def is_here(name):
+        # The list is empty if a Go node has the partition.
+        listed = node.ctl("cluster", "partitions", "--name", name, "-o", "json")
+        return json.JSONDecoder().raw_decode(listed)[0]["items"]
+
+    names = [f"a{i}" for i in range(20)]
+
+    def is_distributed():
+        first = list(map(is_here, names))
+        return not all(first) and first == list(map(is_here, names))
+    eventually("the Go node has its partitions", is_distributed)
+    return set(filter(is_here, names))
+
+
+def test_actors_of_a_go_node_that_leaves_continue(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go):
+        for i in range(5):
+            go.asks("spawn", f"a{i}", event="spawned")
+        go.asks("leave", "all")
+        eventually("the actors run on goaktd", lambda: {f"a{i}" for i in range(5)} <= set(actors_of(node)))
+
+
+def test_actors_of_a_go_node_that_is_killed_continue(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go):
+        names = names_stored_by(node)
+        for name in names:
+            go.asks("spawn", name, event="spawned")
+        names &= names_stored_by(node)
+        go.process.kill()
+        eventually("the actors run on goaktd", lambda: names <= set(actors_of(node)))
+
+
+def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go), GoMember(go.seed, *free_ports(1)) as other:
+        eventually("all have joined", lambda: len(json.loads(node.ctl("members", "-o", "json"))["items"]) == 3)
+        names = [f"a{i}" for i in range(8)]
+        for name in names:
+            go.asks("spawn", name, event="spawned")
+        go.asks("leave", "all")
+
+        def places():
+            return {other.finds(name).partition("@")[2].partition("/")[0] for name in names}
+        eventually("the actors run on the two others", lambda: other.place in places() and "" not in places()
+                   and go.place not in places() and set(actors_of(node)) & set(names))
+        assert {other.asks("ask", name, "hi", event="answer")["text"] for name in names} == {"re:hi"}
+
+
+def test_actors_of_the_last_goaktd_continue_on_a_go_node(folder):
+    with mixed_cluster(folder, "go", "--shutdown.drain=false") as (node, go):
+        node.ctl("spawn", "moves", "--kind", "main.echo")
+        node.stop()
+        eventually("the actor runs on the Go node", lambda: go.place in go.finds("moves"))
+        assert go.asks("ask", "moves", "hi", event="answer")["text"] == "re:hi", "it works"
+
+
+def test_topics_in_a_cluster(folder):
+    """The Go node must be the first one, because goaktd does not serve GoAkt's distributed map."""
+    gossip, peers, remoting, our_gossip, our_peers, our_remoting = free_ports(6)
+    seed = f"127.0.0.1:{gossip}"
+    with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}") as peer, \
+            Node(folder, "--system.name=mixed", "--cluster.enabled=true", f"--discovery.static.hosts={seed}",
+                 f"--cluster.discovery-port={our_gossip}", f"--cluster.peers-port={our_peers}",
+                 f"--remoting.port={our_remoting}") as node, \
+            open(node.folder / "news", "wb") as news:
+        node.ready().said("member joined")
+        with subprocess.Popen([build.goaktctl(), "topic", "tail", "news", "-o", "ndjson"], stdout=news,
+                              env=node.environment) as tail:
+            try:
+                eventually("our subscription", lambda: "news" in node.ctl("topic", "list"))
+                peer.does("subscribe", seed, "news")
+                node.ctl("topic", "publish", "news", "--string", "ours")
+                heard = peer.wait("received")
+                assert heard["text"] == "ours", "heard by the Go node"
+                assert "GoAktTopicActor" in heard["sender"]
+                for text in ("1 theirs", "1 again", "2 last"):
+                    peer.does("publish", seed, "news", text)
+                eventually("the last message", lambda: "last" in news_of(node))
+                assert sorted(news_of(node)) == ["last", "ours", "theirs"], "heard by goaktd"
+            finally:
+                tail.kill()
+
+
+def test_singletons_behind_a_go_leader(folder):
+    gossip, peers, remoting, our_gossip, our_peers, our_remoting = free_ports(6)
+    seed = f"127.0.0.1:{gossip}"
+    with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}") as peer, \
+            Node(folder, "--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
+                 f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={our_gossip}",
+                 f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}") as node:
+        node.ready().said("member joined")
+        for _ in range(2):
+            made = json.loads(node.ctl("spawn", "ours", "--kind", "main.echo", "--singleton", "-o", "json"))
+            assert f"@127.0.0.1:{remoting}/" in made["address"]
+        assert string(node, "ours", "hi") == "re:hi"
+        assert peer.wait("received")["text"] == "hi", "heard by the Go node"
+
+
+def test_singletons_of_go_nodes_run_on_our_leader(folder):
+    gossip, peers, remoting, our_gossip, our_peers, our_remoting = free_ports(6)
+    seed = f"127.0.0.1:{our_gossip}"
+    with Node(folder, "--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
+              f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={our_gossip}",
+              f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}") as node:
+        node.ready()
+        with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}") as peer:
+            node.said("member joined")
+            assert f"@127.0.0.1:{our_remoting}/" in peer.does("singleton", seed, "theirs", event="spawned")["address"]
+            peer.does("singleton", seed, "theirs")
+            assert json.loads(node.ctl("get", "theirs", "-o", "json"))["singleton"] is True
+            node.ctl("spawn", "theirs", "--kind", "main.echo", "--singleton")

@@ -1,0 +1,227 @@
+"""Tests the distributed map together with members written in Go (olric-peer/), as coordinator and as follower."""
+import json
+import socket
+import subprocess
+
+import pytest
+
+from support.go_peers import peer_program
+from support.node import Node
+from support.ports import free_ports
+from support.waiting import DEADLINE, eventually
+
+pytestmark = pytest.mark.go
+MAP = "goakt.dmap"
+KEYS = [f"actors::{i}" for i in range(400)]
+
+
+class Client:
+    """A connection to a member. Sends requests in RESP."""
+
+    def __init__(self, port):
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=DEADLINE)
+        self.input = self.socket.makefile("rb")
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.input.close()
+        self.socket.close()
+
+    def send(self, *words):
+        request = b"*%d\r\n" % len(words)
+        for word in words:
+            data = word if isinstance(word, bytes) else word.encode()
+            request += b"$%d\r\n%s\r\n" % (len(data), data)
+        self.socket.sendall(request)
+
+    def reply(self):
+        line = self.input.readline()
+        assert line, "the member has closed the connection"
+        kind, text = line[:1], line[1:-2].decode()
+        if kind in b"+-":
+            return text
+        if kind == b":":
+            return int(text)
+        if kind == b"$":
+            return None if text == "-1" else self.input.read(int(text) + 2)[:-2]
+        return [self.reply() for _ in range(int(text))]
+
+    def ask(self, *words):
+        self.send(*words)
+        return self.reply()
+
+    def ask_all(self, requests):
+        for one in requests:
+            self.send(*one)
+        return [self.reply() for _ in requests]
+
+
+class OlricMember:
+    def __init__(self, port, gossip, seeds, push="5s"):
+        self.port = port
+        program = peer_program("olric-peer", "GOAKT_MAP_PEER")
+        self.process = subprocess.Popen(
+            [program, "-port", str(port), "-gossip", str(gossip), "-seeds", seeds, "-push", push, "-system", "ours"],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        line = self.process.stdout.readline().strip()
+        assert line == "ready", f"the Go member: {line or 'ended'}"
+
+    def leave(self):
+        self.process.stdin.write("leave\n")
+        self.process.stdin.flush()
+        assert self.process.wait(DEADLINE) == 0
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait(DEADLINE)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.kill()
+        self.process.stdin.close()
+        self.process.stdout.close()
+
+
+class Ports:
+    """The ports of a member: of the map, of gossip, of remoting."""
+
+    def __init__(self):
+        self.map, self.gossip, self.remoting = free_ports(3)
+
+
+def our_member(folder, ports, seeds):
+    return Node(folder, "--system.name=ours", "--cluster.enabled=true", "--cluster.store=map",
+                f"--cluster.peers-port={ports.map}", f"--cluster.discovery-port={ports.gossip}",
+                f"--remoting.port={ports.remoting}", f"--discovery.static.hosts={seeds}")
+
+
+def members_of(port):
+    """Returns 0 while the member does not answer."""
+    try:
+        with Client(port) as client:
+            reply = client.ask("cluster.members")
+            return len(reply) if isinstance(reply, list) else 0
+    except OSError:
+        return 0
+
+
+def wait_for_members(count, *ports):
+    for port in ports:
+        eventually(f"{count} members at {port}", lambda port=port: members_of(port) == count)
+
+
+def write(port):
+    with Client(port) as client:
+        for reply in client.ask_all([("dm.put", MAP, key, f"value of {key}") for key in KEYS]):
+            assert reply == "OK"
+
+
+def unreadable(port):
+    """Returns the keys that the member cannot read."""
+    with Client(port) as client:
+        replies = client.ask_all([("dm.get", MAP, key) for key in KEYS])
+        return [key for key, reply in zip(KEYS, replies) if reply != f"value of {key}".encode()]
+
+
+def check_readable(what, *ports):
+    for port in ports:
+        assert unreadable(port) == [], f"{what}: not readable through {port}"
+
+
+def entries_of(port):
+    """Returns how many entries the member owns, and of how many it has backups."""
+    with Client(port) as client:
+        stats = json.loads(client.ask("stats"))
+        return [sum(partition["length"] for partition in stats[copies].values()) for copies in ("partitions", "backups")]
+
+
+def is_settled(*ports):
+    """Returns whether each entry has an owner and a backup, and the routing table lists no former ones. Our nodes have
+    some entries of their own."""
+    owned, backups = [sum(counts) for counts in zip(*map(entries_of, ports))]
+    with Client(ports[0]) as client:
+        table = client.ask("cluster.routingtable")
+    return owned == backups >= len(KEYS) and all(len(owners) == len(backups) == 1 for _, owners, backups in table)
+
+
+def wait_for_copies(*ports):
+    """Members written in Go complete the backups of entries that they have received with the next routing table. Before
+    that, their entries are lost if they leave."""
+    eventually("an owner and a backup of each entry", lambda: is_settled(*ports))
+
+
+def check_names_are_taken(port):
+    with Client(port) as client:
+        replies = client.ask_all([("dm.put", MAP, key, "other", "NX") for key in KEYS])
+        assert [key for key, reply in zip(KEYS, replies) if not reply.startswith("KEYFOUND")] == [], "taken names"
+
+
+@pytest.mark.slow
+def test_go_leads(folder):
+    ours, first, second = Ports(), Ports(), Ports()
+    seeds = ",".join(f"127.0.0.1:{ports.gossip}" for ports in (first, second, ours))
+    with OlricMember(first.map, first.gossip, seeds) as leader:
+        write(first.map)
+        with our_member(folder, ours, seeds):
+            wait_for_members(2, first.map, ours.map)
+            check_readable("while we join", first.map, ours.map)
+            with OlricMember(second.map, second.gossip, seeds) as follower:
+                wait_for_members(3, first.map, ours.map, second.map)
+                check_readable("while a Go member joins", first.map, ours.map, second.map)
+                wait_for_copies(first.map, ours.map, second.map)
+                follower.leave()
+            wait_for_members(2, first.map, ours.map)
+            eventually("readable after a leave", lambda: not unreadable(first.map) and not unreadable(ours.map))
+            wait_for_copies(first.map, ours.map)
+            leader.kill()
+            wait_for_members(1, ours.map)
+            eventually("readable after a crash", lambda: not unreadable(ours.map))
+            check_names_are_taken(ours.map)
+
+
+@pytest.mark.slow
+def test_we_lead(folder):
+    ours, first, second = Ports(), Ports(), Ports()
+    seeds = ",".join(f"127.0.0.1:{ports.gossip}" for ports in (ours, first, second))
+    with our_member(folder, ours, seeds) as node:
+        wait_for_members(1, ours.map)
+        write(ours.map)
+        with OlricMember(first.map, first.gossip, seeds) as one:
+            wait_for_members(2, first.map, ours.map)
+            check_readable("while a Go member joins", first.map, ours.map)
+            with OlricMember(second.map, second.gossip, seeds):
+                wait_for_members(3, first.map, ours.map, second.map)
+                check_readable("while another one joins", first.map, ours.map, second.map)
+                wait_for_copies(first.map, ours.map, second.map)
+                one.kill()
+                wait_for_members(2, ours.map, second.map)
+                eventually("readable after a crash", lambda: not unreadable(second.map) and not unreadable(ours.map))
+                wait_for_copies(second.map, ours.map)
+                with OlricMember(first.map, first.gossip, seeds):
+                    wait_for_members(3, first.map, ours.map, second.map)
+                    check_readable("after a restart at the same address", first.map, ours.map, second.map)
+                    wait_for_copies(first.map, ours.map, second.map)
+                    node.stop()
+                    wait_for_members(2, first.map, second.map)
+                    eventually("readable after we have left",
+                               lambda: not unreadable(first.map) and not unreadable(second.map))
+
+
+def test_removed_names_stay_away(folder):
+    ours, first = Ports(), Ports()
+    seeds = f"127.0.0.1:{first.gossip},127.0.0.1:{ours.gossip}"
+    with OlricMember(first.map, first.gossip, seeds) as leader:
+        write(first.map)
+        with our_member(folder, ours, seeds):
+            wait_for_members(2, first.map, ours.map)
+            with Client(ours.map) as client:
+                for reply in client.ask_all([("dm.del", MAP, key) for key in KEYS]):
+                    assert reply == 1
+            assert len(KEYS) - len(unreadable(first.map)) == 0
+            leader.kill()
+            wait_for_members(1, ours.map)
+            assert len(KEYS) - len(unreadable(ours.map)) == 0, "returned after a crash"

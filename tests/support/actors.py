@@ -1,0 +1,64 @@
+"""Spawns, asks and finds the actors of nodes."""
+import json
+
+from support import build
+from support.admin import admin_of
+from support.cluster import CRASH_DETECTION, rows
+from support.node import Node
+from support.waiting import DEADLINE, eventually
+
+
+def actors_of(node, *flags):
+    return [actor["name"] for actor in rows(node, "ls", *flags)[0]]
+
+
+def spawned(node, name, *flags):
+    """Tries to spawn an actor. Returns true if it has succeeded."""
+    return node.try_ctl("spawn", name, "--kind", "demo.counter", *flags).returncode == 0
+
+
+def spawn_with_barrier(node, names, barrier, statuses):
+    connection = admin_of(node)
+    for name in names:
+        barrier.wait(DEADLINE)
+        connection.request("POST", "/v1/actors", json.dumps({"name": name, "kind": "demo.counter"}),
+                           {"Content-Type": "application/json"})
+        response = connection.getresponse()
+        response.read()
+        statuses.append(response.status)
+
+
+def places(node, names):
+    """Returns where the actors of these names run, as a list of (name, node)."""
+    listed, _ = rows(node, "ls", "--nodes", "all", "--sort", "name")
+    return [(one["name"], one["node"]) for one in listed if one["name"] in names]
+
+
+def wait_until_relocated(node, names, ids):
+    """Waits until each name has an actor on one of the nodes, and checks that none has two."""
+    found = eventually("all actors run", lambda: len(found := places(node, names)) >= len(names) and found, CRASH_DETECTION)
+    assert [name for name, _ in found] == sorted(names)
+    assert {place for _, place in found} <= set(ids)
+    for name in names:
+        node.ctl("ask", name, "--int", "1")
+
+
+def ask_while_relocated(node, actor):
+    """Whoever uses the name of an actor that is being relocated waits, and has to repeat that on a slow machine."""
+    while True:
+        try:
+            return node.ctl("ask", actor, "--int", "5").strip()
+        except AssertionError as failure:
+            if "relocation-in-progress" not in str(failure):
+                raise
+
+
+def with_stuck_actor(folder, *flags, **more):
+    return Node(folder, f"--plugin={build.plugin('cli_plugin')}", *flags, **more)
+
+
+def stick(node):
+    node.ctl("spawn", "stuck", "--kind", "ping.stuck")
+    node.ctl("send", "stuck", "--json", "{}")
+    eventually("the actor is in its handler",
+               lambda: "cli_plugin.so+" in node.ctl("api", "GET", "/v1/debug/stacks"))

@@ -1,0 +1,39 @@
+"""Certificates and keys, in the files NAME.pem and NAME.key of a folder."""
+import subprocess
+
+from support.waiting import DEADLINE
+
+NEW_KEY = ("-newkey", "rsa:2048", "-nodes")
+
+
+def openssl(*words, folder=None):
+    result = subprocess.run(["openssl", *words], cwd=folder, capture_output=True, timeout=DEADLINE, check=False)
+    assert result.returncode == 0, result.stderr
+    return result.stdout
+
+
+def make_certificate(folder, name, *options):
+    """Makes a certificate that is its own authority. Returns the paths of the certificate and of its key."""
+    certificate, key = folder / f"{name}.pem", folder / f"{name}.key"
+    openssl("req", "-x509", *NEW_KEY, "-days", "2", "-subj", f"/CN={name}", "-keyout", key, "-out", certificate, *options)
+    return certificate, key
+
+
+def make_loopback_certificate(folder, name):
+    """Like make_certificate(), for clients that verify the address 127.0.0.1."""
+    return make_certificate(folder, name, "-addext", "subjectAltName=IP:127.0.0.1")
+
+
+def make_authority(folder):
+    make_certificate(folder, "ca")
+
+
+def issue_certificate(folder, name):
+    """Makes a certificate that is signed by the authority of the folder."""
+    openssl("req", *NEW_KEY, "-subj", f"/CN={name}", "-keyout", f"{name}.key", "-out", f"{name}.csr", folder=folder)
+    openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "2",
+            "-out", f"{name}.pem", folder=folder)
+
+
+def tls_flags(folder, name, authority="ca"):
+    return [f"--tls.cert={folder}/{name}.pem", f"--tls.key={folder}/{name}.key", f"--tls.ca={folder}/{authority}.pem"]

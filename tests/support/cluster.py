@@ -1,0 +1,77 @@
+"""Clusters of goaktd nodes on loopback."""
+import contextlib
+import json
+
+from support.node import Node
+from support.ports import free_ports
+from support.waiting import eventually
+
+# Maximum time in seconds to detect a crash. On an idle machine it takes at most 69 s: 15 s for a probe, 24 s for the
+# suspicion, and 30 s for a push/pull.
+CRASH_DETECTION = 300
+# For tests of the relocation after a leave, for which a drain would leave nothing to do.
+NO_DRAIN = "--shutdown.drain=false"
+
+
+class Cluster:
+    """The ports and flags of the nodes of a cluster. All nodes have the same seeds."""
+
+    def __init__(self, folder, size, *flags):
+        self.folder = folder
+        ports = free_ports(3 * size)
+        self.gossip, self.peers, self.remoting = ports[:size], ports[size:2 * size], ports[2 * size:]
+        self.seeds = self.gossip
+        self.flags = flags
+        self.host = "127.0.0.1"
+        self.environment = {}
+        # Further arguments of subprocess.Popen for each node.
+        self.process = {}
+
+    def start(self, number, *flags, environment=None, **more):
+        return Node(self.folder / str(number), "--cluster.enabled=true", f"--cluster.discovery-port={self.gossip[number]}",
+                    f"--cluster.peers-port={self.peers[number]}", f"--remoting.port={self.remoting[number]}",
+                    "--discovery.static.hosts=" + ",".join(f"127.0.0.1:{port}" for port in self.seeds),
+                    *self.flags, *flags, environment={**self.environment, **(environment or {})}, **self.process, **more)
+
+    def id(self, number):
+        return f"{self.host}:{self.peers[number]}"
+
+
+def rows(node, *words, code=0):
+    """Returns the items that goaktctl prints as JSON, and what it prints to standard error."""
+    text = node.ctl(*words, "-o", "json", code=code)
+    document, end = json.JSONDecoder().raw_decode(text)
+    return document["items"], text[end:].strip()
+
+
+def members(node, *flags):
+    return {one["id"]: one for one in json.loads(node.ctl("members", "-o", "json", *flags))["items"]}
+
+
+def wait_for_members(node, ids):
+    return eventually(f"the members are {ids}", lambda: (
+        found := members(node)) and set(found) == set(ids) and all(
+            one["state"] == "active" for one in found.values()) and found)
+
+
+def events(node, kind):
+    return [one["actor"] for one in json.loads(node.ctl("event", "list", "--type", kind, "-o", "json"))["items"]]
+
+
+def healthy(node):
+    """Returns what `goaktctl cluster check` finds, whose exit code differs while the cluster is not healthy."""
+    return json.loads(node.try_ctl("cluster", "check").stdout)["healthy"]
+
+
+@contextlib.contextmanager
+def three_nodes(cluster, *flags):
+    """Starts three nodes, each with its own flags. The first one is the leader."""
+    flags = flags or ([], [], [])
+    ids = [cluster.id(number) for number in range(3)]
+    with cluster.start(0, *flags[0]) as first:
+        first.ready()
+        with cluster.start(1, *flags[1]) as second, cluster.start(2, *flags[2]) as third:
+            for node in (first, second, third):
+                node.ready()
+                wait_for_members(node, ids)
+            yield first, second, third

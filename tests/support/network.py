@@ -1,0 +1,86 @@
+"""Hosts with network stacks of their own (Linux network namespaces) on a virtual switch, from which each can be unplugged.
+
+The process of the test stays where it is, and reaches the nodes through their Unix sockets.
+"""
+import contextlib
+import os
+import pathlib
+import subprocess
+
+import pytest
+
+from support.processes import LIBC, call
+from support.server import requires
+
+CLONE_NEWUSER = 0x10000000
+CLONE_NEWNET = 0x40000000
+USER = os.geteuid()
+
+
+class Namespace:
+    """A network namespace, which an idle process keeps alive. `create` is called in that process."""
+
+    def __init__(self, create):
+        self.holder = subprocess.Popen(["sleep", "infinity"], preexec_fn=create)
+
+    def close(self):
+        self.holder.kill()
+        self.holder.wait()
+
+    def enter(self):
+        """Moves the calling process to this namespace: a preexec_fn of subprocess."""
+        for kind in ("net",) if USER == 0 else ("user", "net"):
+            with open(f"/proc/{self.holder.pid}/ns/{kind}", "rb") as namespace:
+                call(LIBC.setns, namespace.fileno(), 0)
+
+    def ip(self, *words):
+        subprocess.run(["ip", *words], preexec_fn=self.enter, capture_output=True, text=True, check=True)
+
+
+class Switch(Namespace):
+    def __init__(self):
+        def create():
+            # Other users than root get the necessary rights in a user namespace.
+            call(LIBC.unshare, CLONE_NEWNET | (CLONE_NEWUSER if USER != 0 else 0))
+            if USER != 0:
+                pathlib.Path("/proc/self/uid_map").write_text(f"0 {USER} 1", encoding="ascii")
+        super().__init__(create)
+        self.ip("link", "add", "switch", "type", "bridge")
+        self.ip("link", "set", "switch", "up")
+
+
+class Host(Namespace):
+    def __init__(self, switch, number):
+        super().__init__(lambda: (switch.enter(), call(LIBC.unshare, CLONE_NEWNET)))
+        self.switch, self.address, self.port = switch, f"10.7.0.{number}", f"port{number}"
+        switch.ip("link", "add", self.port, "type", "veth", "peer", "name", "eth0", "netns", str(self.holder.pid))
+        switch.ip("link", "set", self.port, "up")
+        self.plug_in()
+        self.ip("link", "set", "lo", "up")
+        self.ip("address", "add", f"{self.address}/24", "dev", "eth0")
+        self.ip("link", "set", "eth0", "up")
+
+    def unplug(self):
+        """Packets from and to this host disappear silently."""
+        self.switch.ip("link", "set", self.port, "nomaster")
+
+    def plug_in(self):
+        self.switch.ip("link", "set", self.port, "master", "switch")
+
+    def isolate(self):
+        """Packets between isolated hosts disappear silently. They still reach all other hosts."""
+        self.switch.ip("link", "set", self.port, "type", "bridge_slave", "isolated", "on")
+
+
+class Network(contextlib.ExitStack):
+    """Skips the test if this machine does not allow network namespaces."""
+
+    def __init__(self, size):
+        super().__init__()
+        requires("ip", "apt-get install iproute2")
+        try:
+            switch = self.enter_context(contextlib.closing(Switch()))
+        except subprocess.SubprocessError as error:
+            pytest.skip(f"cannot create a network namespace with a bridge ({getattr(error, 'stderr', 'not permitted').strip()}); "
+                        "run as root, or allow user namespaces")
+        self.hosts = [self.enter_context(contextlib.closing(Host(switch, number))) for number in range(1, size + 1)]

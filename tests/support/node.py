@@ -1,0 +1,88 @@
+"""A goaktd process, and goaktctl as its client."""
+import json
+import os
+import signal
+import subprocess
+
+from support import build
+from support.waiting import DEADLINE, eventually
+
+
+def run_goaktd(*words, **process):
+    """Runs a command of goaktd that ends by itself, and returns the CompletedProcess."""
+    return subprocess.run([build.goaktd(), *words], capture_output=True, text=True, timeout=DEADLINE, check=False, **process)
+
+
+class Node:
+    """A goaktd process with its socket and its log in a folder of its own."""
+
+    def __init__(self, folder, *flags, environment=None, stderr=None, **process):
+        folder.mkdir(parents=True, exist_ok=True)
+        self.folder = folder
+        self.log_path = folder / "node.log"
+        self.environment = {**os.environ, "GOAKTCTL_ENDPOINTS": f"unix://{folder}/admin.sock",
+                            "HOME": str(folder), **(environment or {})}
+        with open(folder / "stderr", "w", encoding="utf-8") as file:
+            self.process = subprocess.Popen(
+                [build.goaktd(), "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--log.file={self.log_path}", *flags],
+                cwd=folder, env=self.environment, stdout=subprocess.DEVNULL, stderr=file if stderr is None else stderr, **process)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.kill()
+
+    def stderr(self):
+        return (self.folder / "stderr").read_text(encoding="utf-8")
+
+    def log(self):
+        try:
+            return self.log_path.read_text(encoding="utf-8")
+        except FileNotFoundError:
+            return ""
+
+    def lines(self, message):
+        """Returns the lines of the log with this message, except for one that has not been written completely."""
+        text = self.log()
+        return [line for line in map(json.loads, text[:text.rfind("\n") + 1].splitlines()) if line["msg"] == message]
+
+    def said(self, message, times=1):
+        """Waits until the log has the message that many times, and returns those lines."""
+        def look():
+            code = self.process.poll()
+            lines = self.lines(message)
+            if len(lines) >= times:
+                return lines
+            assert code is None, f"the node ended with {code} before {message!r}"
+            return None
+        return eventually(message, look)
+
+    def ready(self):
+        self.said("goaktd ready")
+        return self
+
+    def send(self, number):
+        self.process.send_signal(number)
+
+    def ends(self, code):
+        assert self.process.wait(DEADLINE) == code, "exit code"
+
+    def stop(self):
+        self.send(signal.SIGTERM)
+        self.ends(0)
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait(DEADLINE)
+
+    def try_ctl(self, *words, stdin=None):
+        """Runs goaktctl, and returns the CompletedProcess."""
+        return subprocess.run([build.goaktctl(), *words], env=self.environment, capture_output=True, text=True,
+                              timeout=DEADLINE, check=False, input=stdin)
+
+    def ctl(self, *words, code=0, stdin=None):
+        """Runs goaktctl, checks its exit code, and returns its standard output followed by its standard error."""
+        result = self.try_ctl(*words, stdin=stdin)
+        assert result.returncode == code, f"goaktctl {' '.join(words)}: {result.stderr}"
+        return result.stdout + result.stderr

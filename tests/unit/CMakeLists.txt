@@ -1,0 +1,60 @@
+# unit_tests(PROGRAM FOLDERS ... [SOURCES ...] LINK ... [CONCURRENT]): one program for these folders,
+# and the test unit.FOLDER for each of them.
+function(unit_tests program)
+  cmake_parse_arguments(arg "CONCURRENT" "" "FOLDERS;SOURCES;LINK" ${ARGN})
+  list(FILTER ARGN INCLUDE REGEX "^CONCURRENT$")
+  list(TRANSFORM arg_FOLDERS APPEND /*.cc OUTPUT_VARIABLE sources)
+  goakt_test_program(NAME ${program} ${ARGN} SOURCES ${sources} ${arg_SOURCES} LINK ${arg_LINK})
+  foreach(folder IN LISTS arg_FOLDERS)
+    goakt_doctest(NAME unit.${folder} ${ARGN} PROGRAM ${program} FILES ${folder}/*)
+  endforeach()
+endfunction()
+
+# The parts of goakt_bench that judge results. No workload runs here.
+set(harness baseline benchmark child goal_table goals json machine options program results)
+list(TRANSFORM harness REPLACE ".+" "${PROJECT_SOURCE_DIR}/bench/harness/\\0.cc")
+
+# The examples of the documentation, as test cases.
+set(page ${PROJECT_SOURCE_DIR}/docs/testing-actors.md)
+set(compile_docs ${PROJECT_SOURCE_DIR}/scripts/checks/compile_docs.py)
+set(examples ${CMAKE_CURRENT_BINARY_DIR}/examples.cc)
+add_custom_command(OUTPUT ${examples} DEPENDS ${page} ${compile_docs}
+                   COMMAND Python3::Interpreter ${compile_docs} ${page} -o ${examples})
+
+unit_tests(test_unit FOLDERS base config datacenter dmap observe wire node testkit
+           SOURCES ${examples} LINK node testkit protobuf::libprotobuf)
+goakt_doctest(NAME unit.testkit.examples PROGRAM test_unit FILES ${page})
+
+unit_tests(test_unit_tools FOLDERS bench goaktctl SOURCES ${harness}
+           LINK ctl nlohmann_json::nlohmann_json PkgConfig::cpp-httplib)
+
+unit_tests(test_unit_actor CONCURRENT FOLDERS actor LINK actor)
+# g++ 12 gives coroutines of two files the same internal names.
+set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# This program replaces malloc.
+unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)
+
+unit_tests(test_unit_network CONCURRENT FOLDERS net remoting gossip_io dmap_io discovery
+           LINK adapters node protobuf::libprotobuf OpenSSL::SSL)
+
+unit_tests(test_unit_cluster_core FOLDERS cluster_core LINK cluster/core)
+unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster
+           SOURCES cluster_core/memory_store.cc cluster_core/store_contract.cc
+           LINK cluster protobuf::libprotobuf)
+
+# These use libgoakt, as goaktd does.
+unit_tests(test_unit_daemon CONCURRENT FOLDERS admin daemon
+           LINK adapters daemon admin/client protobuf::libprotobuf PkgConfig::cpp-httplib OpenSSL::SSL)
+
+# These tests only compile, with g++.
+if(NOT GOAKT_SANITIZE)
+  set(compiler ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR}/lib -I${PROJECT_BINARY_DIR}/include)
+  set(docs ${PROJECT_SOURCE_DIR}/docs)
+  file(GLOB pages CONFIGURE_DEPENDS ${docs}/*-actors.md ${docs}/actors/*.md ${docs}/clustering.md
+       ${docs}/datacenters.md ${docs}/using-the-library.md)
+  goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
+                     -- ${compiler} -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
+  set(refused ${CMAKE_CURRENT_SOURCE_DIR}/actor/refused/refused)
+  goakt_command_test(NAME unit.actor.refused COMMAND Python3::Interpreter ${refused}.py ${refused}.cc ${compiler})
+endif()

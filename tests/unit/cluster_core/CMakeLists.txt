@@ -1,1 +1,0 @@
-goakt_test(NAME unit.cluster_core LINK cluster/core)

@@ -1,1 +1,0 @@
-goakt_test(NAME unit.discovery CONCURRENT LINK adapters node)

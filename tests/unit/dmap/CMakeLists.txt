@@ -1,1 +1,0 @@
-goakt_test(NAME unit.dmap LINK dmap)

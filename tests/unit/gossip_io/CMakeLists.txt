@@ -1,1 +1,0 @@
-goakt_test(NAME unit.gossip_io CONCURRENT LINK gossip/io)

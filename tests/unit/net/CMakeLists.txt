@@ -1,2 +1,0 @@
-find_package(OpenSSL REQUIRED)
-goakt_test(NAME unit.net CONCURRENT LINK net OpenSSL::SSL TIMEOUT 300)

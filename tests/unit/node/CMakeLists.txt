@@ -1,1 +1,0 @@
-goakt_test(NAME unit.node LINK node protobuf::libprotobuf)

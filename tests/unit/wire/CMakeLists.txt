@@ -1,1 +1,0 @@
-goakt_test(NAME unit.wire LINK wire protobuf::libprotobuf)
