@@ -246,6 +246,7 @@ def test_children_do_not_use_names_of_the_cluster(folder, etcd):
         first.ctl("spawn", "part", "--kind", "demo.counter", "--parent", "sum")
         assert sorted(etcd.actor_names()) == ["part", "sum"]
         first.ctl("kill", "sum", "-y")
+        eventually("the name of the parent is released", lambda: "sum" not in etcd.actor_names())
         assert etcd.actor_names() == ["part"], "the name of the other actor remains"
         assert second.ctl("ask", "part", "--int", "1").strip() == '"1"', "the other actor"
 
