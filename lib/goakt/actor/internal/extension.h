@@ -28,6 +28,7 @@
 namespace goakt {
 class Actor;
 class Dependency;
+struct Arrival;
 struct Behaviour;
 }  // namespace goakt
 
