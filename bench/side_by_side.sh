@@ -17,15 +17,22 @@ build release goakt_bench caf_bench
 peers=$PWD/build/release/bench/peers
 mkdir -p "$peers/erlang" "$peers/go"
 erlc -o "$peers/erlang" bench/peers/erlang/*.erl
-programs=(--peer="caf:build/release/bin/caf_bench" --peer="erlang:bench/peers/erlang/run $peers/erlang")
+
+# The upstream version of a Debian package, and the version of a Go module.
+debian_version() { dpkg-query -W -f='${source:Upstream-Version}' "$1" | sed 's/+.*//'; }
+module_version() { awk -v module="$1" '$1 == module { print substr($2, 2) }' bench/peers/go.mod; }
+
+programs=(--peer="caf@$(debian_version libcaf-dev):build/release/bin/caf_bench"
+  --peer="erlang@$(debian_version erlang-base):bench/peers/erlang/run $peers/erlang")
 
 if ! command -v go >/dev/null; then
   say "SKIPPED: GoAkt and Proto.Actor: there is no Go on this machine (go.dev/dl)"
 elif ! (cd bench/peers && go build -mod=readonly -buildvcs=false -o "$peers/go/" ./goakt ./protoactor ./olric); then
   say "SKIPPED: GoAkt and Proto.Actor: they do not build, see above"
 else
-  programs+=(--peer="goakt:$peers/go/goakt" --peer="proto.actor:$peers/go/protoactor"
-    --peer="olric:$peers/go/olric build/release/bin/goakt_bench")
+  programs+=(--peer="goakt@$(module_version github.com/tochemey/goakt/v4):$peers/go/goakt"
+    --peer="proto.actor@$(module_version github.com/asynkron/protoactor-go):$peers/go/protoactor"
+    --peer="olric@$(module_version github.com/tochemey/olric):$peers/go/olric build/release/bin/goakt_bench")
 fi
 
 say "measuring"

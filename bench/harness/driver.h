@@ -5,16 +5,14 @@
 
 namespace goakt::bench {
 
-// A figure that stays noisy is measured this often at most.
-inline constexpr int kMaxReps = 10;
-
 struct Measured {
   Results results;
   bool has_failures = false;
 };
 
-// Runs repetition after repetition; in each, first the anchors, then every workload once in every
-// program, so that a disturbance of the machine hits all sides of a ratio alike.
+// Makes options.reps repetitions. Each runs the anchors and then every workload once in every
+// program, so that a disturbance of the machine affects both sides of a ratio. options.json is
+// rewritten after each program, so an interrupted run keeps its results.
 Measured measure(const Options& options, const std::string& self);
 
 }  // namespace goakt::bench

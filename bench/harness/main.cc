@@ -74,10 +74,6 @@ int measure_all(const Options& options, const std::string& self) {
   }
   const Measured measured = measure(options, self);
   print_tables(measured.results);
-  if (!options.json.empty() && !write_json(options.json, measured.results, options)) {
-    std::fprintf(stderr, "goakt_bench: cannot write %s\n", options.json.c_str());
-    return kFailed;
-  }
   if (measured.has_failures) return kFailed;
   if (!options.baseline.empty() && print_changes(compare(measured.results, baseline)))
     return kSlower;

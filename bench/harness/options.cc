@@ -12,9 +12,10 @@ const char* const kUsage = R"(usage: goakt_bench [options]
   --reps=N          repetitions, interleaved (default 5)
   --quick           a twentieth of the counts and one repetition: shows only that all runs
   --force           run although the machine is busy
-  --json=FILE       write every value of every repetition
+  --json=FILE       write every value; the file is updated after each workload
   --baseline=FILE   compare with the JSON of an earlier run: warns 10 % below, exit 4 30 % below
-  --peer=NAME:CMD   run this program's workloads in turn with ours ('CMD --list', 'CMD WORKLOAD')
+  --peer=NAME[@VERSION]:CMD
+                    run this program's workloads in turn with ours ('CMD --list', 'CMD WORKLOAD')
   --run=WORKLOAD    one repetition in this process, no table (for profilers)
 exit: 0 fine, 1 a workload failed, 2 usage, 3 machine busy, 4 slower than the baseline
 )";
@@ -23,12 +24,16 @@ namespace {
 
 bool parse_peer(std::string_view value, Options& options) {
   const auto colon = value.find(':');
-  if (colon == 0 || colon == std::string_view::npos) return false;
-  std::vector<std::string> command;
+  if (colon == std::string_view::npos) return false;
+  const std::string_view label = value.substr(0, colon);
+  const auto at = label.find('@');
+  Peer peer;
+  peer.name = label.substr(0, at);
+  if (at != std::string_view::npos) peer.version = label.substr(at + 1);
   std::istringstream words{std::string(value.substr(colon + 1))};
-  for (std::string word; words >> word;) command.push_back(word);
-  if (command.empty()) return false;
-  options.peers.emplace_back(std::string(value.substr(0, colon)), std::move(command));
+  for (std::string word; words >> word;) peer.command.push_back(word);
+  if (peer.name.empty() || peer.command.empty()) return false;
+  options.peers.push_back(std::move(peer));
   return true;
 }
 

@@ -1,10 +1,16 @@
 #pragma once
 
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace goakt::bench {
+
+// Another program that offers the same workloads.
+struct Peer {
+  std::string name;
+  std::string version;  // of the actor system that it measures; may be empty
+  std::vector<std::string> command;
+};
 
 struct Options {
   bool list = false;
@@ -15,8 +21,7 @@ struct Options {
   std::string json;      // where to write the results
   std::string baseline;  // results of an earlier run to compare with
   std::string run;       // child role: this one workload, figures on standard output
-  // Programs to run beside ours: name, command.
-  std::vector<std::pair<std::string, std::vector<std::string>>> peers;
+  std::vector<Peer> peers;
 
   std::string error;  // "" when the command line was understood
 };

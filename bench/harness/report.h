@@ -15,8 +15,8 @@ std::string short_number(double value);
 // The tables for people, on standard output: machine, anchors, figures beside the peers', goals.
 void print_tables(const Results& results);
 
-// One JSON object per figure of ours, of each peer and of the anchors. False when the file cannot
-// be written.
+// Replaces `file` atomically with one JSON object per figure of ours, of each peer and of the
+// anchors. Returns false if the file cannot be written.
 bool write_json(const std::string& file, const Results& results, const Options& options);
 
 }  // namespace goakt::bench

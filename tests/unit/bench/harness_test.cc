@@ -68,14 +68,15 @@ TEST_CASE("a figure is noisy when its repetitions differ by more than half") {
 
 TEST_CASE("the options of the command line are understood or named") {
   const auto options = parse({"--only=tell", "--reps=7", "--json=out.json", "--force",
-                              "--peer=erlang:run folder", "--baseline=old.json"});
+                              "--peer=erlang@25.2:run folder", "--baseline=old.json"});
   CHECK(options.error.empty());
   CHECK(options.only == "tell");
   CHECK(options.reps == 7);
   CHECK(options.force);
   REQUIRE(options.peers.size() == 1);
-  CHECK(options.peers[0].first == "erlang");
-  CHECK(options.peers[0].second == std::vector<std::string>{"run", "folder"});
+  CHECK(options.peers[0].name == "erlang");
+  CHECK(options.peers[0].version == "25.2");
+  CHECK(options.peers[0].command == std::vector<std::string>{"run", "folder"});
   for (const char* wrong :
        {"--reps=0", "--reps=x", "--reps", "--only", "--quick=1", "--peer=x", "tell-1-1"})
     CHECK(parse({wrong}).error == std::string("not understood: ") + wrong);
