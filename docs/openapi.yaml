@@ -6,7 +6,7 @@ info:
     The administration interface of a node. `goaktctl` uses nothing else.
 
     `x-role` is the role that a request requires: none, viewer, operator or admin. Callers on the unix socket are
-    admin. Callers on the loopback port are viewer by default; a token or client certificate can give them more.
+    admin. Callers on the loopback port are viewer by default; a token or client certificate can grant a higher role.
 
     Within v1, members and enumeration values may be added, but none is removed or renamed. An absent member is
     unknown. Errors are problem documents (RFC 9457) with a stable `code`.
@@ -40,9 +40,9 @@ tags:
   - {name: topic}
 paths:
   /healthz: {get: {tags: [health], operationId: healthz, x-role: none, summary: Same as /readyz, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
-  /livez: {get: {tags: [health], operationId: livez, x-role: none, summary: Whether the process works; restart it if this fails, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}, "504": {$ref: "#/components/responses/Unhealthy"}}}}
+  /livez: {get: {tags: [health], operationId: livez, x-role: none, summary: Liveness check; restart the process if it fails, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}, "504": {$ref: "#/components/responses/Unhealthy"}}}}
   /readyz: {get: {tags: [health], operationId: readyz, x-role: none, summary: Whether the node is ready for requests, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
-  /startupz: {get: {tags: [health], operationId: startupz, x-role: none, summary: Whether the start has been completed, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
+  /startupz: {get: {tags: [health], operationId: startupz, x-role: none, summary: Whether startup has completed, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
   /metrics: {get: {tags: [observation], operationId: metrics, x-role: viewer, summary: "Metrics in the text format of Prometheus, or OpenMetrics if Accept has it", responses: {"200": {description: metrics, content: {text/plain: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1: {get: {tags: [meta], operationId: index, x-role: none, summary: Versions and links of this API, responses: {"200": {description: index, content: {application/json: {schema: {$ref: "#/components/schemas/Index"}}}}}}}
   /v1/openapi.yaml: {get: {tags: [meta], operationId: openapi, x-role: none, summary: This document, responses: {"200": {description: YAML, content: {application/yaml: {schema: {type: string}}}}}}}
@@ -68,7 +68,7 @@ paths:
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/nodes/{node}:
     parameters: [{$ref: "#/components/parameters/nodePath"}]
-    get: {tags: [node], operationId: getNode, x-role: viewer, summary: "One node by id, the beginning of its id, self or leader", responses: {"200": {description: node, headers: {ETag: {schema: {type: string}}}, content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {tags: [node], operationId: getNode, x-role: viewer, summary: "One node by id, an id prefix, self or leader", responses: {"200": {description: node, headers: {ETag: {schema: {type: string}}}, content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     patch:
       tags: [node]
       operationId: patchNode
@@ -98,7 +98,7 @@ paths:
       x-role: viewer
       summary: "Actors, in pages; can be sorted if at most 1000 match"
       parameters:
-        - {name: prefix, in: query, schema: {type: string}, description: "the beginning of the name, also PARENT/BEGINNING"}
+        - {name: prefix, in: query, schema: {type: string}, description: "a prefix of the name, also PARENT/PREFIX"}
         - {name: kind, in: query, schema: {type: string}}
         - {name: role, in: query, schema: {type: string}}
         - {name: state, in: query, schema: {enum: [running, paused, suspended, stopping]}}
@@ -273,8 +273,8 @@ paths:
       responses: {"200": {description: "the findings, also if the cluster is unhealthy", content: {application/json: {schema: {$ref: "#/components/schemas/ClusterCheck"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/down-unreachable:
-    post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Lets this side of a split continue without the members that do not respond, which must not run", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
-  /v1/discovery: {get: {tags: [cluster], operationId: listDiscoveryProviders, x-role: viewer, summary: "The sources of the addresses of other members, as this member uses them", responses: {"200": {description: providers, content: {application/json: {schema: {$ref: "#/components/schemas/DiscoveryProviderList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+    post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Marks the unreachable members as down, so that this side of a split continues; they must not be running", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/discovery: {get: {tags: [cluster], operationId: listDiscoveryProviders, x-role: viewer, summary: "The status of this member's discovery providers", responses: {"200": {description: providers, content: {application/json: {schema: {$ref: "#/components/schemas/DiscoveryProviderList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/partitions:
     get:
       tags: [cluster]
@@ -291,7 +291,7 @@ paths:
       tags: [cluster]
       operationId: lookupPartition
       x-role: viewer
-      summary: "The node that runs an actor; several if the cluster has no common names"
+      summary: "The node that runs an actor; several if the cluster has no actor registry"
       parameters: [{name: actor, in: query, required: true, schema: {type: string}, description: "NAME, or PARENT/NAME of a child"}]
       responses: {"200": {description: places, content: {application/json: {schema: {$ref: "#/components/schemas/ActorPlaceList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/partitions/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getPartition, x-role: viewer, summary: One partition, responses: {"200": {description: partition, content: {application/json: {schema: {$ref: "#/components/schemas/Partition"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -343,8 +343,8 @@ components:
     ref: {name: ref, in: path, required: true, schema: {type: string}}
     id: {name: id, in: path, required: true, schema: {type: string}}
     topic: {name: topic, in: path, required: true, schema: {type: string}}
-    nodePath: {name: node, in: path, required: true, schema: {type: string}, description: "an id, the beginning of one, self or leader; for ping also the remoting address IP:PORT of any GoAkt node"}
-    nodeQuery: {name: node, in: query, schema: {type: string}, description: "self, leader, an id, the beginning of one, or the remoting address IP:PORT of any GoAkt node. For nodes that are not goaktd members of this cluster, operators can use actors, tree, messages and ask. Other requests then return 501 peer-unsupported, and members that remoting does not provide are absent"}
+    nodePath: {name: node, in: path, required: true, schema: {type: string}, description: "an id, an id prefix, self or leader; for ping also the remoting address IP:PORT of any GoAkt node"}
+    nodeQuery: {name: node, in: query, schema: {type: string}, description: "self, leader, an id, an id prefix, or the remoting address IP:PORT of any GoAkt node. For nodes that are not goaktd members of this cluster, operators can use actors, tree, messages and ask. Other requests then return 501 peer-unsupported, and members that remoting does not provide are absent"}
     consistency: {name: consistency, in: query, schema: {enum: [live, registry], default: live}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, default: 100}}
     page: {name: page, in: query, schema: {type: string}, description: "the value of `next` in the previous page; valid for ten minutes"}
@@ -471,7 +471,7 @@ components:
         kind: {type: string}
         maxMoves: {type: integer, minimum: 1}
         tolerance: {type: string, default: "10%"}
-        minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are spared}
+        minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are skipped}
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
     PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}
     PinRequest: {type: object, required: [node], properties: {node: {type: string}}}
@@ -534,7 +534,7 @@ components:
         node: {type: string}
         address: {type: string}
         state: {type: string}
-        source: {enum: [live, registry], description: "registry: the node has not responded, and this is what the registry of names has"}
+        source: {enum: [live, registry], description: "registry: the node has not responded, so the data comes from the actor registry"}
     ActorPlaceList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ActorPlace"}}}}
     Partition:
       type: object
@@ -542,7 +542,7 @@ components:
       properties:
         kind: {const: Partition}
         id: {type: integer, minimum: 0}
-        owner: {type: string, description: the member that decides about the entries}
+        owner: {type: string, description: the owner of the partition}
         backups: {type: array, items: {type: string}, description: members with copies of the entries}
         movingFrom: {type: array, items: {type: string}, description: members that have not handed their entries over to the owner yet}
         entries: {type: integer, minimum: 0, description: only if this member is the owner}
@@ -575,11 +575,11 @@ components:
         kind: {const: DiscoveryProvider}
         name: {type: string, description: "as in discovery.providers"}
         state: {enum: [starting, active, failing]}
-        addresses: {type: array, items: {type: string}, description: "gossip addresses or hosts that the last successful search has found, usually including this member"}
+        addresses: {type: array, items: {type: string}, description: "gossip addresses or hosts that the last successful discovery found, usually including this member"}
         publishedSince: {type: string, format: date-time, description: "missing while this member is not published, and if the provider does not publish members"}
         lastSuccess: {type: string, format: date-time}
-        failingSince: {type: string, format: date-time, description: only if the last search has failed}
-        lastError: {type: string, description: why the last search that has failed did so}
+        failingSince: {type: string, format: date-time, description: only if the last discovery attempt failed}
+        lastError: {type: string, description: the error of the last failed discovery attempt}
     DiscoveryProviderList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/DiscoveryProvider"}}}}
     NodePatch:
       type: object
@@ -683,7 +683,7 @@ components:
         kind: {type: string}
         parent: {type: string}
         node: {type: string, description: the member that runs the actor}
-        placement: {enum: [rr, random, local, least-load], default: local, description: "how to choose the member: one after the other, at random, this one, or the one with the fewest actors. Only for actors without a parent, and not with a node"}
+        placement: {enum: [rr, random, local, least-load], default: local, description: "how to choose the member: round robin, random, local, or fewest actors. Only for actors without a parent, and not with a node"}
         role: {type: string, description: only members with this role are chosen}
         dc: {type: string, description: "the id or name of the datacenter; the same as NAME@DATACENTER. Like region, zone and dcLabels, not with a parent, node, role or singleton"}
         region: {type: string, description: only datacenters in this region are chosen}
