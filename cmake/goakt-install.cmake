@@ -13,9 +13,11 @@ install(TARGETS goakt_shared EXPORT goakt-targets
         FILE_SET HEADERS DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libgoakt-dev)
 install(TARGETS goakt_adapters EXPORT goakt-targets
         ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libgoakt-dev)
-install(DIRECTORY discovery controlplane DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/goakt/adapters
-        COMPONENT libgoakt-dev
-        FILES_MATCHING PATTERN *.h PATTERN common EXCLUDE PATTERN internal EXCLUDE)
+foreach(header IN LISTS GOAKT_ADAPTER_HEADERS)
+  cmake_path(GET header PARENT_PATH folder)
+  install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/goakt/adapters/${folder}
+          COMPONENT libgoakt-dev)
+endforeach()
 install(EXPORT goakt-targets NAMESPACE goakt:: DESTINATION ${package_folder}
         COMPONENT libgoakt-dev)
 

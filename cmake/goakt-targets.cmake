@@ -110,36 +110,9 @@ function(goakt_protobuf_unity target)
   set_source_files_properties(${unity} PROPERTIES COMPILE_OPTIONS -w OBJECT_DEPENDS "${sources}")
 endfunction()
 
-# The headers of the library that these include, directly or not, with themselves, below
-# lib/ (goakt/base/build_id.h, which is generated, is left out).
-function(goakt_header_closure out)
-  set(open ${ARGN})
-  set(closure "")
-  while(open)
-    list(POP_FRONT open header)
-    if(header IN_LIST closure OR header STREQUAL "goakt/base/build_id.h")
-      continue()
-    endif()
-    list(APPEND closure ${header})
-    set(file ${PROJECT_SOURCE_DIR}/lib/${header})
-    set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
-    file(STRINGS ${file} includes REGEX "^#include \"goakt/")
-    list(TRANSFORM includes REPLACE "^#include \"([^\"]+)\".*" "\\1")
-    list(APPEND open ${includes})
-  endwhile()
-  list(SORT closure)
-  list(TRANSFORM closure PREPEND ${PROJECT_SOURCE_DIR}/lib/)
-  set(${out} ${closure} PARENT_SCOPE)
-endfunction()
-
 # libgoakt.so of all components so far (a static libgoakt.a with BUILD_SHARED_LIBS=OFF).
-#
-# goakt_library(PLUGIN_API headers...  what plugins include; the build id is about these alone
-#               EMBEDDING_API ...)     what programs with a node of their own include besides
-#
-# These headers and what they include are installed.
+# goakt-headers.cmake lists its installed headers.
 function(goakt_library)
-  cmake_parse_arguments(arg "" "" "PLUGIN_API;EMBEDDING_API" ${ARGN})
   get_property(components GLOBAL PROPERTY GOAKT_LIBRARY_COMPONENTS)
   get_property(external GLOBAL PROPERTY GOAKT_LIBRARY_EXTERNAL)
   get_property(public_external GLOBAL PROPERTY GOAKT_LIBRARY_PUBLIC_EXTERNAL)
@@ -160,13 +133,11 @@ function(goakt_library)
   set_target_properties(goakt_shared PROPERTIES
     OUTPUT_NAME goakt EXPORT_NAME goakt LINKER_LANGUAGE CXX
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR})
-  goakt_header_closure(plugin_api ${arg_PLUGIN_API})
-  goakt_header_closure(headers ${arg_PLUGIN_API} ${arg_EMBEDDING_API})
   set(build_id ${PROJECT_BINARY_DIR}/include/goakt/base/build_id.h)
-  goakt_build_id(${build_id} ${plugin_api})
+  goakt_build_id(${build_id} ${GOAKT_PLUGIN_HEADERS})
   target_sources(goakt_shared PUBLIC
     FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}/lib ${PROJECT_BINARY_DIR}/include
-    FILES ${headers} ${build_id})
+    FILES ${GOAKT_LIBRARY_HEADERS} ${build_id})
   target_compile_features(goakt_shared PUBLIC cxx_std_20)
   target_link_libraries(goakt_shared PUBLIC ${public_external} PRIVATE ${external})
 endfunction()

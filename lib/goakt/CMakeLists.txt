@@ -4,8 +4,4 @@ goakt_add_subdirectories(
   backend/http backend/etcd discovery cluster/core cluster controlplane datacenter/core datacenter
   observe node admin/client admin daemon)
 
-goakt_library(PLUGIN_API goakt/goakt.h goakt/discovery/cancellation.h
-              EMBEDDING_API goakt/node/node.h goakt/testkit/testkit.h
-                            # What the headers of the adapters include.
-                            goakt/controlplane/control_plane.h goakt/backend/etcd/types.h
-                            goakt/backend/nats/key_value.h)
+goakt_library()

@@ -1,0 +1,55 @@
+# The headers that are installed. The install rules, the C++ reference and the tests of the
+# documentation all use these lists. `cmake -P cmake/goakt-headers.cmake` prints one line per header:
+# its path in the repository and its path in an #include line.
+cmake_policy(VERSION 3.23)
+cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH goakt_root)
+
+# Sets `out` to the given headers of lib/ and all that they include, directly or not. The generated
+# goakt/base/build_id.h is left out.
+function(goakt_header_closure out)
+  set(open ${ARGN})
+  set(closure "")
+  while(open)
+    list(POP_FRONT open header)
+    if(header IN_LIST closure OR header STREQUAL "goakt/base/build_id.h")
+      continue()
+    endif()
+    list(APPEND closure ${header})
+    set(file ${goakt_root}/lib/${header})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    file(STRINGS ${file} includes REGEX "^#include \"goakt/")
+    list(TRANSFORM includes REPLACE "^#include \"([^\"]+)\".*" "\\1")
+    list(APPEND open ${includes})
+  endwhile()
+  list(SORT closure)
+  list(TRANSFORM closure PREPEND ${goakt_root}/lib/)
+  set(${out} ${closure} PARENT_SCOPE)
+endfunction()
+
+# Plugins include these headers. The build id depends on them alone.
+set(plugin_api goakt/goakt.h goakt/discovery/cancellation.h)
+# Tests of actors and programs with a node of their own also include these.
+set(embedding_api goakt/node/node.h goakt/testkit/testkit.h)
+# The headers of the adapters include these.
+set(adapter_api goakt/controlplane/control_plane.h goakt/backend/etcd/types.h
+                goakt/backend/nats/key_value.h)
+
+goakt_header_closure(GOAKT_PLUGIN_HEADERS ${plugin_api})
+goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${adapter_api})
+
+# These are installed below goakt/adapters/.
+file(GLOB GOAKT_ADAPTER_HEADERS RELATIVE ${goakt_root}
+     ${goakt_root}/discovery/*/*.h ${goakt_root}/controlplane/*/*.h)
+list(FILTER GOAKT_ADAPTER_HEADERS EXCLUDE REGEX "/common/")
+
+if(CMAKE_SCRIPT_MODE_FILE)
+  set(lines "")
+  foreach(file IN LISTS GOAKT_LIBRARY_HEADERS)
+    file(RELATIVE_PATH header ${goakt_root}/lib ${file})
+    string(APPEND lines "lib/${header} ${header}\n")
+  endforeach()
+  foreach(header IN LISTS GOAKT_ADAPTER_HEADERS)
+    string(APPEND lines "${header} goakt/adapters/${header}\n")
+  endforeach()
+  execute_process(COMMAND ${CMAKE_COMMAND} -E echo_append "${lines}")
+endif()
