@@ -12,8 +12,11 @@
 
 namespace goakt::controlplane {
 
+// Options of make_etcd().
 struct EtcdOptions {
+  // The endpoints, credentials and timeouts of the connection to etcd.
   etcd::Options client;
+  // The prefix of all keys. All datacenters must use the same one.
   std::string name_space = "/goakt/datacenters";
   // Rounded down to whole seconds, but at least one.
   Duration ttl = std::chrono::seconds(30);

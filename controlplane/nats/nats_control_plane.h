@@ -11,9 +11,13 @@
 
 namespace goakt::controlplane {
 
+// Options of make_nats().
 struct NatsOptions {
+  // The servers, credentials and timeouts of the connection to NATS.
   nats::Options client;
+  // The bucket that all datacenters share. Its `ttl` takes the place of a lease.
   nats::BucketOptions bucket = {.name = "goakt_datacenters", .ttl = std::chrono::seconds(30)};
+  // Receives warnings. By default, they are discarded.
   Logger log = {};
 };
 

@@ -11,9 +11,11 @@
 
 namespace goakt::discovery {
 
+// Options of make_consul().
 struct ConsulOptions {
   // At least one, usually the agent on this machine. The next one is used if one fails.
   std::vector<http::Address> agents;
+  // The certificates for agents that are reached over HTTPS.
   http::Tls tls = {};
   // Empty: no access control.
   std::string token = {};

@@ -7,6 +7,7 @@
 
 namespace goakt::discovery {
 
+// Options of make_dns().
 struct DnsOptions {
   // A host name whose addresses are those of the nodes, or the name of SRV records, such as
   // _goakt._tcp.orders.example, which have the ports too.

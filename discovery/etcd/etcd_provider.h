@@ -8,7 +8,9 @@
 
 namespace goakt::discovery {
 
+// Options of make_etcd().
 struct EtcdOptions {
+  // The endpoints, credentials and timeouts of the connection to etcd.
   etcd::Options client;
   // Time after which the record of a node that has failed expires.
   std::chrono::seconds ttl{30};

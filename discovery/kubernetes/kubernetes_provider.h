@@ -13,7 +13,9 @@
 
 namespace goakt::discovery {
 
+// Options of make_kubernetes().
 struct KubernetesOptions {
+  // Which addresses of a dual-stack pod are used.
   enum class IpFamily : std::uint8_t { any, v4, v6 };
 
   // The next one is used if one fails. Empty: the one that Kubernetes gives to each pod in the
@@ -24,6 +26,7 @@ struct KubernetesOptions {
   std::string account_folder = "/var/run/secrets/kubernetes.io/serviceaccount";
   // Empty: that of this pod.
   std::string name_space = {};
+  // The names and values of the labels that a pod must have.
   std::vector<std::pair<std::string, std::string>> pod_labels;
   // If set, the endpoint slices of this service are listed instead of pods.
   std::string service = {};

@@ -7,9 +7,11 @@
 
 namespace goakt::discovery {
 
+// Options of make_mdns().
 struct MdnsOptions {
   // The type of the service that nodes publish.
   std::string service = "_goakt._tcp";
+  // The DNS domain in which the service is published and searched.
   std::string domain = "local";
   // The name of this node's service. Empty: one that no other node has. Nodes of GoAkt find only
   // those that have the same name as they.
@@ -19,7 +21,7 @@ struct MdnsOptions {
 };
 
 // Finds the nodes that publish a service by multicast DNS (DNS-SD, "Bonjour") in the local network.
-// Needs no other program, and runs beside avahi. Nobody proves who he is, so use it only in
+// Needs no other program, and runs beside avahi. Nodes are not authenticated, so use it only in
 // networks that you trust.
 std::unique_ptr<Provider> make_mdns(Self self, MdnsOptions options);
 

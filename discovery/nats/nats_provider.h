@@ -10,7 +10,9 @@
 
 namespace goakt::discovery {
 
+// Options of make_nats().
 struct NatsOptions {
+  // The servers, credentials and timeouts of the connection to NATS.
   nats::Options client;
   // Nodes that use the same subject find each other.
   std::string subject;

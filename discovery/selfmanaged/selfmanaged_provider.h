@@ -10,6 +10,7 @@
 
 namespace goakt::discovery {
 
+// Options of make_selfmanaged().
 struct SelfmanagedOptions {
   // All nodes must use the same port.
   std::uint16_t port = 7947;
@@ -20,7 +21,7 @@ struct SelfmanagedOptions {
 };
 
 // Finds the nodes that announce themselves by UDP broadcasts in the local network, as those of
-// GoAkt do. Nobody proves who he is, so use it only in networks that you trust.
+// GoAkt do. Nodes are not authenticated, so use it only in networks that you trust.
 std::unique_ptr<Provider> make_selfmanaged(Self self, SelfmanagedOptions options);
 
 // The Factory of this provider, which reads discovery.selfmanaged.*.

@@ -24,12 +24,16 @@ class ReceiveContext;
 // What pre_start and post_stop get. Valid during that call only.
 class GOAKT_API Context {
  public:
+  // The runtime creates a context for each call of a hook.
   explicit Context(Pid self) : self_(self) {}
 
+  // Returns the handle of the actor whose hook is running.
   Pid self() const { return self_; }
 
+  // Returns the actor's own name, without that of its parent.
   std::string_view actor_name() const { return self_.name(); }
 
+  // Returns the actor system that runs the actor.
   ActorSystem& system() const { return *self_.system(); }
 
   // As ReceiveContext::log and ReceiveContext::clock.
@@ -39,8 +43,9 @@ class GOAKT_API Context {
   // For pre_start: as ReceiveContext::subscribe.
   void subscribe(std::string_view topic) const;
 
-  // Return null if there is none with that id.
+  // Returns the extension of the system with that id, or null if there is none.
   std::shared_ptr<Extension> extension(std::string_view id) const;
+  // Returns the dependency of this actor with that id, or null if there is none.
   std::shared_ptr<Dependency> dependency(std::string_view id) const;
 
  private:

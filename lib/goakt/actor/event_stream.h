@@ -20,103 +20,112 @@
 
 namespace goakt {
 
-// The events of an actor system (GoAkt's topic.events). Paths are those of Pid::path().
+// An actor has completed its pre_start and handles messages.
 struct ActorStarted {
-  std::string actor_path;
-  WallTime started_at;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime started_at;     // The system's wall clock at the event.
 };
 
+// An actor has stopped.
 struct ActorStopped {
-  std::string actor_path;
-  WallTime stopped_at;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime stopped_at;     // The system's wall clock at the event.
 };
 
+// An actor has been stopped by its passivation strategy (passivation.h).
 struct ActorPassivated {
-  std::string actor_path;
-  WallTime passivated_at;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime passivated_at;  // The system's wall clock at the event.
 };
 
+// An actor has completed a restart and handles messages again.
 struct ActorRestarted {
-  std::string actor_path;
-  WallTime restarted_at;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime restarted_at;   // The system's wall clock at the event.
 };
 
+// A suspended actor handles messages again, with the state that it had.
 struct ActorReinstated {
-  std::string actor_path;
-  WallTime reinstated_at;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime reinstated_at;  // The system's wall clock at the event.
 };
 
+// An actor has spawned a child.
 struct ActorChildCreated {
-  std::string actor_path;
-  std::string parent;
-  WallTime created_at;
+  std::string actor_path;  // The child's address, as in Pid::path().
+  std::string parent;      // The parent's address.
+  WallTime created_at;     // The system's wall clock at the event.
 };
 
+// An actor has failed and handles no messages until supervision or an operator intervenes.
 struct ActorSuspended {
-  std::string actor_path;
-  WallTime suspended_at;
-  std::string reason;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime suspended_at;   // The system's wall clock at the event.
+  std::string reason;      // The text of the failure.
 };
 
 // A message that could not be delivered or had no handler. All subscribers share the message.
 struct Deadletter {
-  std::string sender;
-  std::string receiver;
+  std::string sender;                      // The address of the actor that sent the message.
+  std::string receiver;                    // The address that the message was sent to.
   std::shared_ptr<const Message> message;  // NoMessage if only its type is known
-  std::string type;
-  WallTime send_time;
-  std::string reason;
+  std::string type;                        // The name of the message type.
+  WallTime send_time;                      // The system's wall clock at the event.
+  std::string reason;                      // Why the message was not handled.
 };
 
 // A condition that needs attention: a mailbox above the soft limit, a turn that takes too long, a
 // failure in post_stop, or a late reply.
 struct ActorWarning {
-  std::string actor_path;
-  WallTime at;
-  std::string reason;
+  std::string actor_path;  // The actor's address, as in Pid::path().
+  WallTime at;             // The system's wall clock at the event.
+  std::string reason;      // A description of the condition, for operators.
 };
 
+// A node has become a member of the cluster.
 struct NodeJoined {
-  std::string address;
-  WallTime timestamp;
+  std::string address;  // The id of the member, as in node::Node::id().
+  WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // A node has left the cluster because it was shut down.
 struct NodeLeft {
-  std::string address;
-  WallTime timestamp;
+  std::string address;  // The id of the member, as in node::Node::id().
+  WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // A node has not responded for too long and is not a member any more: it has crashed, or the
 // network is interrupted. GoAkt publishes NodeLeft in this case, too.
 struct NodeFailed {
-  std::string address;
-  WallTime timestamp;
+  std::string address;  // The id of the member, as in node::Node::id().
+  WallTime timestamp;   // The system's wall clock at the event.
 };
 
-// The address is empty if there is no leader.
+// The cluster has another leader. The address is empty if there is no leader.
 struct LeaderChanged {
-  std::string address;
-  WallTime timestamp;
+  std::string address;  // The id of the new leader, as in node::Node::id().
+  WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // The actors and grains of a node that has left are being started on other nodes.
 struct RelocationStarted {
-  std::string address;
-  WallTime timestamp;
-  std::uint64_t actors = 0;
-  std::uint64_t grains = 0;
-  bool best_effort = false;
+  std::string address;       // The id of the member, as in node::Node::id().
+  WallTime timestamp;        // The system's wall clock at the event.
+  std::uint64_t actors = 0;  // The number of actors to relocate.
+  std::uint64_t grains = 0;  // Always 0, because only GoAkt (Go) has grains.
+  bool best_effort = false;  // Always false; the field mirrors GoAkt's event.
 };
 
+// Some actors of a node that has left could not be started on other nodes.
 struct RelocationFailed {
-  std::string address;
-  WallTime timestamp;
-  std::uint64_t actors = 0;
-  std::uint64_t grains = 0;
-  std::string error;
+  std::string address;       // The id of the member, as in node::Node::id().
+  WallTime timestamp;        // The system's wall clock at the event.
+  std::uint64_t actors = 0;  // The number of actors that were not started.
+  std::uint64_t grains = 0;  // Always 0, because only GoAkt (Go) has grains.
+  std::string error;         // The names of the first of these actors, each with the reason.
 };
 
+// Any event of an actor system (GoAkt's topic.events). Subscribe with ActorSystem::subscribe.
 using Event =
     std::variant<ActorStarted, ActorStopped, ActorPassivated, ActorRestarted, ActorReinstated,
                  ActorChildCreated, ActorSuspended, Deadletter, ActorWarning, NodeJoined, NodeLeft,
@@ -125,6 +134,7 @@ using Event =
 // Returns the name of the event's type, for example "ActorStarted".
 GOAKT_API std::string_view event_name(const Event& event);
 
+// Returns true for the events that a subscriber receives.
 using EventFilter = std::function<bool(const Event&)>;
 
 // Returns a filter for some types: only_events<Deadletter, ActorSuspended>().
@@ -135,6 +145,7 @@ EventFilter only_events() {
 
 class EventStream;
 
+// Options of ActorSystem::subscribe.
 struct SubscribeOptions {
   // Maximum number of events that wait; then the oldest is dropped.
   std::size_t capacity = 8'192;
@@ -148,10 +159,13 @@ struct SubscribeOptions {
 // The queue of one subscriber. If it is full, the oldest event is dropped and counted. Thread-safe.
 class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
  public:
+  // Creates a queue that no stream fills yet. Programs call ActorSystem::subscribe instead.
   explicit Subscriber(SubscribeOptions options);
 
+  // Returns a random UUID that identifies this subscription.
   const std::string& id() const { return id_; }
 
+  // Returns false once the subscription has ended.
   bool active() const { return active_.load(std::memory_order_acquire); }
 
   // Ends the subscription. Events that are already queued can still be taken.
@@ -162,6 +176,7 @@ class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
   // Removes and returns all queued events.
   std::vector<Event> drain();
 
+  // Returns the number of events that were dropped because the queue was full.
   std::uint64_t dropped() const { return dropped_.load(std::memory_order_relaxed); }
 
  private:
@@ -192,16 +207,21 @@ class GOAKT_API EventStream {
 
   EventStream() = default;
 
+  // The executor runs the callbacks of subscribers.
   explicit EventStream(Executor executor) : executor_(std::move(executor)) {}
 
+  // Adds a subscriber for later events. After close(), the result is already inactive.
   std::shared_ptr<Subscriber> subscribe(SubscribeOptions options = {});
   // No callback begins after this; one that is running continues.
   void unsubscribe(const Subscriber& subscriber);
 
+  // Returns true if there is a subscriber, so that publishers can skip creating an event.
   bool has_subscribers() const { return count_.load(std::memory_order_relaxed) != 0; }
 
+  // Returns the number of subscriptions that unsubscribe() has not removed.
   std::size_t subscribers_count() const { return count_.load(std::memory_order_relaxed); }
 
+  // Queues the event for each subscriber whose filter accepts it.
   void publish(Event event);
   // Ends all subscriptions. Events that wait for callbacks are delivered on the calling thread. The
   // executor must be idle.

@@ -26,15 +26,19 @@ class GOAKT_API EvictionStrategy {
   [[nodiscard]] static Result<EvictionStrategy> create(std::size_t limit, EvictionPolicy policy,
                                                        int percentage);
 
+  // Returns the number of actors above which eviction begins.
   std::size_t limit() const { return limit_; }
 
+  // Returns the order in which actors are stopped.
   EvictionPolicy policy() const { return policy_; }
 
+  // Returns the share of all actors that one round stops, from 0 to 100.
   int percentage() const { return percentage_; }
 
   // Returns how many of `actors` actors have to be stopped.
   std::size_t count_to_evict(std::size_t actors) const;
 
+  // Returns a text for logs, for example "limit=1000, policy=LRU, percentage=10".
   std::string describe() const;
 
  private:
@@ -54,6 +58,7 @@ struct MemoryPressure {
   int percent = 0;
   // How many actors are stopped at a time, as a percentage of all; at least one.
   int evicted_percent = 10;
+  // The order in which actors are stopped.
   EvictionPolicy policy = EvictionPolicy::lru;
 };
 

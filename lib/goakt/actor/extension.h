@@ -18,6 +18,8 @@ class GOAKT_API Extension {
   Extension& operator=(const Extension&) = delete;
   virtual ~Extension();
 
+  // Returns the key by which actors find the extension. An invalid id, such as one with fewer than
+  // two characters, makes ActorSystem::create fail with invalid_id.
   virtual std::string id() const = 0;
 };
 
@@ -30,10 +32,14 @@ class GOAKT_API Dependency {
   Dependency& operator=(const Dependency&) = delete;
   virtual ~Dependency();
 
+  // Returns the key by which the actor finds the dependency. An invalid id, such as one with fewer
+  // than two characters, makes the spawn fail with invalid_id.
   virtual std::string id() const = 0;
   // The name of the type on the wire. By default, the name of the C++ class.
   virtual std::string type_name() const;
+  // Encodes the state in any format that unmarshal() reads.
   virtual Result<std::string> marshal() const = 0;
+  // Restores the result of marshal() in a default-constructed object.
   virtual Status unmarshal(std::string_view bytes) = 0;
 };
 

@@ -21,6 +21,7 @@ class ActorFactory {
   ActorFactory(const ActorFactory&) = delete;
   ActorFactory& operator=(const ActorFactory&) = delete;
 
+  // Constructs a new object from copies of the arguments. The constructor may throw.
   virtual std::unique_ptr<Actor> make() const = 0;
   // Destroys the factory, unless all actors of a class share it.
   virtual void release() const noexcept = 0;
@@ -29,10 +30,13 @@ class ActorFactory {
   ~ActorFactory() = default;
 };
 
+// The deleter of ActorFactoryPtr.
 struct ReleaseFactory {
+  // Calls ActorFactory::release.
   void operator()(const ActorFactory* factory) const noexcept { factory->release(); }
 };
 
+// Owns a factory, or refers to one that all actors of a class share.
 using ActorFactoryPtr = std::unique_ptr<const ActorFactory, ReleaseFactory>;
 
 namespace internal {

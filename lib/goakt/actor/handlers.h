@@ -144,19 +144,22 @@ void call_handler(A& actor, F function, ReceiveContext& ctx, const void* value) 
 // The behaviour of an actor: a table from message types to handlers. There is one per handler list
 // and process. Actors without a list share one that calls receive().
 struct Behaviour {
+  // Calls one function of `list` with the message `value`, and sends its result as the reply.
   using Handler = void (*)(Actor&, ReceiveContext&, const void* value, const void* list);
 
+  // The handler of one message type.
   struct Entry {
-    const MessageType* type;
-    Handler handler;
+    const MessageType* type;   // the type that selects this entry
+    Handler handler;           // called with each message of that type
     const MessageType* reply;  // type of the reply; null if there is none
   };
 
-  const void* list = nullptr;   // passed to the handlers: the HandlerList
-  std::vector<Entry> entries;   // short, so a linear search is fastest
-  bool takes_anything = false;  // receive() handles messages without an entry
-  bool handles_post_start = false;
+  const void* list = nullptr;       // passed to the handlers: the HandlerList
+  std::vector<Entry> entries;       // short, so a linear search is fastest
+  bool takes_anything = false;      // receive() handles messages without an entry
+  bool handles_post_start = false;  // one of the entries takes PostStart
 
+  // Returns the entry for a message type, or null if there is none.
   const Entry* find(const MessageType* type) const {
     for (const Entry& entry : entries)
       if (entry.type == type) return &entry;
@@ -167,10 +170,13 @@ struct Behaviour {
 // The result of handlers(...).
 template <class... F>
 struct HandlerList {
+  // The pointers to member functions, in the order of the list.
   std::tuple<F...> functions;
 
+  // The message and reply types of the handler at index I.
   template <std::size_t I>
   using Traits = internal::HandlerTraits<std::tuple_element_t<I, std::tuple<F...>>>;
+  // The number of handlers.
   static constexpr std::size_t size = sizeof...(F);
 
   // Returns the table of this list. Lists must be static constexpr members, because the table
@@ -242,7 +248,9 @@ constexpr bool takes_each_message_once() {
 
 }  // namespace internal
 
-// After a mistake, the result is an empty list, so that the compiler reports only that mistake.
+// Makes the handler list of an actor from pointers to member functions of the form `R f(const M&)`
+// or `R f(const M&, ReceiveContext&)`. A handler's result is its reply. An invalid list is a
+// compile-time error; the result is then empty, so that no further errors follow.
 template <class... F>
 constexpr auto handlers(F... functions) {
   if constexpr (!(internal::IsHandler<F> && ...)) {
@@ -367,12 +375,14 @@ class PidOf : public Pid {
   // It is not checked that the actor is of class A.
   explicit PidOf(Pid pid) : Pid(pid) {}
 
+  // As Pid::tell, but compiles only if A handles the message.
   template <class M>
   Status tell(M&& message) const {
     internal::check_listed<A, M>();
     return Pid::tell(std::forward<M>(message));
   }
 
+  // As above, and constructs an M in place.
   template <MessageValue M, class... Args>
   Status tell(Args&&... args) const requires(sizeof...(Args) != 1) {
     internal::check_listed<A, M>();
@@ -388,6 +398,7 @@ class PidOf : public Pid {
     return Pid::template ask<Reply>(std::forward<M>(message), timeout);
   }
 
+  // As above, for an ask that can be cancelled; see Pid::ask.
   template <class R = internal::AsListed, class M>
   auto ask(M&& message, std::chrono::nanoseconds timeout, const std::stop_token& canceled) const {
     internal::check_listed<A, M>();

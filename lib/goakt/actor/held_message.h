@@ -22,8 +22,10 @@ class GOAKT_API HeldMessage {
   HeldMessage& operator=(HeldMessage&&) = delete;
   ~HeldMessage();
 
+  // Returns the message, which this object owns. Its value may be moved out.
   Message& message() { return message_; }
 
+  // Returns the message for reading.
   const Message& message() const { return message_; }
 
   // Empty if no actor has sent the message.
@@ -32,12 +34,13 @@ class GOAKT_API HeldMessage {
   // Returns true if the sender expects a reply: the message is an ask that is still open.
   bool is_open() const;
 
-  // Return false if the ask is over, or if the message is none.
+  // Sends the reply. Returns false if the ask is over or the message is a tell.
   template <class M>
   bool reply(M&& value) {
     return send_reply(internal::to_message(std::forward<M>(value)));
   }
 
+  // Makes the ask fail with the error. Returns false if the ask is over or the message is a tell.
   bool reject(Error error);
 
  private:

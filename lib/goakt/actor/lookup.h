@@ -14,6 +14,7 @@ namespace goakt {
 
 class ActorSystem;
 
+// How find_actor() interprets a name that has no parent.
 enum class NameMatch : std::uint8_t {
   // NAME is the top-level actor only. For whatever changes an actor: if the top-level actor has
   // stopped, a repeated request must not reach the child of another one.
@@ -23,6 +24,7 @@ enum class NameMatch : std::uint8_t {
   unambiguous,
 };
 
+// Whether a lookup finds only user actors, or system actors too.
 enum class ActorScope : std::uint8_t { user, all };
 
 // Finds a running or suspended actor; system actors only if the scope is `all`. Errors:

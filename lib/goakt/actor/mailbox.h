@@ -29,6 +29,7 @@ class GOAKT_API MailboxQueue {
   virtual void push(Envelope* envelope) = 0;
   // Returns the next message and its ownership, or null if the queue is empty.
   virtual Envelope* pop() = 0;
+  // Returns the number of messages that were pushed and not yet popped.
   virtual std::size_t size() const = 0;
 };
 
@@ -38,19 +39,26 @@ class GOAKT_API Mailbox {
  public:
   // Returns true if `a` is handled before `b`. Called with all user messages, including PostStart.
   using Before = std::function<bool(const Envelope& a, const Envelope& b)>;
+  // Creates the queue of one actor.
   using Factory = std::function<std::unique_ptr<MailboxQueue>()>;
 
   static Mailbox unbounded();            // FIFO; the default
   static Mailbox unbounded_segmented();  // FIFO
   static Mailbox unbounded_fair();       // takes one message per sender in turn
+  // Orders messages by `before`. Messages of equal priority keep the order of their arrival.
   static Mailbox unbounded_priority(Before before);
+  // The same queue as unbounded_priority(); GoAkt has both types.
   static Mailbox unbounded_stable_priority(Before before);
+  // A FIFO mailbox. The capacity is rounded up to a power of two.
   static Mailbox bounded(std::size_t capacity, Overflow overflow = Overflow::block);
   static Mailbox non_blocking_bounded(std::size_t capacity);  // bounded(…, drop_new)
+  // As unbounded_priority(), for at most `capacity` messages.
   static Mailbox bounded_priority(std::size_t capacity, Before before,
                                   Overflow overflow = Overflow::drop_new);
+  // The same queue as bounded_priority(); GoAkt has both types.
   static Mailbox bounded_stable_priority(std::size_t capacity, Before before,
                                          Overflow overflow = Overflow::drop_new);
+  // Uses a MailboxQueue of your own. The runtime enforces the capacity; 0 means unbounded.
   static Mailbox custom(Factory factory, std::size_t capacity = 0,
                         Overflow overflow = Overflow::drop_new);
 
@@ -60,6 +68,7 @@ class GOAKT_API Mailbox {
   // Maximum number of messages; 0 if the mailbox is unbounded.
   std::size_t capacity() const { return capacity_; }
 
+  // Returns what happens to a message if the mailbox is full. Unbounded mailboxes ignore it.
   Overflow overflow() const { return overflow_; }
 
   // The name of the corresponding type in GoAkt.

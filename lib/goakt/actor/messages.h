@@ -18,14 +18,16 @@ struct PostStart {};
 
 // Stops its receiver before the messages that are already queued.
 struct PoisonPill {
-  static constexpr bool kControl = true;
+  static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
 // Notifies that a watched actor has stopped, or a child that the receiver did not stop as part of
 // its own stop.
 struct Terminated {
-  static constexpr bool kControl = true;
+  static constexpr bool kControl = true;  // Overtakes user messages.
+  // The address that the actor had, as in Pid::path().
   std::string path;
+  // The time of the stop, by the wall clock.
   WallTime terminated_at;
   // The new address of an actor that has moved to another node. Empty if it has ended.
   std::string moved_to = {};
@@ -34,19 +36,22 @@ struct Terminated {
 // Notifies a parent that a child has failed and its supervisor escalates the failure. The child
 // stays suspended until it is reinstated, restarted or stopped.
 struct PanicSignal {
-  static constexpr bool kControl = true;
+  static constexpr bool kControl = true;  // Overtakes user messages.
   Message message;  // what the child was handling; empty if it cannot be copied
+  // The text of the error.
   std::string reason;
+  // The time of the failure, by the wall clock.
   WallTime timestamp;
 };
 
 // Prevents the passivation of its receiver until ResumePassivation.
 struct PausePassivation {
-  static constexpr bool kControl = true;
+  static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
+// Ends the effect of PausePassivation.
 struct ResumePassivation {
-  static constexpr bool kControl = true;
+  static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
 // Takes the place of the message in dead letters that have none.

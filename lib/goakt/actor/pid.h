@@ -110,26 +110,36 @@ class GOAKT_API Pid {
  public:
   constexpr Pid() = default;
 
+  // Returns false for an empty handle. A handle to a stopped actor is not empty.
   explicit operator bool() const { return cell_ != nullptr; }
 
   friend bool operator==(const Pid&, const Pid&) = default;
 
+  // Returns the actor's own name, without that of its parent. Empty for an empty handle.
   std::string_view name() const;
-  // goakt://SYSTEM@HOST:PORT/[PARENT/]NAME. Contains the direct parent only, and none for top-level
-  // actors.
+  // Returns the address `goakt://SYSTEM@HOST:PORT/[PARENT/]NAME`. It contains the direct parent
+  // only, and none for top-level actors.
   std::string path() const;
+  // Returns the registered kind, or the name of the C++ class. Empty once the actor has stopped.
   std::string kind() const;
   // A UUID that distinguishes successive actors of one name. Restarts keep it.
   std::string incarnation_id() const;
+  // Returns the system that created this handle, or null for an empty handle.
   ActorSystem* system() const;
 
+  // Returns true if the actor accepts messages and is not restarting. An actor on another node
+  // counts as running; its node is not asked.
   bool is_running() const;
   // Returns true while the actor handles no messages because it has failed, or because it restarts.
   // Messages wait during a restart; else they are refused.
   bool is_suspended() const;
+  // Returns true from the beginning of a stop or a passivation until the actor has stopped.
   bool is_stopping() const;
+  // Returns true if the handle refers to an actor of this node, running or not.
   bool is_local() const;
+  // Returns true for the runtime's own actors, such as the guardians.
   bool is_system() const;
+  // Returns true if the actor may move to another node (SpawnOptions::relocatable).
   bool is_relocatable() const;
   // Returns true for a singleton of the cluster that runs on this node.
   bool is_singleton() const;
@@ -137,19 +147,27 @@ class GOAKT_API Pid {
   std::uint64_t mailbox_depth() const;
   // Number of user messages handled since the spawn, without PostStart.
   std::uint64_t processed_count() const;
+  // Returns the number of restarts since the spawn, or 0 once the actor has stopped.
   std::uint32_t restart_count() const;
+  // Returns the number of failures since the spawn, or 0 once the actor has stopped.
   std::uint32_t failure_count() const;
+  // Returns the time since the spawn or the last restart, or zero once the actor has stopped.
   std::chrono::milliseconds uptime() const;
-  // Error: dead.
+  // Returns the counters of the actor. Error: dead.
   Result<ActorMetric> metric() const;
   // The dependencies of the spawn in their order. Empty when the actor has stopped.
   std::vector<std::shared_ptr<Dependency>> dependencies() const;
   // Returns null if there is none with that id, and the last one if there are several.
   std::shared_ptr<Dependency> dependency(std::string_view id) const;
 
+  // Returns the parent, which is the user guardian for a top-level actor. The result is empty once
+  // the actor has stopped.
   Pid parent() const;
+  // Returns the direct children, except those that are stopping.
   std::vector<Pid> children() const;
+  // Returns the direct child of that name. Errors: dead, actor_not_found.
   Result<Pid> child(std::string_view name) const;
+  // Returns the number of direct children, including those that are stopping.
   std::size_t children_count() const;
 
   // Sends a message without waiting for a reply. The message is a value, a Message, or a function
@@ -162,6 +180,7 @@ class GOAKT_API Pid {
     return internal::send(*this, internal::to_message(std::forward<M>(message)).release(), Pid());
   }
 
+  // As above, and constructs an M in place from `args`.
   template <MessageValue M, class... Args>
   Status tell(Args&&... args) const requires(sizeof...(Args) != 1) {
     return internal::send(*this, Message::make<M>(std::forward<Args>(args)...).release(), Pid());

@@ -19,16 +19,19 @@ enum class Placement : std::uint8_t {
 
 // Selects the datacenters that match all members that are not empty.
 struct DatacenterSelector {
-  std::string name = {};  // the name or the id
-  std::string region = {};
-  std::string zone = {};
+  std::string name = {};    // the name or the id
+  std::string region = {};  // as in the setting datacenter.region
+  std::string zone = {};    // as in the setting datacenter.zone
+  // The datacenter must have each of these labels with that value.
   std::map<std::string, std::string> labels = {};
 
+  // Returns true if no condition is set.
   bool empty() const { return name.empty() && region.empty() && zone.empty() && labels.empty(); }
 };
 
 // Options of ActorSystem::spawn_on.
 struct SpawnOnOptions {
+  // How the member is chosen among the eligible ones.
   Placement placement = Placement::round_robin;
   // The remoting address of a member, HOST:PORT, or its id. `placement` has no effect then.
   std::string node = {};

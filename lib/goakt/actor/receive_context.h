@@ -124,13 +124,16 @@ class GOAKT_API ReceiveContext {
 
   // -- The message
 
+  // Returns the type of the message that is being handled.
   const MessageType& message_type() const { return *envelope_->type; }
 
+  // Returns the message, or null if it is not of type M.
   template <class M>
   const M* message() const {
     return envelope_->as<M>();
   }
 
+  // Returns the address of the message's value, whose type is message_type().
   const void* message_value() const { return envelope_->value(); }
 
   // Moves the value out of the message, which must be of type M.
@@ -142,8 +145,10 @@ class GOAKT_API ReceiveContext {
   // The sender. Empty for messages that no actor has sent.
   Pid sender() const;
 
+  // Returns the handle of the actor that handles the message.
   Pid self() const { return self_; }
 
+  // Returns the actor system that runs this actor.
   ActorSystem& system() const { return *self_.system(); }
 
   // Identifies a request of another actor (ctx.request or a coroutine's ask). Else empty.
@@ -185,15 +190,19 @@ class GOAKT_API ReceiveContext {
   // The last call counts.
   void err(Error error) { error_ = std::make_unique<Error>(std::move(error)); }
 
+  // Withdraws the error of an earlier err(), so that the actor does not fail.
   void clear_err() { error_.reset(); }
 
   // -- Sending
 
+  // Sends a message with this actor as the sender, without waiting. The message has one of the
+  // forms of Pid::tell. If it cannot be delivered, it becomes a dead letter.
   template <class M>
   void tell(const Pid& to, M&& message) {
     send_or_bury(to, internal::to_message(std::forward<M>(message)).release());
   }
 
+  // As above, and constructs an M in place from `args`.
   template <MessageValue M, class... Args>
   void tell(const Pid& to, Args&&... args) requires(sizeof...(Args) != 1) {
     send_or_bury(to, Message::make<M>(std::forward<Args>(args)...).release());
@@ -294,7 +303,7 @@ class GOAKT_API ReceiveContext {
   // actor has subscribed already.
   void subscribe(std::string_view topic) { Context(self_).subscribe(topic); }
 
-  // Messages that are already in the mailbox are still handled.
+  // Ends a subscription. Messages that are already in the mailbox are still handled.
   void unsubscribe(std::string_view topic);
 
   // Sends a message to all subscribers of the topic. It must be copyable; to reach other nodes, it
@@ -331,7 +340,7 @@ class GOAKT_API ReceiveContext {
     return set_cron(reference, internal::to_message(std::forward<M>(message)), expression, zone);
   }
 
-  // Has no effect if there is no such timer.
+  // Cancels a timer of this actor. Has no effect if there is no such timer.
   void cancel_schedule(std::string_view reference);
 
   // -- Reentrant requests (request.h)
@@ -345,6 +354,7 @@ class GOAKT_API ReceiveContext {
     return send_request(to, internal::to_message(std::forward<M>(message)).release(), options);
   }
 
+  // As above, with the target given by name.
   template <class M>
   RequestCall request(std::string_view name, M&& message, const RequestOptions& options = {}) {
     return send_request(resolve(name), internal::to_message(std::forward<M>(message)).release(),
@@ -354,7 +364,7 @@ class GOAKT_API ReceiveContext {
   // Enables requests, or changes their mode and limit. Open requests keep theirs.
   // Error: invalid_reentrancy_mode.
   Status enable_reentrancy(const Reentrancy& reentrancy);
-  // New requests fail. Open ones are not affected.
+  // Makes new requests fail. Open ones are not affected.
   void disable_reentrancy();
 
   // -- Work that may block (pipe.h)
@@ -397,21 +407,26 @@ class GOAKT_API ReceiveContext {
   // ActorSystem::spawn_on. Name the options first: g++ 12 destroys such a temporary twice in a
   // co_await expression.
   internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind);
+  // As above, with options for the placement and the actor.
   internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind,
                                          const SpawnOnOptions& options);
   internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind,
                                          SpawnOnOptions&& options) = delete;
   // The same for ActorSystem::spawn_singleton.
   internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind);
+  // As above, with options for the actor.
   internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind,
                                                 const KindOptions& options);
   internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind,
                                                 KindOptions&& options) = delete;
 
+  // Returns the direct child of that name. Error: actor_not_found.
   Result<Pid> child(std::string_view name) const { return self_.child(name); }
 
+  // Returns the direct children, except those that are stopping.
   std::vector<Pid> children() const { return self_.children(); }
 
+  // Returns the parent, which is the user guardian for a top-level actor.
   Pid parent() const { return self_.parent(); }
 
   // Tells an actor to stop and returns at once. Watch the actor to be notified when it has stopped.
@@ -420,9 +435,11 @@ class GOAKT_API ReceiveContext {
   void shutdown();
   // After watch(), this actor gets Terminated when the other one stops (messages.h).
   void watch(const Pid& pid);
+  // Ends a watch. Has no effect if this actor does not watch the other one.
   void unwatch(const Pid& pid);
   // Lets a suspended actor handle messages again.
   void reinstate(const Pid& pid);
+  // As above, by the exact name of an actor of this node. Calls err() if there is none.
   void reinstate(std::string_view name);
 
   // -- Behaviour and stash
@@ -439,7 +456,9 @@ class GOAKT_API ReceiveContext {
     become_stacked(list.behaviour());
   }
 
+  // As become() with a handler list, for the result of HandlerList::behaviour.
   void become(const Behaviour& behaviour);
+  // As become_stacked() with a handler list, for the result of HandlerList::behaviour.
   void become_stacked(const Behaviour& behaviour);
   // Restores the original handlers.
   void unbecome();
@@ -447,9 +466,11 @@ class GOAKT_API ReceiveContext {
   void unbecome_stacked();
   // Sets this message aside. Requires SpawnOptions::stashing.
   void stash();
-  // Append the oldest stashed message, or all of them in their order, to the mailbox.
+  // Appends the oldest stashed message to the mailbox. Calls err() if the stash is empty.
   void unstash();
+  // Appends all stashed messages to the mailbox, in their order. The stash may be empty.
   void unstash_all();
+  // Returns the number of stashed messages.
   std::size_t stash_size() const;
 
   // -- Environment
@@ -461,11 +482,12 @@ class GOAKT_API ReceiveContext {
   // Returns the clock of the system, which is a FakeClock in tests.
   const Clock& clock() const { return Context(self_).clock(); }
 
-  // Return null if there is none with that id.
+  // Returns the extension of the system with that id, or null if there is none.
   std::shared_ptr<Extension> extension(std::string_view id) const {
     return Context(self_).extension(id);
   }
 
+  // Returns the dependency of this actor with that id, or null if there is none.
   std::shared_ptr<Dependency> dependency(std::string_view id) const {
     return Context(self_).dependency(id);
   }

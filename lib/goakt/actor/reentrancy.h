@@ -14,8 +14,8 @@ enum class ReentrancyMode : std::uint8_t {
 // Applies to ctx.request. Coroutine handlers behave as with stash_non_reentrant unless the mode is
 // allow_all.
 struct Reentrancy {
-  ReentrancyMode mode = ReentrancyMode::off;
-  int max_in_flight = 0;  // no limit if zero or negative
+  ReentrancyMode mode = ReentrancyMode::off;  // the default for the actor's requests
+  int max_in_flight = 0;                      // no limit if zero or negative
 };
 
 }  // namespace goakt

@@ -117,6 +117,7 @@ class GOAKT_API RequestCall {
 
   ~RequestCall();
 
+  // Returns false if the request could not be sent.
   explicit operator bool() const { return record_ != nullptr; }
 
   // Sets the function that handles the reply or the error: callback(Result<R>) or

@@ -24,12 +24,13 @@ struct ScheduleOptions {
 
 // A schedule that is active or paused.
 struct ScheduleInfo {
+  // Whether schedule_once, schedule or schedule_cron has created the schedule.
   enum class Kind : std::uint8_t { once, interval, cron };
 
-  std::string reference;
-  std::string target;  // path
-  Kind kind = Kind::once;
-  bool paused = false;
+  std::string reference;   // identifies the schedule; see ScheduleOptions::reference
+  std::string target;      // path
+  Kind kind = Kind::once;  // determines whether `interval` or `cron` is set
+  bool paused = false;     // true between pause_schedule and resume_schedule
   // Time until the next message. For a paused one-time schedule, the remaining delay.
   std::chrono::nanoseconds due_in{0};
   std::chrono::nanoseconds interval{0};  // zero unless kind is interval

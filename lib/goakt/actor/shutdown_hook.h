@@ -23,6 +23,7 @@ enum class ShutdownPhase : std::uint8_t {
 
 // What happens when a hook fails (GoAkt's recovery strategies and defaults).
 struct ShutdownRecovery {
+  // Whether a failed hook is retried, and whether the following hooks still run.
   enum class Strategy : std::uint8_t {
     should_fail = 0,            // skip the following hooks
     should_retry_and_fail = 1,  // as should_fail, after retries
@@ -30,8 +31,9 @@ struct ShutdownRecovery {
     should_retry_and_skip = 3,  // as should_skip, after retries
   };
 
-  Strategy strategy = Strategy::should_fail;
-  unsigned max_retries = 3;  // not counting the first attempt
+  Strategy strategy = Strategy::should_fail;  // applied if execute() returns an error
+  unsigned max_retries = 3;                   // not counting the first attempt
+  // The pause between two attempts.
   std::chrono::nanoseconds retry_interval = std::chrono::seconds(1);
 };
 
@@ -50,10 +52,13 @@ class GOAKT_API ShutdownHook {
   ShutdownHook& operator=(const ShutdownHook&) = delete;
   virtual ~ShutdownHook();
 
+  // Does the hook's work; it may block. An error is handled as recovery() specifies.
   virtual Status execute(ActorSystem& system) = 0;
 
+  // Returns how an error of execute() is handled. By default, the following hooks are skipped.
   virtual ShutdownRecovery recovery() const { return {}; }
 
+  // Returns when the hook runs. By default, that is just before the actors stop.
   virtual ShutdownPhase phase() const { return ShutdownPhase::before_actors_stop; }
 };
 

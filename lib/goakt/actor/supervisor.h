@@ -12,7 +12,11 @@
 
 namespace goakt {
 
+// Whether the directives stop and restart apply to the failed actor alone (one_for_one), or to all
+// children of its parent (one_for_all).
 enum class SupervisionStrategy : std::uint8_t { one_for_one = 0, one_for_all = 1 };
+// What happens to a failed actor: it stops, resumes with the next message, or restarts with a new
+// object. With `escalate`, it stays suspended and its parent receives a PanicSignal.
 enum class Directive : std::uint8_t { stop = 0, resume = 1, restart = 2, escalate = 3 };
 
 // Determines what happens when an actor fails. It belongs to the actor; its parent applies it. A
@@ -25,7 +29,9 @@ class GOAKT_API Supervisor {
   // restarts it. An error without a rule suspends it.
   Supervisor();
 
+  // Sets whether the siblings of a failed actor are affected. The default is one_for_one.
   Supervisor& strategy(SupervisionStrategy strategy);
+  // Adds or replaces the rule for an error type (Error::type_name). "*" acts as any_error().
   Supervisor& directive(std::string error_type, Directive directive);
   // Replaces all rules.
   Supervisor& any_error(Directive directive);
@@ -36,20 +42,29 @@ class GOAKT_API Supervisor {
   Supervisor& exponential_backoff(std::chrono::nanoseconds initial, std::chrono::nanoseconds max,
                                   std::chrono::nanoseconds reset_after = {});
 
+  // Returns whether the siblings of a failed actor are affected.
   SupervisionStrategy strategy() const { return strategy_; }
 
+  // Returns the directive of the type's rule, else that of any_error(), else nothing.
   std::optional<Directive> directive_for(std::string_view error_type) const;
 
+  // Returns the rules by error type, without that of any_error().
   const std::map<std::string, Directive, std::less<>>& directives() const { return directives_; }
 
+  // Returns the limit that retry() has set. 0 means that restarts are not limited.
   std::uint32_t max_retries() const { return max_retries_; }
 
+  // Returns the window that retry() has set, or a negative value if it was not called.
   std::chrono::nanoseconds timeout() const { return timeout_; }
 
+  // Returns the delay of the first restart, or zero without exponential_backoff().
   std::chrono::nanoseconds initial_delay() const { return initial_delay_; }
 
+  // Returns the longest delay of a restart, or zero without exponential_backoff().
   std::chrono::nanoseconds max_delay() const { return max_delay_; }
 
+  // Returns the time without failures after which the backoff starts again. It equals max_delay()
+  // unless exponential_backoff() was given another one.
   std::chrono::nanoseconds reset_after() const { return reset_after_; }
 
   // The time after which failures are forgotten: reset_after if set, else the window of retry().

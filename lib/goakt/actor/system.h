@@ -76,7 +76,8 @@ ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
 // method says otherwise.
 class GOAKT_API ActorSystem {
  public:
-  // Errors: name_required, invalid_actor_system_name, and those of the options.
+  // Creates a system that is not yet running. Errors: name_required, invalid_actor_system_name, and
+  // those of the options.
   static Result<std::unique_ptr<ActorSystem>> create(std::string_view name,
                                                      SystemOptions options = {});
   // Stops the system if it is running.
@@ -84,8 +85,8 @@ class GOAKT_API ActorSystem {
   ActorSystem(const ActorSystem&) = delete;
   ActorSystem& operator=(const ActorSystem&) = delete;
 
-  // Errors: actor_system_already_started; a stopped system cannot be started again
-  // (actor_system_not_started).
+  // Starts the threads and the system actors. Errors: actor_system_already_started; a stopped
+  // system cannot be started again (actor_system_not_started).
   Status start();
   // Runs the shutdown hooks and stops all actors, children before parents, and the threads. Blocks
   // little longer than SystemOptions::shutdown_timeout; the error then names the hook or the actors
@@ -97,8 +98,11 @@ class GOAKT_API ActorSystem {
   int run(const std::function<Status()>& start_hook = {},
           const std::function<Status()>& stop_hook = {});
 
+  // Returns the name that was passed to create(). It is part of every actor's address.
   std::string_view name() const;
+  // Returns true after start() has succeeded, until the system stops.
   bool is_running() const;
+  // Returns the time since create(). The counter has 32 bits and wraps after 49 days.
   std::chrono::milliseconds uptime() const;
   // Number of user actors, without routers, routees and system actors.
   std::size_t num_actors() const;
@@ -161,8 +165,8 @@ class GOAKT_API ActorSystem {
 
   // A page of actors.
   struct Page {
-    std::vector<Pid> actors;
-    std::uint64_t next = 0;  // cursor of the next page; 0 if there is none
+    std::vector<Pid> actors;  // in the order of the hashes of their names
+    std::uint64_t next = 0;   // cursor of the next page; 0 if there is none
   };
 
   // Returns about `limit` actors behind `cursor`, in the order of the hashes of their names. Begin
@@ -177,13 +181,14 @@ class GOAKT_API ActorSystem {
   // init_failure.
   Result<Pid> respawn(std::string_view name);
 
-  // Tell and ask by name. Errors: those of actor_of and of Pid.
+  // Sends a message by name. Errors: those of actor_of and of Pid::tell.
   template <class M>
   Status tell(std::string_view name, M&& message) const {
     GOAKT_TRY(Pid to, actor_of(name));
     return to.tell(std::forward<M>(message));
   }
 
+  // Asks by name and blocks until the reply. Errors: those of actor_of and of Pid::ask.
   template <class R = Message, class M>
   Result<R> ask(std::string_view name, M&& message, std::chrono::nanoseconds timeout) const {
     GOAKT_TRY(Pid to, actor_of(name));
@@ -201,6 +206,7 @@ class GOAKT_API ActorSystem {
                          std::move(options));
   }
 
+  // As above, for a message whose type is known only at run time.
   Result<std::string> schedule_once(const Pid& to, Message message, std::chrono::nanoseconds delay,
                                     ScheduleOptions options = {});
 
@@ -214,6 +220,7 @@ class GOAKT_API ActorSystem {
                     std::move(options));
   }
 
+  // As above, for a message whose type is known only at run time.
   Result<std::string> schedule(const Pid& to, Message message, std::chrono::nanoseconds interval,
                                ScheduleOptions options = {});
 
@@ -227,18 +234,22 @@ class GOAKT_API ActorSystem {
                          std::move(options));
   }
 
+  // As above, for a message whose type is known only at run time.
   Result<std::string> schedule_cron(const Pid& to, Message message, std::string_view expression,
                                     ScheduleOptions options = {});
 
-  // Cancel, pause and resume a schedule by its reference. After a pause, a one-time schedule
-  // continues with its remaining delay, and a repeated one begins a new interval. Errors:
-  // scheduler_not_started, schedule_reference_not_found, schedule_suspended (already paused),
-  // schedule_active (not paused).
+  // Ends a schedule. Errors: scheduler_not_started, schedule_reference_not_found.
   Status cancel_schedule(std::string_view reference);
+  // Suspends a schedule until resume_schedule(). Errors: scheduler_not_started,
+  // schedule_reference_not_found, schedule_suspended (already paused).
   Status pause_schedule(std::string_view reference);
+  // Continues a paused schedule: a one-time schedule with its remaining delay, a repeated one with
+  // a new interval. Errors: scheduler_not_started, schedule_reference_not_found, schedule_active
+  // (not paused).
   Status resume_schedule(std::string_view reference);
-  // Errors: scheduler_not_started, schedule_reference_not_found.
+  // Returns the state of a schedule. Errors: scheduler_not_started, schedule_reference_not_found.
   Result<ScheduleInfo> find_schedule(std::string_view reference) const;
+  // Returns all active and paused schedules, without the timers that actors set for themselves.
   std::vector<ScheduleInfo> list_schedules() const;
 
   // Sends a message to all actors that have subscribed to the topic, on any node of the cluster.
@@ -259,26 +270,28 @@ class GOAKT_API ActorSystem {
   // Subscribes to the events of event_stream.h, until unsubscribe() or the stop of the system. May
   // be called before start(). Error: actor_system_not_started if the system has stopped.
   Result<std::shared_ptr<Subscriber>> subscribe(SubscribeOptions options = {});
-  // Error: actor_system_not_started.
+  // Ends a subscription to events. Error: actor_system_not_started.
   Status unsubscribe(const Subscriber& subscriber);
 
   // Returns the most recent dead letters, the newest last.
   std::vector<Deadletter> dead_letters(const DeadletterQuery& query = {}) const;
-  // Number of dead letters since the start, of all receivers or of one path.
+  // Returns the number of dead letters since the start.
   std::uint64_t dead_letters_count() const;
+  // Returns the number of dead letters for one receiver, which is given as in Pid::path().
   std::uint64_t dead_letters_count(std::string_view receiver) const;
   // Sends dead letters again to their receivers, if these exist now, and removes them from the
   // list. Those that cannot be sent stay. Returns how many were sent. Error:
   // actor_system_not_started.
   Result<std::size_t> replay_dead_letters(const DeadletterQuery& query);
 
-  // Error: actor_system_not_started.
+  // Returns the counters of the system. Error: actor_system_not_started.
   Result<SystemMetric> metric() const;
   // Returns sums for each kind of actor, ordered by name. Reads all actors.
   std::vector<KindMetric> kind_metrics() const;
 
-  // Returns null if there is none with that id.
+  // Returns the extension with that id, or null if there is none.
   std::shared_ptr<Extension> extension(std::string_view id) const;
+  // Returns all extensions of SystemOptions::extensions.
   std::vector<std::shared_ptr<Extension>> extensions() const;
 
   // Registers a type of dependency, so that other nodes can spawn actors with it on this one.
@@ -288,16 +301,20 @@ class GOAKT_API ActorSystem {
     inject(example.type_name(), [] { return std::make_shared<D>(); });
   }
 
+  // As above, with a function that creates the object. Replaces an earlier one of that name.
   void inject(std::string_view type_name, std::function<std::shared_ptr<Dependency>()> factory);
   // Creates a dependency from its marshalled form. Errors: dependency_type_not_registered,
   // instance_not_dependency, and those of its unmarshal.
   Result<std::shared_ptr<Dependency>> make_dependency(std::string_view type_name,
                                                       std::string_view bytes) const;
 
-  // The system actors. no_sender() is the sender of messages that no actor has sent.
+  // Returns the system actor that stands for the sender of messages that no actor has sent.
   Pid no_sender() const;
+  // Returns the root of the tree of actors, the parent of the two other guardians.
   Pid root_guardian() const;
+  // Returns the parent of all top-level user actors.
   Pid user_guardian() const;
+  // Returns the parent of the runtime's own actors.
   Pid system_guardian() const;
 
   // For systems with SystemOptions::seed only: runs turns on this thread until there is nothing

@@ -32,13 +32,18 @@ enum class PassivationChildren : std::uint8_t {
 struct SystemOptions {
   // Discards everything by default.
   Logger logger = {};
+  // After this time, a failed pre_start is not tried again. A running call is not interrupted.
   std::chrono::nanoseconds actor_init_timeout = std::chrono::seconds(1);
+  // The maximum number of calls of pre_start for one start, including the first. At least 1.
   int actor_init_max_retries = 5;
+  // The timeout of requests that the runtime makes itself, such as the lookup of a name.
   std::chrono::nanoseconds ask_timeout = std::chrono::seconds(5);
+  // The time that ActorSystem::stop allows for the shutdown hooks and the actors together.
   std::chrono::nanoseconds shutdown_timeout = std::chrono::minutes(5);
   // For actors without a passivation of their own. If zero, they live until they are stopped; in
   // GoAkt, the default is two minutes.
   std::chrono::milliseconds passivation_timeout{0};
+  // Whether an idle actor that has children is passivated.
   PassivationChildren passivation_children = PassivationChildren::stop;
   std::uint32_t throughput_budget = 32;  // messages per turn
   std::size_t workers = 0;               // threads that run actors; 0 means one per usable CPU
@@ -52,21 +57,28 @@ struct SystemOptions {
   bool notify_watch_of_dead = true;
   std::uint64_t mailbox_soft_limit =
       1'000'000;  // a longer mailbox causes a warning, nothing is dropped
+  // The number of recent dead letters that ActorSystem::dead_letters can return.
   std::size_t dead_letters_kept = 1'000;
+  // Limits the number of actors. There is no limit by default.
   std::optional<EvictionStrategy> eviction = {};
+  // Stops actors when memory is short. It is disabled by default.
   MemoryPressure memory_pressure = {};
+  // The time between two checks of `eviction`.
   std::chrono::nanoseconds eviction_interval = std::chrono::minutes(1);
   // Returns the memory in use as a percentage of what the process may use. By default, the kernel's
   // values.
   std::function<int()> memory_usage_percent = {};
   // Measures how long handlers take (GoAkt's WithMetrics). Counters are always available.
   bool metrics = false;
+  // Applies to actors without a supervisor of their own. If null, Supervisor() applies.
   std::shared_ptr<const Supervisor> default_supervisor = {};
   // Called with each failure of an actor before supervision handles it, for example to report it to
   // another service: exceptions, errors passed to ctx.err, and errors of post_stop and of
   // restarts. Runs in the actor's turn: it must be short, thread-safe, and must not throw.
   std::function<void(const Pid& actor, const Error& error)> on_failure = {};
+  // Services that all actors share and find by their ids.
   std::vector<std::shared_ptr<Extension>> extensions = {};
+  // Code that runs when the system stops; see ShutdownPhase for the order.
   std::vector<std::shared_ptr<ShutdownHook>> shutdown_hooks = {};
   // How long published messages with an id are remembered, to drop duplicates. Of more than 262,144
   // messages, the oldest are forgotten earlier.
@@ -76,8 +88,9 @@ struct SystemOptions {
   // For deterministic tests: starts no threads. Every turn runs on the thread that calls
   // run_until_idle, in an order drawn from this seed. Use it with a FakeClock.
   std::optional<std::uint64_t> seed = {};
-  // The host and port in addresses of actors. The port is 0 without remoting.
+  // The host in addresses of actors.
   std::string host = "127.0.0.1";
+  // The port in addresses of actors. It is 0 without remoting.
   int port = 0;
 };
 

@@ -79,11 +79,14 @@ struct TaskPromise<void> : TaskPromiseBase {
 template <class T>
 class [[nodiscard]] Task {
  public:
+  // The compiler requires this name to treat a function that returns a Task as a coroutine.
   using promise_type = internal::TaskPromise<T>;
+  // Refers to the frame of the coroutine.
   using Handle = std::coroutine_handle<promise_type>;
 
   Task() = default;
 
+  // Takes ownership of a coroutine that has not started. The promise calls it.
   explicit Task(Handle handle) : handle_(handle) {}
 
   Task(Task&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
@@ -100,11 +103,14 @@ class [[nodiscard]] Task {
     if (handle_) handle_.destroy();
   }
 
+  // Implements co_await for a Task. Only the compiler calls its functions.
   struct Awaiter {
-    Handle child;
+    Handle child;  // the awaited coroutine
 
+    // Returns false, because the coroutine has not started yet.
     bool await_ready() noexcept { return false; }
 
+    // Starts the coroutine. Returns false if it has finished without suspending.
     bool await_suspend(std::coroutine_handle<> parent) {
       child.resume();
       if (child.promise().finished) return false;
@@ -112,12 +118,14 @@ class [[nodiscard]] Task {
       return true;
     }
 
+    // Returns the result of the coroutine, or rethrows its exception.
     T await_resume() {
       if (child.promise().exception) std::rethrow_exception(child.promise().exception);
       if constexpr (!std::is_void_v<T>) return std::move(*child.promise().value);
     }
   };
 
+  // Starts the coroutine and resumes the caller with its result. Await a Task only once.
   Awaiter operator co_await() const noexcept { return Awaiter{handle_}; }
 
   // For use by the runtime.

@@ -8,6 +8,7 @@
 // The sender of these messages is the topic actor of the subscriber's node.
 namespace goakt {
 
+// Options of ReceiveContext::publish and ActorSystem::publish.
 struct PublishOptions {
   // For messages that may be published again, after an error or a restart: of those with the same
   // id, topic and publisher, a subscriber gets the first within SystemOptions::message_retention.
@@ -17,10 +18,11 @@ struct PublishOptions {
 
 // A topic that actors of this node have subscribed to.
 struct TopicInfo {
-  std::string name;
-  std::size_t subscribers = 0;
+  std::string name;             // as passed to subscribe()
+  std::size_t subscribers = 0;  // on this node
 };
 
+// The result of ActorSystem::topic_stats.
 struct TopicStats {
   std::size_t subscribers = 0;  // on this node
   std::size_t nodes = 0;        // nodes that have subscribers, this one included

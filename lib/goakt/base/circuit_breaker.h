@@ -25,14 +25,22 @@ namespace goakt {
 // Thread-safe. Holds no lock during a call. Must outlive its permits.
 class GOAKT_API CircuitBreaker {
  public:
+  // Calls are allowed (closed), rejected (open), or allowed in small numbers (half_open).
   enum class State : std::uint8_t { closed, open, half_open };
 
+  // The thresholds and times of a breaker.
   struct Options {
+    // The share of failed calls, from 0 to 1, at which the breaker opens.
     double failure_rate = 0.5;
+    // The number of results that the window must contain before the state can change.
     std::uint32_t min_requests = 10;
+    // How long an open breaker rejects calls.
     Duration open_timeout = std::chrono::seconds(30);
+    // Results that are older than this are not counted.
     Duration window = std::chrono::seconds(60);
+    // The window advances in steps of `window / buckets`.
     std::uint32_t buckets = 12;
+    // The maximum number of concurrent calls while the breaker is half-open.
     std::uint32_t half_open_max_calls = 1;
 
     // Error: invalid_argument for values out of range, and if `window / buckets` is less than a
@@ -40,23 +48,26 @@ class GOAKT_API CircuitBreaker {
     [[nodiscard]] Status validate() const;
   };
 
+  // A snapshot of the rolling window. It is cleared when the breaker becomes half-open or closed.
   struct Metrics {
-    State state = State::closed;
-    std::uint64_t successes = 0;
-    std::uint64_t failures = 0;
-    std::uint64_t total = 0;
-    double failure_rate = 0;
-    Duration window{};
-    WallTime window_start;
-    WallTime window_end;
-    std::optional<WallTime> last_failure;
-    std::optional<WallTime> last_success;
+    State state = State::closed;           // at the time of the snapshot
+    std::uint64_t successes = 0;           // within the window
+    std::uint64_t failures = 0;            // within the window
+    std::uint64_t total = 0;               // successes plus failures
+    double failure_rate = 0;               // from 0 to 1; 0 without results
+    Duration window{};                     // as in Options
+    WallTime window_start;                 // `window_end` minus `window`
+    WallTime window_end;                   // the time of the snapshot
+    std::optional<WallTime> last_failure;  // empty if there has been none
+    std::optional<WallTime> last_success;  // empty if there has been none
   };
 
   // Limits of one caller. A call that fails after its caller has cancelled it is not counted. A
   // call that fails because its deadline has passed is.
   struct Caller {
+    // If a stop has been requested, execute() fails with circuit_timeout and makes no call.
     std::stop_token canceled;
+    // If it has passed, execute() fails with circuit_timeout. A running call is not interrupted.
     std::optional<TimePoint> deadline;
   };
 
@@ -70,8 +81,10 @@ class GOAKT_API CircuitBreaker {
     Permit& operator=(Permit&&) = delete;
     ~Permit();
 
+    // Counts the call as a success, which may close a half-open breaker.
     void succeeded() { report(true); }
 
+    // Counts the call as a failure, which may open the breaker.
     void failed() { report(false); }
 
    private:
@@ -89,14 +102,17 @@ class GOAKT_API CircuitBreaker {
   // Replaces invalid options by their defaults.
   explicit CircuitBreaker(Options options, const Clock& clock = SystemClock::instance());
 
+  // Uses the default options and the system clock.
   CircuitBreaker() : CircuitBreaker(Options{}) {}
 
   CircuitBreaker(const CircuitBreaker&) = delete;
   CircuitBreaker& operator=(const CircuitBreaker&) = delete;
 
+  // Returns the state without locking. An open breaker becomes half-open only at the first call
+  // after `open_timeout`.
   State state() const noexcept { return state_.load(std::memory_order_acquire); }
 
-  // Error: circuit_open if no call is allowed.
+  // Requests permission for one call. Error: circuit_open if no call is allowed.
   [[nodiscard]] Result<Permit> acquire();
 
   // Runs `Result<T> call()` if a call is allowed, and returns its result. Errors count as failures,
@@ -128,6 +144,7 @@ class GOAKT_API CircuitBreaker {
     return std::forward<Fallback>(fallback)(result.error());
   }
 
+  // Returns the counts of the current window.
   Metrics metrics() const;
 
  private:

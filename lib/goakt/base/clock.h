@@ -8,9 +8,11 @@
 
 namespace goakt {
 
+// The type of timeouts and intervals. Coarser durations, such as 5s, convert to it implicitly.
 using Duration = std::chrono::nanoseconds;
 // A point of the monotonic clock. Condition variables accept this type directly.
 using TimePoint = std::chrono::time_point<std::chrono::steady_clock, std::chrono::nanoseconds>;
+// A time of day. Use TimePoint for deadlines, because the wall clock can jump.
 using WallTime = std::chrono::time_point<std::chrono::system_clock, std::chrono::nanoseconds>;
 
 // The source of time. Code that needs the time takes a Clock as a parameter, so that tests and
@@ -22,18 +24,21 @@ class GOAKT_API Clock {
   Clock& operator=(const Clock&) = delete;
   virtual ~Clock();
 
+  // Returns the monotonic time, for deadlines and measurements.
   virtual TimePoint now() const noexcept = 0;
   // Returns now() in milliseconds, but may lag behind it by one kernel tick (4 ms). Costs a quarter
   // of now(). Monotonic.
   virtual std::int64_t coarse_ms() const noexcept = 0;
   // Returns the time of day, for display and for messages. It can jump forwards and backwards.
   virtual WallTime wall() const noexcept = 0;
+  // Blocks the calling thread. In an actor, use ReceiveContext::sleep instead.
   virtual void sleep_for(Duration duration) = 0;
 };
 
 // The clocks of the operating system.
 class GOAKT_API SystemClock final : public Clock {
  public:
+  // Returns the object that the whole process shares.
   static SystemClock& instance() noexcept;
 
   TimePoint now() const noexcept override;
@@ -48,6 +53,7 @@ class GOAKT_API FakeClock final : public Clock {
   // now() starts at about 11 days, so that tests can subtract from it.
   explicit FakeClock(WallTime wall = WallTime(std::chrono::seconds(1'700'000'000)));
 
+  // Moves the monotonic clock and the wall clock forward.
   void advance(Duration duration) noexcept;
   // Sets the wall clock, as an operator or NTP would, but not the monotonic one.
   void set_wall(WallTime wall) noexcept;

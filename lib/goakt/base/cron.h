@@ -11,6 +11,7 @@
 
 namespace goakt {
 
+// The time zone in which a cron expression is evaluated.
 enum class Zone : std::uint8_t {
   utc,    // Clusters use this, so that all nodes agree.
   local,  // The time zone of the machine, from TZ or /etc/localtime.
@@ -33,7 +34,7 @@ enum class Zone : std::uint8_t {
 // Only one of the two day fields may be set. Immutable value.
 class GOAKT_API CronExpression {
  public:
-  // Error: invalid_cron, with GoAkt's text.
+  // Parses an expression. Error: invalid_cron, with GoAkt's text.
   [[nodiscard]] static Result<CronExpression> parse(std::string_view text);
 
   // Returns the first time after `moment` at which the schedule fires, or nothing if there is none

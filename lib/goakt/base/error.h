@@ -16,8 +16,10 @@ namespace goakt {
 // the throwing function value() of tl::expected does not compile. Plain value.
 class GOAKT_API Error {
  public:
+  // Makes an error whose message is the text of the code. Does not allocate.
   explicit Error(ErrorCode code) noexcept : code_(code) {}
 
+  // Makes an error whose message replaces the text of the code.
   Error(ErrorCode code, std::string message);
   Error(Error&&) noexcept = default;
   Error& operator=(Error&&) noexcept = default;
@@ -29,22 +31,26 @@ class GOAKT_API Error {
   // Makes an error of a user-defined type, for example ("bank.Overdrawn", "not enough").
   static Error user(std::string type_name, std::string message);
 
+  // Returns the code of the outermost error. To include wrapped errors, use is().
   ErrorCode code() const noexcept { return code_; }
 
   // Returns true if this error or a wrapped one has the code.
   bool is(ErrorCode code) const noexcept;
   // The text that other nodes receive.
   std::string message() const;
+  // Returns the remedy that with_hint() has set, or an empty text.
   std::string_view hint() const noexcept;
   // The type that supervision rules match: the name given to user(), or the name of the Go type,
   // such as "errors.PanicError".
   std::string_view type_name() const noexcept;
 
+  // Sets a remedy for the operator. It is not part of message().
   Error with_hint(std::string hint) &&;
   // Appends another error to this one and those that it wraps.
   Error and_also(Error other) &&;
   // Adds a prefix to the message: "joining 10.0.0.4: request timed out". Keeps the code.
   Error while_doing(std::string_view what) &&;
+  // Returns a deep copy, including the wrapped errors.
   Error clone() const;
 
  private:

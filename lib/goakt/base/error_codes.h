@@ -157,6 +157,7 @@ namespace goakt {
   X(ambiguous_name, "actor name is ambiguous", ambiguous_name)                                     \
   X(no_eligible_node, "no node accepts new actors", no_eligible_node)
 
+// Identifies the cause of an Error. error_text() returns the text of a code.
 enum class ErrorCode : std::uint16_t {
 #define GOAKT_X(name, text, problem) name,
   GOAKT_ERROR_CODES(GOAKT_X)

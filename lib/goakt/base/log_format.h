@@ -7,6 +7,7 @@
 
 namespace goakt {
 
+// Lines for people, or one JSON object per line. format_log() shows both.
 enum class LogFormat : std::uint8_t { text, json };
 
 // Appends a record as one line, without the line end. Times are in UTC.

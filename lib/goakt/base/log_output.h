@@ -19,7 +19,9 @@ namespace goakt {
 // for a pipe that is not being read.
 class GOAKT_API LogOutput final : public LogSink {
  public:
+  // The destination, the format and the rotation of a log.
   struct Options {
+    // format_log() shows a line in each format.
     LogFormat format = LogFormat::json;
     // Empty for standard error.
     std::string file = {};
@@ -27,10 +29,11 @@ class GOAKT_API LogOutput final : public LogSink {
     // A file that would exceed this size is renamed to FILE.1, FILE.1 to FILE.2, and so on up to
     // FILE.<keep>. With `keep` 0 it is truncated instead. 0 disables rotation.
     std::uint64_t max_size = 0;
+    // The number of rotated files that are kept.
     unsigned keep = 5;
   };
 
-  // Error: invalid_argument if the file cannot be opened.
+  // Opens the destination. Error: invalid_argument if the file cannot be opened.
   [[nodiscard]] static Result<std::shared_ptr<LogOutput>> open(Options options);
   // Checks whether open() would succeed, without creating the file.
   [[nodiscard]] static Status check(const std::string& file);
@@ -45,9 +48,9 @@ class GOAKT_API LogOutput final : public LogSink {
   // stays in use.
   void reopen() noexcept;
 
-  // The number of lines that were lost because the queue was full, or because they could not be
-  // written (for example, disk full).
+  // Returns the number of lines that were lost because the queue was full.
   std::uint64_t dropped() const noexcept;
+  // Returns the number of lines that could not be written, for example because the disk was full.
   std::uint64_t failed() const noexcept;
 
  private:

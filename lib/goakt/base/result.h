@@ -19,16 +19,20 @@ namespace goakt {
 // `map_error`. Check it before you use `*`. `value()` does not compile, because Error is move-only.
 template <class T>
 using Result = tl::expected<T, Error>;
+// The result of an operation that has no value. `return {};` reports success.
 using Status = Result<void>;
 
+// Wraps an error so that it converts to any Result: `return unexpected(std::move(error));`.
 inline tl::unexpected<Error> unexpected(Error error) {
   return tl::unexpected<Error>(std::move(error));
 }
 
+// Makes a failed Result with the text of the code: `return fail(ErrorCode::dead);`.
 inline tl::unexpected<Error> fail(ErrorCode code) {
   return unexpected(Error(code));
 }
 
+// As above, with a message that replaces the text of the code.
 inline tl::unexpected<Error> fail(ErrorCode code, std::string message) {
   return unexpected(Error(code, std::move(message)));
 }
@@ -56,9 +60,10 @@ inline tl::unexpected<Error> fail(std::string type_name, std::string message) {
   if (!tmp) [[unlikely]]                                                \
     co_return ::tl::unexpected<::goakt::Error>(std::move(tmp).error()); \
   decl = *std::move(tmp)
-// GOAKT_TRY(auto x, expression): returns the error of a Result, or initialises x with its value.
-// Expands to several statements, so it needs braces after `if`. GOAKT_CO_TRY is for coroutines.
+// GOAKT_TRY(auto x, expression) returns the error of a Result, or initialises x with its value. It
+// expands to several statements, so it needs braces after `if`.
 #define GOAKT_TRY(decl, ...) GOAKT_TRY_(GOAKT_CONCAT(goakt_try_, __COUNTER__), decl, __VA_ARGS__)
+// As GOAKT_TRY(), for coroutines: it leaves with co_return.
 #define GOAKT_CO_TRY(decl, ...) \
   GOAKT_CO_TRY_(GOAKT_CONCAT(goakt_try_, __COUNTER__), decl, __VA_ARGS__)
 // GOAKT_CHECK(expression): returns the error of a Result or Status, if it has one.

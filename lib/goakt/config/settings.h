@@ -28,6 +28,7 @@ GOAKT_API std::string_view to_string(Origin origin) noexcept;
 struct Diagnostic {
   // "goaktd.toml:3:8", "--log.level", "GOAKTD_LOG_LEVEL", or the key if its value is the default.
   std::string location;
+  // What is wrong, without the location.
   std::string text;
 };
 
@@ -38,11 +39,13 @@ GOAKT_API std::string to_text(const std::vector<Diagnostic>& diagnostics);
 
 // Everything that a configuration is read from.
 struct Sources {
+  // Pairs of a key and its value as text: {{"cluster.enabled", "true"}}.
   using KeyValues = std::vector<std::pair<std::string, std::string>>;
 
   // Like flags, but everything else takes precedence over them.
   KeyValues presets = {};
   KeyValues flags = {};  // in the order of the command line
+  // Looks up environment variables. Pass Settings::process_environment for those of the process.
   Environment environment = {};
   // The names of all environment variables, to detect mistyped ones. May be empty.
   std::vector<std::string> variables = {};
@@ -60,7 +63,9 @@ struct Sources {
 // The configuration of a node: a valid value for every key of the table. Plain value.
 class GOAKT_API Settings {
  public:
+  // Pairs of a key and its value as text.
   using KeyValues = Sources::KeyValues;
+  // A function that returns the value of an environment variable, or nothing if it is not set.
   using Environment = config::Environment;
 
   // Every key has its default.
@@ -71,6 +76,7 @@ class GOAKT_API Settings {
   // it suggests the nearest one. Errors: invalid_argument; permission_denied if a file may not be
   // read.
   [[nodiscard]] static Result<Settings> load(const Sources& sources);
+  // As above, without files.
   [[nodiscard]] static Result<Settings> load(const KeyValues& flags,
                                              const Environment& environment);
   // Finds out more about a configuration that load() rejects: returns the settings without those
@@ -81,21 +87,27 @@ class GOAKT_API Settings {
   // Reads a variable of this process.
   static std::optional<std::string> process_environment(const std::string& name);
 
-  // Values of a key in the form of its type. The key must exist.
+  // Returns the value of a key as text. The key must exist, here and in the other accessors.
   const std::string& text(std::string_view key) const;
   // For numbers, and for sizes in bytes.
   std::int64_t number(std::string_view key) const;
+  // Returns the value of a key whose type is a floating-point number.
   double real(std::string_view key) const;
+  // Returns the value of a key whose type is a boolean.
   bool flag(std::string_view key) const;
   // Returns zero if the value is a word such as "off".
   std::chrono::milliseconds duration(std::string_view key) const;
+  // Returns the items of a key whose type is a list.
   std::vector<std::string> list(std::string_view key) const;
+  // Returns the names and values of a key whose type is a map.
   std::vector<std::pair<std::string, std::string>> map(std::string_view key) const;
 
+  // Returns which source has set the value.
   Origin origin(std::string_view key) const;
   // The file and line, variable or flag that set the value; empty for a default.
   const std::string& location(std::string_view key) const;
 
+  // Returns true if no source has set the key. A value that merely equals the default gives false.
   bool is_default(std::string_view key) const { return origin(key) == Origin::default_value; }
 
   // Makes a diagnostic about the value of a key, with the location of that value.
@@ -103,6 +115,7 @@ class GOAKT_API Settings {
   // Replaces the value of a key by that of other settings.
   void copy_value(std::string_view key, const Settings& from);
 
+  // Returns the problems that load() has found but that do not make the settings invalid.
   const std::vector<Diagnostic>& warnings() const { return warnings_; }
 
  private:

@@ -14,7 +14,9 @@
 
 namespace goakt::controlplane {
 
+// A change that ControlPlane::watch reports.
 struct Event {
+  // Whether a record was written or removed, or the watch has restarted.
   enum class Kind : std::uint8_t {
     upsert,
     // The record has only an id, and the version of its removal.
@@ -23,8 +25,8 @@ struct Event {
     reset,
   };
 
-  Kind kind = Kind::reset;
-  Record record = {};
+  Kind kind = Kind::reset;  // determines which fields of `record` are set
+  Record record = {};       // the record that has changed
 };
 
 // Ends the watch when it is destroyed, after a running call of the listener.
@@ -45,6 +47,7 @@ class Watch {
 // applied. Calls block until the server responds or their timeout has elapsed. Thread-safe.
 class GOAKT_API ControlPlane {
  public:
+  // Receives the changes of a watch, on the thread of that watch.
   using Listener = std::function<void(const Event&)>;
 
   // `clock` must outlive this object.
@@ -69,6 +72,7 @@ class GOAKT_API ControlPlane {
   // Succeeds if there is no such record.
   [[nodiscard]] virtual Status deregister(const std::string& id) = 0;
 
+  // Returns the record of a datacenter in any state, or nothing if there is none.
   [[nodiscard]] virtual Result<std::optional<Record>> get(const std::string& id) = 0;
   // Returns the records of all states, in any order.
   [[nodiscard]] virtual Result<std::vector<Record>> list() = 0;
@@ -79,6 +83,7 @@ class GOAKT_API ControlPlane {
   [[nodiscard]] virtual std::unique_ptr<Watch> watch(Listener listener) = 0;
 
  protected:
+  // Whether a write starts a new lease, extends the current one, or leaves it unchanged.
   enum class Lease : std::uint8_t { grant, renew, keep };
 
   // Stores the record if the current version is `record.version`, and returns the new version.

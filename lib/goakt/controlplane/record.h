@@ -22,10 +22,12 @@ inline constexpr const char* kImplLabel = "goaktd.impl";
 // Present if an operator has drained the datacenter. The value is the reason.
 inline constexpr const char* kDrainLabel = "goaktd.drain";
 
+// The identity of a datacenter, from the settings datacenter.*.
 struct Datacenter {
-  std::string name;
-  std::string region = {};
-  std::string zone = {};
+  std::string name;         // as in NAME@DATACENTER
+  std::string region = {};  // optional; part of the id
+  std::string zone = {};    // optional; part of the id
+  // Placement can select datacenters by these; see DatacenterSelector.
   std::map<std::string, std::string> labels = {};
 
   // As in GoAkt there are no separators, so different datacenters can have the same id.
@@ -42,17 +44,22 @@ struct Datacenter {
 // The values are those of GoAkt's records.
 enum class State : std::uint8_t { registered = 1, active = 2, draining = 3, inactive = 4 };
 
+// Returns the name of the state, for logs and the admin API.
 GOAKT_API std::string_view to_string(State state);
 
 // What the control plane keeps about one datacenter. Plain value.
 struct GOAKT_API Record {
+  // The key of the record; see Datacenter::id.
   std::string id;
+  // The name, location and labels of the datacenter.
   Datacenter datacenter = {};
   // HOST:PORT of the remoting of all members. The first one is the leader, which writes the record.
   std::vector<std::string> endpoints = {};
+  // New actors are placed only in active datacenters.
   State state = State::registered;
   // According to the clock of the writer.
   WallTime lease_expiry = {};
+  // The server sets it at each write. A conditional write names the version that it replaces.
   Version version = 0;
   // The fields of later versions, encoded. They are written back unchanged.
   std::string unknown_fields = {};

@@ -8,12 +8,14 @@ namespace goakt::discovery {
 // Lets a provider wait until it is cancelled. Thread-safe.
 class Cancellation {
  public:
+  // Ends all current and future calls of sleep(). It cannot be undone.
   void cancel() {
     MutexLock lock(mutex_);
     is_cancelled_ = true;
     cancelled_.notify_all();
   }
 
+  // Returns true once cancel() has been called.
   bool is_cancelled() const {
     MutexLock lock(mutex_);
     return is_cancelled_;

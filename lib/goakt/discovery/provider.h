@@ -15,6 +15,7 @@ namespace goakt::discovery {
 
 // The node that a provider publishes.
 struct Self {
+  // The name of the actor system, which all members of a cluster share.
   std::string system;
   // HOST:PORT of gossip, with brackets around an IPv6 address.
   std::string address;

@@ -13,15 +13,19 @@ namespace goakt {
 // values). Messages that an actor sends while it handles a message inherit its context. Immutable
 // and reference-counted; most messages have none.
 struct MessageContext {
+  // The values by key. Do not change them after make_context().
   std::map<std::string, std::string, std::less<>> values;
 
+  // Returns the value of a key, or null if there is none.
   const std::string* find(std::string_view key) const {
     const auto it = values.find(key);
     return it == values.end() ? nullptr : &it->second;
   }
 
+  // Adds a reference. Thread-safe. ContextRef calls it for you.
   void retain() const noexcept { references_.fetch_add(1, std::memory_order_relaxed); }
 
+  // Removes a reference, and deletes the context with the last one. Thread-safe.
   void release() const noexcept {
     if (references_.fetch_sub(1, std::memory_order_acq_rel) == 1) delete this;
   }
@@ -60,10 +64,13 @@ class ContextRef {
     if (context_ != nullptr) context_->release();
   }
 
+  // Returns false if there is no context.
   explicit operator bool() const noexcept { return context_ != nullptr; }
 
+  // Returns the context or null, without adding a reference.
   const MessageContext* get() const noexcept { return context_; }
 
+  // Requires: there is a context.
   const MessageContext* operator->() const noexcept { return context_; }
 
   // Returns the context and leaves its reference to the caller.
@@ -73,6 +80,7 @@ class ContextRef {
   const MessageContext* context_ = nullptr;
 };
 
+// Creates a context for Message::with_context.
 inline ContextRef make_context(std::map<std::string, std::string, std::less<>> values) {
   auto* context = new MessageContext;
   context->values = std::move(values);

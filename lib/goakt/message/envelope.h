@@ -21,16 +21,19 @@ struct MessageContext;
 // `origin` identifies the receiver of a reply: none, an actor, or the reply slot of an ask. Only
 // the runtime uses it (actor/internal/origin.h).
 struct alignas(64) Envelope {
-  Envelope* next = nullptr;  // Used by the queue that contains the envelope.
-  const MessageType* type = nullptr;
-  std::uint64_t origin = 0;
-  const MessageContext* context = nullptr;
+  Envelope* next = nullptr;                 // Used by the queue that contains the envelope.
+  const MessageType* type = nullptr;        // Describes the value in `payload`.
+  std::uint64_t origin = 0;                 // Encodes the receiver of a reply.
+  const MessageContext* context = nullptr;  // An owned reference, or null.
+  // The value itself if MessageType::is_inline is set, otherwise a pointer to it.
   alignas(kInlineMessageAlign) std::byte payload[kInlineMessageSize];
 
+  // Returns the address of the value, wherever it is stored.
   void* value() {
     return type->is_inline ? static_cast<void*>(payload) : *reinterpret_cast<void**>(payload);
   }
 
+  // As above, for reading.
   const void* value() const { return const_cast<Envelope*>(this)->value(); }
 
   // Returns null if the message has another type.
@@ -124,6 +127,7 @@ class Message {
  public:
   Message() = default;
 
+  // Takes ownership of an envelope, which may be null.
   explicit Message(Envelope* envelope) noexcept : envelope_(envelope) {}
 
   Message(Message&& other) noexcept : envelope_(std::exchange(other.envelope_, nullptr)) {}
@@ -156,6 +160,7 @@ class Message {
     return Message(envelope);
   }
 
+  // Copies or moves a value into a new envelope.
   template <class M>
   static Message of(M&& value) requires(!std::same_as<std::remove_cvref_t<M>, Message> &&
                                         MessageValue<std::remove_cvref_t<M>>) {
@@ -168,26 +173,35 @@ class Message {
   // Default-constructs a message. Error: invalid_message if the type has no default constructor.
   GOAKT_API static Result<Message> of_type(const MessageType& type);
 
+  // Returns false if the message is empty: default-constructed, moved from or released.
   explicit operator bool() const noexcept { return envelope_ != nullptr; }
 
+  // Returns the description of the value's type. Requires: the message is not empty.
   const MessageType& type() const { return *envelope_->type; }
 
+  // Returns the name of the type; for an UnknownMessage, the name that it had on the wire.
+  // Requires: the message is not empty.
   GOAKT_API std::string_view type_name() const;
 
+  // Returns the address of the value. Requires: the message is not empty.
   const void* value() const { return envelope_->value(); }
 
+  // As value(), for changing the value or moving it out.
   void* mutable_value() { return envelope_->value(); }
 
+  // Returns true if the value has exactly the type M, and false for an empty message.
   template <class M>
   bool is() const {
     return envelope_ != nullptr && envelope_->type == &message_type<M>();
   }
 
+  // Returns the value, or null if the message is empty or has another type.
   template <class M>
   const M* as() const {
     return is<M>() ? static_cast<const M*>(envelope_->value()) : nullptr;
   }
 
+  // As above, for changing the value or moving it out.
   template <class M>
   M* as() {
     return is<M>() ? static_cast<M*>(envelope_->value()) : nullptr;
@@ -195,13 +209,15 @@ class Message {
 
   // Replaces the context.
   GOAKT_API Message with_context(ContextRef context) &&;
-  // Error: invalid_message if the type is not copyable.
+  // Returns a copy. Error: invalid_message if the type is not copyable.
   GOAKT_API Result<Message> copy() const;
   // Returns the encoded message. Error: invalid_message if the type is not a protobuf type.
   GOAKT_API Result<std::string> serialize() const;
 
+  // Passes the ownership of the envelope to the caller, and leaves the message empty.
   Envelope* release() noexcept { return std::exchange(envelope_, nullptr); }
 
+  // Returns the envelope, which the message still owns, or null.
   Envelope* get() const noexcept { return envelope_; }
 
  private:

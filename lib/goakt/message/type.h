@@ -23,7 +23,9 @@ inline constexpr std::size_t kInlineMessageAlign = 16;
 // Encodes and decodes messages. Only protobuf types have a codec; messages of other C++ types
 // cannot leave the process.
 struct WireCodec {
+  // Replaces `out` by the encoded value. Returns false if the value cannot be encoded.
   bool (*serialize)(const void* value, std::string& out);
+  // Decodes into an existing value. Returns false if the bytes are invalid.
   bool (*parse)(void* value, std::string_view bytes);
   // Converts to google::protobuf::Message, for reflection. The result is opaque, so that this
   // header does not include protobuf.
@@ -42,22 +44,28 @@ struct MessageType {
   bool is_marked = false;   // `name` has a suffix, because another type has the same name.
   // Identifies the type in pool::take_recycled().
   std::uint8_t recycled_index = kNotRecycled;
-  // Operations that the type does not need or support are null.
+  // Runs the destructor of a value. Null if the type is trivially destructible.
   void (*destroy)(void* value) = nullptr;
+  // Constructs a default value in uninitialised memory. Null if the type cannot.
   void (*default_construct)(void* to) = nullptr;
+  // Copies a value into uninitialised memory. Null if the type is not copyable.
   void (*copy_construct)(void* to, const void* from) = nullptr;
+  // Moves a value into uninitialised memory. Null if the type is not movable.
   void (*move_construct)(void* to, void* from) = nullptr;
   // Clears a used value but keeps its memory. Returns false if it owns too much memory to be
   // recycled.
   bool (*reset)(void* value) = nullptr;
+  // Null unless the type is a protobuf message.
   const WireCodec* codec = nullptr;
 
+  // The `recycled_index` of types whose values are destroyed after use.
   static constexpr std::uint8_t kNotRecycled = 0xff;
 };
 
 // The message types of the process, by name. Thread-safe.
 class GOAKT_API TypeRegistry {
  public:
+  // Returns the registry that the program and all its plugins share.
   static TypeRegistry& instance();
   // Returns the type with the name of `candidate`, and adds it if there is none. If a different
   // type has that name, adds `candidate` under a marked name. That happens for types in unnamed
@@ -94,6 +102,7 @@ inline constexpr bool kIsControl = requires {
   requires T::kControl;
 };
 
+// True if values of T are stored in the envelope, without an allocation of their own.
 template <class T>
 inline constexpr bool kFitsInline =
     sizeof(T) <= kInlineMessageSize &&
@@ -176,8 +185,8 @@ concept MessageValue = std::is_object_v<M> && !std::is_pointer_v<M> && std::is_d
 // A message of a type that this process does not know. Contains the encoded message, so that it can
 // be forwarded.
 struct UnknownMessage {
-  std::string type_name;
-  std::string bytes;
+  std::string type_name;  // the protobuf full name
+  std::string bytes;      // the value in the protobuf encoding
 };
 
 }  // namespace goakt

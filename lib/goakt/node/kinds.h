@@ -19,10 +19,11 @@ namespace goakt {
 
 // A class of actors that operators and other nodes can spawn by name.
 struct Kind {
-  std::string name;
+  std::string name;  // as in `goaktctl spawn --kind`, for example "bank.account"
   std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
   std::vector<const MessageType*> accepts;  // the handled message types; empty: any type
   SpawnOptions defaults;                    // for options that a spawn request does not set
+  // Prepares the construction of one actor. Plugin::actor sets it.
   std::function<internal::ActorRecipe(const SpawnOptions&)> make;
   const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
 };
@@ -37,8 +38,8 @@ struct DependencyType {
 
 // A function that a plugin runs when the node has started, to spawn its first actors.
 struct StartHook {
-  std::string from;  // as in Kind
-  std::function<Status(ActorSystem&)> run;
+  std::string from;                         // as in Kind
+  std::function<Status(ActorSystem&)> run;  // see Plugin::on_start
 };
 
 // What plugins and programs have registered with a node: kinds, dependency types, start hooks and
@@ -50,10 +51,11 @@ class GOAKT_API Kinds {
   // A member of a cluster needs at least one discovery provider.
   explicit Kinds(Adapters adapters) : adapters_(std::move(adapters)) {}
 
-  // Error: invalid_argument if the name is already registered or is not a valid name.
+  // Registers a kind. Error: invalid_argument if the name is already registered or is not valid.
   [[nodiscard]] Status add(Kind kind);
-  // Error: invalid_argument if the name is already registered.
+  // Registers a dependency type. Error: invalid_argument if the name is already registered.
   [[nodiscard]] Status add_dependency(DependencyType type);
+  // Returns all registered dependency types, ordered by name.
   std::vector<const DependencyType*> dependencies() const;
   // Creates a dependency from its marshalled form. Errors: dependency_type_not_registered,
   // instance_not_dependency, and those of Dependency::unmarshal.
@@ -61,17 +63,21 @@ class GOAKT_API Kinds {
                                                                     std::string_view bytes) const;
   // Null if no kind of that name is registered.
   const Kind* find(std::string_view name) const;
+  // Returns all registered kinds, ordered by name.
   std::vector<const Kind*> all() const;
+  // Returns the names of all registered kinds in ascending order.
   std::vector<std::string> names() const;
 
+  // Appends a function that runs when the node starts; see Plugin::on_start.
   void add_start_hook(StartHook hook) { start_hooks_.push_back(std::move(hook)); }
 
   // In the order of their registration.
   const std::vector<StartHook>& start_hooks() const { return start_hooks_; }
 
-  // Error: invalid_argument if the name is already registered.
+  // Registers a discovery provider. Error: invalid_argument if the name is already registered.
   [[nodiscard]] Status add_discovery_provider(const std::string& name, discovery::Factory factory);
 
+  // Returns the factories of the constructor and those of add_discovery_provider().
   const Adapters& adapters() const { return adapters_; }
 
  private:

@@ -62,10 +62,10 @@ struct SharedStore;
 
 // An operator's request to spawn an actor.
 struct SpawnRequest {
-  std::string name;
-  std::string kind;
-  std::string parent = {};  // empty: a child of the user guardian
-  KindOptions options = {};
+  std::string name;          // without the name of the parent
+  std::string kind;          // the name of a registered Kind
+  std::string parent = {};   // empty: a child of the user guardian
+  KindOptions options = {};  // override the defaults of the kind
   // The member that runs the actor; `options.role` limits the choice. No effect with a parent.
   Placement placement = Placement::local;
   std::string node = {};   // the id or remoting address of the member, instead of `placement`
@@ -78,7 +78,7 @@ struct SpawnRequest {
 
 // The number of lines that one log has lost.
 struct LostLogLines {
-  std::string log;
+  std::string log;            // the name that was passed to Node::register_log
   std::uint64_t dropped = 0;  // because the queue was full
   std::uint64_t failed = 0;   // because the file could not be written
 };
@@ -87,9 +87,12 @@ struct LostLogLines {
 struct NodeOptions {
   Logger log = {};  // the parent of all loggers of the node; the node may change its level
   std::shared_ptr<observe::LogRing> logs = {};  // the sink of `log`; created if null
-  // See Reloader::Options.
+  // Reads the configuration again for a reload. If it is empty, the settings stay, and a reload
+  // reads only the files that they name.
   std::function<Result<config::Settings>()> load_settings = {};
+  // Called before each reload, except for dry runs, on the thread that reloads.
   std::function<void()> before_reload = {};
+  // Called after each reload, whether it has succeeded or not, except for dry runs.
   std::function<void(const config::Settings& before, const config::Settings& now,
                      const Result<ReloadReport>& report)>
       after_reload = {};
@@ -124,25 +127,34 @@ class GOAKT_API Node {
   // remoting, in this order. Blocks until then.
   [[nodiscard]] Status stop();
 
+  // Returns the actor system, which exists from create() on and runs after start().
   ActorSystem& system() { return *system_; }
 
+  // Returns the registrations that were passed to create().
   const Kinds& kinds() const { return kinds_; }
 
+  // Returns the recent events, which `goaktctl events` shows.
   EventLog& events() { return *events_; }
 
+  // Returns the long-running work that operators have started, such as drains and benchmarks.
   Operations& operations() { return *operations_; }
 
   // The message types that can be read and written as JSON. A reload may replace them.
   std::shared_ptr<const MessageTypes> types() const { return reloader_.types(); }
 
+  // Returns the recent log lines, which `goaktctl log tail` shows.
   observe::LogRing& logs() { return *options_.logs; }
 
+  // Returns logs() as a sink, for further loggers whose lines belong in the node's log.
   std::shared_ptr<LogSink> log_sink() const { return options_.logs; }
 
+  // Returns the record of all changes that operators and other nodes have made.
   AuditLog& audit_log() { return *audit_log_; }
 
+  // Returns the control with which operators override the configured log level.
   LogLevelControl& log_level() { return *log_level_; }
 
+  // Returns the time at which create() made the node.
   WallTime birthdate() const { return birthdate_; }
 
   // Returns false if the actor system has failed or the runtime's own threads do not answer within
@@ -198,11 +210,13 @@ class GOAKT_API Node {
 
   // Attributes that operators set while the node runs. Each change increments the version.
   struct Attributes {
-    int weight = 100;
-    std::uint64_t version = 1;
+    int weight = 100;           // the relative share of actors in weighted placement
+    std::uint64_t version = 1;  // detects concurrent changes
   };
 
+  // Returns a consistent copy of the weight and the version.
   Attributes attributes() const;
+  // Changes the weight for placement and increments the version. The range is not checked.
   void set_weight(int weight);
   // Increments the version after a change of an attribute that is kept elsewhere (the log level).
   void attributes_changed();
@@ -210,11 +224,14 @@ class GOAKT_API Node {
   // The effective configuration.
   config::Settings settings() const { return reloader_.settings(); }
 
-  // See Reloader. A reload is also an event, config.reloaded.
+  // Reads the configuration again and applies what can change at run time. After an error, nothing
+  // has changed. A reload is also an event, config.reloaded.
   [[nodiscard]] Result<ReloadReport> reload();
 
+  // A dry run: returns the report or the error that reload() would, and changes nothing.
   [[nodiscard]] Result<ReloadReport> try_reload() { return reloader_.try_reload(); }
 
+  // Adds a participant to each reload, or replaces the one of that name. A null hook removes it.
   void set_reload_hook(std::string name, ReloadHook hook) {
     reloader_.set_hook(std::move(name), std::move(hook));
   }
@@ -222,6 +239,7 @@ class GOAKT_API Node {
   // Includes the log in lost_log_lines() under that name; null removes it. The audit log is always
   // included.
   void register_log(std::string name, std::shared_ptr<const LogOutput> output);
+  // Returns the losses of the audit log and of each registered log.
   std::vector<LostLogLines> lost_log_lines() const;
 
   // Spawns an actor of a registered kind. The result may be an actor on another node. Errors:
@@ -244,6 +262,7 @@ class GOAKT_API Node {
   // Stops an actor and waits until it has stopped. Error: shutdown_forbidden for system actors.
   [[nodiscard]] Status kill(std::string_view name);
 
+  // Returns the setting system.ask-timeout as it was at create().
   std::chrono::nanoseconds ask_timeout() const { return ask_timeout_; }
 
  private:

@@ -38,6 +38,7 @@ namespace goakt {
 // reports the first error.
 class GOAKT_API Plugin {
  public:
+  // goaktd creates this object when it loads a plugin. `kinds` must outlive it.
   Plugin(Kinds& kinds, std::string name) : kinds_(kinds), name_(std::move(name)) {}
 
   // Registers the actor class A as `kind`. Each spawn constructs an A from copies of `args`.
@@ -92,6 +93,7 @@ class GOAKT_API Plugin {
     check(kinds_.add_discovery_provider(name, std::move(factory)));
   }
 
+  // Returns the name that was given to GOAKT_PLUGIN().
   const std::string& name() const { return name_; }
 
   // The error of the first registration that failed.
@@ -111,14 +113,16 @@ class GOAKT_API Plugin {
 // before it loads the file, because loading would already run constructors of an incompatible
 // build.
 struct PluginInfo {
+  // The version of this layout and of the plugin's entry point.
   static constexpr std::uint32_t kApi = 1;
+  // The size of the text fields in bytes, including the terminating null.
   static constexpr std::size_t kText = 64;
 
-  char marker[32];
-  std::uint32_t api;
+  char marker[32];         // a fixed text that goaktd searches the file for
+  std::uint32_t api;       // kApi when the plugin was built
   std::uint32_t protobuf;  // GOOGLE_PROTOBUF_VERSION, 0 without protobuf
-  char build_id[kText];
-  char name[kText];
+  char build_id[kText];    // must equal library_build_id()
+  char name[kText];        // as given to GOAKT_PLUGIN(), truncated to fit
 };
 
 static_assert(std::is_trivial_v<PluginInfo> && sizeof(PluginInfo) == 168);
@@ -154,6 +158,8 @@ GOAKT_API std::uint32_t library_protobuf_version();
 
 }  // namespace goakt
 
+// Defines the entry point of a plugin; use it once in a shared library, at global scope. The block
+// that follows receives a goakt::Plugin& under the name `plugin`. plugin.h shows an example.
 #define GOAKT_PLUGIN(plugin_name, plugin)                                                         \
   extern "C" {                                                                                    \
   extern __attribute__((visibility("default"))) const ::goakt::PluginInfo goakt_plugin_info;      \

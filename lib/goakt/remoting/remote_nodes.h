@@ -23,6 +23,7 @@ namespace goakt::remoting {
 // goaktd registers it if remoting is enabled. Thread-safe.
 class GOAKT_API RemoteNodes : public Extension {
  public:
+  // The id under which the extension is registered. of() looks it up.
   static constexpr std::string_view kId = "goakt-remoting";
 
   // Returns null if remoting is disabled on this node.

@@ -20,9 +20,10 @@ class GOAKT_API TestFailure : public std::runtime_error {
 
 // A line of a test. As a default argument, current() is the line of the call.
 struct TestLine {
-  const char* file = nullptr;
-  int number = 0;
+  const char* file = nullptr;  // null if the line is unknown
+  int number = 0;              // counted from 1
 
+  // Returns the line of the caller. Do not pass arguments.
   static constexpr TestLine current(const char* file = __builtin_FILE(),
                                     int number = __builtin_LINE()) {
     return {file, number};

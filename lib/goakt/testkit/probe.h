@@ -30,10 +30,13 @@ inline constexpr Duration kTestTimeout = std::chrono::seconds(10);
 template <class M>
 class Received {
  public:
+  // The expectations of TestProbe create this object. `held` must contain an M.
   Received(const TestKit& kit, HeldMessage held) : kit_(&kit), held_(std::move(held)) {}
 
+  // Returns the message, which lives as long as this object.
   const M& operator*() const { return *held_.message().template as<M>(); }
 
+  // Gives access to the fields of the message.
   const M* operator->() const { return held_.message().template as<M>(); }
 
   // Empty if no actor has sent the message.
@@ -42,12 +45,13 @@ class Received {
   // Returns true if the sender waits for a reply.
   bool is_ask() const { return held_.is_open(); }
 
-  // Both throw TestFailure if the sender does not wait for a reply.
+  // Sends the reply. Throws TestFailure if the sender does not wait for one.
   template <class R>
   void reply(R&& value, TestLine at = TestLine::current()) {
     check(held_.reply(std::forward<R>(value)), at);
   }
 
+  // Makes the ask fail with the error. Throws TestFailure if the sender does not wait for a reply.
   void reject(Error error, TestLine at = TestLine::current()) {
     check(held_.reject(std::move(error)), at);
   }
@@ -63,6 +67,7 @@ class Received {
 // Pong{}}).
 class ExpectedMessage {
  public:
+  // Keeps the value. M needs an operator==, unless it is a protobuf message.
   template <MessageValue M>
   ExpectedMessage(M value) requires(!std::same_as<M, ExpectedMessage>)  // NOLINT: converts
       : text_(internal::describe_value(value)),
@@ -71,8 +76,10 @@ class ExpectedMessage {
           return other != nullptr && internal::equal_values(*other, value);
         }) {}
 
+  // Returns the description of the value that failures show.
   const std::string& text() const { return text_; }
 
+  // Returns true if the message has the same type and an equal value.
   bool equals(const Message& message) const { return equals_(message); }
 
  private:
@@ -103,6 +110,7 @@ struct ProbeState {
 // It throws TestFailure if none has arrived or if it is another one.
 class GOAKT_API TestProbe {
  public:
+  // Returns the probe's handle, to pass to the actor under test.
   const Pid& pid() const { return pid_; }
 
   // Expects a message of type M.

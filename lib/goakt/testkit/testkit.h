@@ -69,14 +69,18 @@ class GOAKT_API TestKit {
   TestKit(const TestKit&) = delete;
   TestKit& operator=(const TestKit&) = delete;
 
+  // Returns the actor system, which the kit has already started.
   ActorSystem& system() { return *system_; }
 
+  // Returns the fake clock. To let time pass and run the timers, call advance() instead.
   FakeClock& clock() { return *clock_; }
 
+  // Returns the seed that determines the order of turns.
   std::uint64_t seed() const { return seed_; }
 
   // -- Actors
 
+  // Creates a top-level actor as ActorSystem::spawn does. Throws TestFailure if that fails.
   template <class A, class... Args>
   PidOf<A> spawn(std::string_view name, SpawnOptions options = {}, Args&&... args) {
     auto pid = system_->spawn<A>(name, std::move(options), std::forward<Args>(args)...);
@@ -90,6 +94,7 @@ class GOAKT_API TestKit {
 
   // -- Messages
 
+  // Sends a message without running the system. Throws TestFailure if it is refused.
   template <class M>
   void tell(const Pid& to, M&& message, TestLine at = TestLine::current()) {
     check_sent(to.tell(std::forward<M>(message)), to, at);
@@ -133,6 +138,7 @@ class GOAKT_API TestKit {
                       deadline);
   }
 
+  // With a typed handle, the type of the reply is that of the actor's handler list.
   template <class A, class M>
   auto begin_ask(const PidOf<A>& to, M&& message, Duration timeout = kTestTimeout) {
     internal::check_listed<A, M>();
