@@ -56,7 +56,7 @@ def say(what, figure, goal="", met=None):
 
 def write_rows():
     """Into the page, between its two marks."""
-    lines = ["| what | figure | goal | |", "|---|---|---|---|"]
+    lines = ["| what | figure | goal | result |", "|---|---|---|---|"]
     lines += ["| " + " | ".join(row) + " |" for row in rows]
     with open(page, encoding="utf-8") as file:
         text = file.read()
