@@ -1,0 +1,184 @@
+#!/usr/bin/env python3
+"""Generates docs/images/benchmarks.svg and the results in docs/benchmarks.md from bench/published.json.
+
+    bench/publish.py           writes both files
+    bench/publish.py --check   exits with 1 if one of them is stale
+"""
+
+import json
+import re
+import sys
+import textwrap
+from html import escape
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+DATA, PAGE, CHART = "bench/published.json", "docs/benchmarks.md", "docs/images/benchmarks.svg"
+
+OURS = "goakt-cpp"
+PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Proto.Actor", "caf": "CAF", "erlang": "Erlang"}
+COLUMNS = {"GoAkt or Olric": ("goakt", "olric"), "Proto.Actor": ("proto.actor",), "CAF": ("caf",), "Erlang": ("erlang",)}
+ROW_ORDER = ("tell", "ask", "ping", "spawn", "remote", "cluster", "map", "relocate")  # Other workloads follow.
+PANELS = {
+    "tell-1-1": ("Local tell", "messages/s"),
+    "ask": ("Local ask", "mean latency"),
+    "spawn-1m.rss": ("Memory", "per idle actor"),
+    "remote-tell": ("Remote tell", "messages/s"),
+    "remote-ask": ("Remote ask", "mean latency"),
+    "cluster-lookup.first": ("First lookup in a cluster", "names/s"),
+}
+# The chart has its own background, so it stays legible if the page and the browser use different colour schemes.
+STYLE = """
+svg{font:12px -apple-system,'Segoe UI',Lato,Helvetica,Arial,sans-serif;fill:#1f2328}
+.card{fill:#fff;stroke:#d1d9e0}.title{font-size:14px;font-weight:700}.note{font-size:11px;fill:#59636e}
+.end{text-anchor:end}.bar{fill:#c2cad3}.axis{stroke:#8c959f}.range{stroke:#1f2328}
+.ours{font-weight:700;fill:#0969da}.ours .bar{fill:#4c9aff}
+@media(prefers-color-scheme:dark){svg{fill:#e6edf3}.card{fill:#0d1117;stroke:#3d444d}.note{fill:#9198a1}
+.bar{fill:#4a535e}.range{stroke:#e6edf3}.ours{fill:#58a6ff}.ours .bar{fill:#1f6feb}}
+"""
+
+
+def load():
+    """Returns {figure: {program: series}} for the figures that goakt-cpp and at least one peer have."""
+    series = {(s["name"], s["program"]): s for s in json.loads((ROOT / DATA).read_text("utf-8")) if s["program"] in PROGRAMS}
+    if not all("version" in s and "cpu" in s for s in series.values()):
+        sys.exit(f'{DATA}: every figure needs the fields "version" and "cpu"')
+    names = sorted((name for name, program in series if program == OURS),
+                   key=lambda name: ([not name.startswith(prefix) for prefix in ROW_ORDER], name.split(".")))
+    figures = {name: {p: series[name, p] for p in PROGRAMS if (name, p) in series} for name in names}
+    return {name: row for name, row in figures.items() if len(row) > 1}
+
+
+def is_rate(series):
+    """Returns true if higher is better. All other figures are times or sizes."""
+    return series["unit"].endswith("/s")
+
+
+def ratio(ours, peer):
+    """Returns how many times better goakt-cpp is."""
+    return ours["median"] / peer["median"] if is_rate(ours) else peer["median"] / ours["median"]
+
+
+def digits(value):
+    return f"{value:.{0 if value >= 99.95 else 1 if value >= 9.995 else 2}f}"
+
+
+def quantity(series, key="median"):
+    """Formats a value with three digits: 30.3 M, 1.22 µs, 248 B. The unit of a rate is in the label of its row."""
+    value, unit = series[key], series["unit"].split("/")[0]
+    if unit in ("ns", "ms", "s"):
+        value, units = value * {"ns": 1, "ms": 1e6, "s": 1e9}[unit], ("ns", "µs", "ms", "s")
+    else:
+        units = ("B", "kB", "MB", "GB") if unit == "B" else ("", "k", "M", "G")
+    step = sum(value >= 999.5 * 1000**n for n in range(3))
+    return f"{digits(value / 1000**step)}\u00a0{units[step]}".strip()
+
+
+def comparison(ours, peer):
+    times = ratio(ours, peer)
+    text = f"**{digits(times)}×**" if times > 1 else f"{digits(times)}×"
+    return text + ("†" if ours["min"] <= peer["max"] and peer["min"] <= ours["max"] else "")
+
+
+def label(series):
+    unit = series["unit"]
+    return f"`{series['name']}`" + ("" if unit in ("ns", "ms", "s", "B") else f", {unit.replace('B/', 'per ')}")
+
+
+def setup(rows):
+    """Returns the programs with their versions, and a sentence about the machine and the repetitions."""
+    series = [s for row in rows for s in row.values()]
+    versions = {s["program"]: s["version"] for s in series}
+    machines = sorted({f"{s['cpu']} with {s['cpus']} CPUs" for s in series})
+    reps = sorted({s["reps"] for s in series})
+    count = f"{reps[0]} to {reps[-1]}" if len(reps) > 1 else reps[0]
+    return ([f"{name} {versions[p]}" for p, name in PROGRAMS.items() if p in versions],
+            f"Measured in {count} repetitions on {' and '.join(machines)}.")
+
+
+def table(figures, cell):
+    lines = [["Workload", OURS, *COLUMNS], ["---"] + ["--:"] * (1 + len(COLUMNS))]
+    for row in figures.values():
+        cells = (next((cell(row[OURS], row[p]) for p in column if p in row), "–") for column in [(OURS,), *COLUMNS.values()])
+        lines.append([label(row[OURS]), *cells])
+    return "\n".join(f"| {' | '.join(line)} |" for line in lines)
+
+
+def results(figures):
+    medians = table(figures, lambda ours, s: quantity(s) + ("" if s is ours else f" ({comparison(ours, s)})"))
+    ranges = table(figures, lambda _, s: f"{quantity(s, 'min')} – {quantity(s, 'max')}" if s["reps"] > 1 else "one value")
+    versions, machine = setup(figures.values())
+    return "\n\n".join([
+        medians,
+        "Each cell is a median. The ratio says how many times better goakt-cpp is, and is bold above 1. A dagger (†) means that the\n"
+        "ranges of the two programs overlap. The `map` rows compare with Olric, the distributed map that GoAkt uses.",
+        "<details>\n<summary>Ranges: the lowest and the highest repetition</summary>", ranges, "</details>",
+        f"{machine} The versions are:", "\n".join(f"- {version}" for version in versions)])
+
+
+def slower(figures):
+    lines = []
+    for row in figures.values():
+        ours = row[OURS]
+        better = [f"{quantity(s)} in {PROGRAMS[p]} ({comparison(ours, s)})" for p, s in row.items() if ratio(ours, s) < 1]
+        if better:
+            lines.append(f"- {label(ours)}: {quantity(ours)}, against {' and '.join(better)}.")
+    return "\n".join(lines) or "No other system has a better median in these workloads."
+
+
+def page(figures):
+    text = (ROOT / PAGE).read_text("utf-8")
+    for mark, content in (("results", results(figures)), ("slower", slower(figures))):
+        begin, end = f"<!-- {mark}: begin -->", f"<!-- {mark}: end -->"
+        text, count = re.subn(f"{begin}.*?{end}", lambda _: f"{begin}\n{content}\n{end}", text, flags=re.DOTALL)
+        if count != 1:
+            sys.exit(f"{PAGE}: expected one {begin} followed by {end}")
+    return text
+
+
+def panel(title, measure, row):
+    """Yields the elements of one bar chart. Its axis is linear, from zero to the highest repetition."""
+    zero, length, right = 74, 106, 232
+    scale = length / max(s["max"] for s in row.values())
+    yield f'<text class="title">{title}</text>'
+    yield f'<text class="note" y="16">{measure} · {"higher" if is_rate(row[OURS]) else "lower"} is better</text>'
+    for n, (program, s) in enumerate(row.items()):
+        y, low, high = 36 + 19 * n, zero + s["min"] * scale, zero + s["max"] * scale
+        yield (f'<g class="{"ours" if program == OURS else "peer"}"><text y="{y + 4}">{PROGRAMS[program]}</text>'
+               f'<rect class="bar" x="{zero}" y="{y - 6.5}" width="{s["median"] * scale:.1f}" height="13"/>'
+               f'<path class="range" d="M{low:.1f} {y - 2.5}v5m0-2.5H{high:.1f}m0-2.5v5" fill="none" opacity=".7"/>'
+               f'<text class="end" x="{right}" y="{y + 4}">{quantity(s)}</text></g>')
+    yield f'<path class="axis" d="M{zero - .5} 26.5v{19 * len(row)}"/>'
+
+
+def chart(figures):
+    if missing := [name for name in PANELS if name not in figures]:
+        sys.exit(f"{DATA}: the chart needs {', '.join(missing)} of goakt-cpp and of a peer")
+    parts = []
+    for n, (name, (title, measure)) in enumerate(PANELS.items()):
+        parts += [f'<g transform="translate({20 + n % 3 * 264} {32 + n // 3 * 156})">', *panel(title, measure, figures[name]), "</g>"]
+    versions, machine = setup(figures[name] for name in PANELS)
+    footer = ["Bars show medians on linear axes from zero. Whiskers span the lowest and the highest repetition.",
+              machine, *textwrap.wrap(" · ".join(versions), 135)]
+    parts += [f'<text class="note" x="20" y="{338 + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
+    height = 339 + 15 * len(footer)
+    return "\n".join([
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="800" height="{height}" viewBox="0 0 800 {height}" role="img">',
+        f"<title>goakt-cpp compared with other actor systems</title><style>{STYLE}</style>",
+        f'<rect class="card" x=".5" y=".5" width="799" height="{height - 1}" rx="8"/>', *parts, "</svg>\n"])
+
+
+def main():
+    if sys.argv[1:] not in ([], ["--check"]):
+        sys.exit(__doc__)
+    figures = load()
+    for name, text in {PAGE: page(figures), CHART: chart(figures)}.items():
+        path = ROOT / name
+        if "--check" not in sys.argv:
+            path.write_text(text, "utf-8")
+        elif not path.exists() or path.read_text("utf-8") != text:
+            sys.exit(f"{name} does not match {DATA}; run bench/publish.py")
+
+
+if __name__ == "__main__":
+    main()
