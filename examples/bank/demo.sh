@@ -19,7 +19,13 @@ export GOAKTCTL_ENDPOINTS="unix://$work/1.sock"
 nodes=(- - - -)  # process ids of the nodes 1 to 3
 ctl() { "$build/bin/goaktctl" "$@"; }
 say() { printf '\n\033[1m== %s\033[0m\n' "$*"; }
-show() { printf '$ goaktctl %s\n' "$*"; ctl "$@"; }
+# Prints a command so that it can be pasted.
+print_command() {
+  local word line='$ goaktctl'
+  for word; do [[ $word == *[{\ ]* ]] && line+=" '$word'" || line+=" $word"; done
+  echo "$line"
+}
+show() { print_command "$@"; ctl "$@"; }
 die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
 
 # The default ports of remoting are among those that the kernel gives to outgoing connections, so they may be in use.
@@ -129,11 +135,13 @@ say "crash an actor; its supervisor restarts it"
 ctl spawn crasher --kind bank.crasher >/dev/null
 show send crasher --type bank.Crash --json '{"reason":"the vault is on fire"}'
 until ctl events -o ndjson | grep -q '"actor.restarted".*crasher'; do sleep 0.1; done
-show events | grep crasher
+echo '$ goaktctl events | grep crasher'
+ctl events | grep crasher
 show ask crasher --type bank.GetCrashes --json '{}'
 
 say "send a message that its receiver does not handle: it becomes a dead letter"
 show send crasher --type bank.GetBalance --json '{}'
+echo '$ goaktctl dead-letters | grep crasher'
 until ctl dead-letters | grep crasher; do sleep 0.1; done
 
 summary="demo ok: $transfers transfers in $took s; a killed node, whose actors ran again after $recovery s; a node that left; the sum of $accounts balances is $money as expected"
