@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
+#include "goakt/base/locks.h"
 #include "goakt/dmap/config.h"
 #include "goakt/dmap/fragment.h"
 #include "goakt/dmap/fragment_pack.h"
-#include "goakt/dmap/internal/executor.h"
-#include "goakt/dmap/internal/locks.h"
 #include "goakt/dmap/internal/map_clock.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/dmap/peers.h"
@@ -21,6 +21,11 @@
 #include <vector>
 
 namespace goakt::dmap::internal {
+
+using coro::Executor;
+using coro::Locks;
+using coro::Pending;
+using coro::Task;
 
 // The entries of one partition on this member.
 struct Partition {

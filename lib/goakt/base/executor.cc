@@ -1,6 +1,6 @@
-#include "goakt/dmap/internal/executor.h"
+#include "goakt/base/executor.h"
 
-namespace goakt::dmap::internal {
+namespace goakt::coro {
 
 // A coroutine that nobody waits for. It destroys itself when it ends.
 struct Executor::Root {
@@ -54,4 +54,4 @@ void Executor::run() {
   is_running_ = false;
 }
 
-}  // namespace goakt::dmap::internal
+}  // namespace goakt::coro

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/dmap/internal/executor.h"
+#include "goakt/base/executor.h"
 
 #include <coroutine>
 #include <cstddef>
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::dmap::internal {
+namespace goakt::coro {
 
 // Locks by number, for coroutines, which get them in the order of their requests. Each lock has
 // either one exclusive holder or any number of shared ones.
@@ -106,4 +106,4 @@ class Locks {
   std::unordered_map<std::uint64_t, Lock> locks_;
 };
 
-}  // namespace goakt::dmap::internal
+}  // namespace goakt::coro

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-namespace goakt::dmap::internal {
+namespace goakt::coro {
 
 template <class T>
 struct TaskResult {
@@ -26,7 +26,7 @@ struct TaskResult<void> {
   void take() noexcept {}
 };
 
-// A coroutine of the map's protocol. `co_await` starts it and waits for its result;
+// A coroutine of a protocol core. `co_await` starts it and waits for its result;
 // Executor::spawn() starts it without waiting. Destroying it destroys the suspended coroutine.
 template <class T = void>
 class [[nodiscard]] Task {
@@ -83,4 +83,4 @@ class [[nodiscard]] Task {
   Handle handle_;
 };
 
-}  // namespace goakt::dmap::internal
+}  // namespace goakt::coro

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/dmap/internal/task.h"
+#include "goakt/base/task.h"
 
 #include <coroutine>
 #include <deque>
@@ -11,7 +11,7 @@
 #include <unordered_set>
 #include <utility>
 
-namespace goakt::dmap::internal {
+namespace goakt::coro {
 
 // The result of something that is in progress. `co_await` waits for it. Destroying it does not end
 // what is in progress. Must not outlive the Executor's coroutines, in whose frames it belongs.
@@ -42,7 +42,7 @@ class [[nodiscard]] Pending {
   std::shared_ptr<State> state_;
 };
 
-// Runs the coroutines of a member, one at a time, on the threads of its callers. Destroys those
+// Runs the coroutines of a protocol core, one at a time, on the threads of its callers. Destroys those
 // that have not ended.
 class Executor : public std::enable_shared_from_this<Executor> {
  public:
@@ -118,4 +118,4 @@ class Executor : public std::enable_shared_from_this<Executor> {
   bool is_running_ = false;
 };
 
-}  // namespace goakt::dmap::internal
+}  // namespace goakt::coro
