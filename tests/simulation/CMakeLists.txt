@@ -97,7 +97,7 @@ add_subdirectory(membership)
 add_subdirectory(moves)
 add_subdirectory(names)
 
-goakt_faulty_core(cluster FOLDERS cluster/core
+goakt_faulty_core(cluster FOLDERS cluster/core cluster/names
                   LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
 goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goakt_wire)
 goakt_faulty_core(dmap FOLDERS dmap dmap/internal

@@ -89,7 +89,7 @@ class ActorDirectory::Names {
   }
 
   std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
-    resolver_->registry().forget_name(std::string(address.name()));
+    resolver_->registry().end_move(std::string(address.name()));
     {
       MutexLock lock(mutex_);
       if (const auto known = handles_.find(address.name()); known != handles_.end())

@@ -4,8 +4,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/actor_locator.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/other_clusters.h"
 
 #include <functional>

@@ -9,7 +9,7 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/core/host.h"
-#include "goakt/cluster/core/uncertain_move.h"
+#include "goakt/cluster/names/uncertain_move.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 

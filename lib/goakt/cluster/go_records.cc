@@ -3,8 +3,8 @@
 #include "goakt/base/hash.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/core/store.h"
+#include "goakt/cluster/names/registry.h"
 
 #include <future>
 #include <optional>

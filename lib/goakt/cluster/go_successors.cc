@@ -3,8 +3,8 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/membership.h"
+#include "goakt/cluster/names/registry.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>

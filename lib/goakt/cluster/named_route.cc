@@ -2,7 +2,7 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
-#include "goakt/cluster/core/actor_locator.h"
+#include "goakt/cluster/names/actor_locator.h"
 #include "goakt/remoting/client.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/other_clusters.h"
 
 #include <atomic>

@@ -3,7 +3,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/names.h"
-#include "goakt/cluster/core/name_cache.h"
+#include "goakt/cluster/names/name_cache.h"
 #include "goakt/datacenter/core/silent_datacenters.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/endpoint_search.h"

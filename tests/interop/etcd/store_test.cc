@@ -1,6 +1,6 @@
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/etcd_store.h"
+#include "goakt/cluster/names/registry.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/unit/cluster_core/store_contract.h"
 
@@ -161,7 +161,8 @@ TEST_CASE("calls and watches survive a restart of etcd") {
   own.start();
   CHECK(created.eventually_is(10));
   CHECK(changes.eventually_is(11));
-  CHECK(resets.eventually_is(1));
+  INFO("a restart cannot be told from a restore");
+  CHECK(resets.eventually_is(2));
 }
 
 TEST_CASE("the client authenticates itself, also after etcd has forgotten its token") {

@@ -5,7 +5,7 @@ list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
      ../../unit/cluster_core/memory_store.cc
      ../moves/ledger.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
-goakt_simulation(failover LINK gossip dmap/io cluster/core base SWEEP 14)
+goakt_simulation(failover LINK gossip dmap/io cluster/names base SWEEP 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
 goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
@@ -26,21 +26,19 @@ goakt_planted_fault(crash-taken-for-split cluster/core/split_brain_resolver.cc 1
   "on_refused(key)" "void()")
 goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 26
   "message.name_use == NameUse::none" "true")
-goakt_planted_fault(failed-relocation-removes-record cluster/core/registry.cc 14
-  "state.phase == Phase::claiming && state.is_relocated" "false")
+goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc 1
+  "mode == Mode::spawn" "false")
 goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
   "able.front()" "able.back()")
 goakt_planted_fault(role-ignored cluster/core/host.cc 2
   "has_role(roles, role)" "true")
-goakt_planted_fault(failed-move-removes-record cluster/core/registry.cc 29
-  "claim.mode == ClaimMode::claim" "true" --moves)
-goakt_planted_fault(ended-session-remembered cluster/core/registry.cc 986
-  "ended_.clear()" "void()" --moves)
-goakt_planted_fault(moving-singleton-not-admitted cluster/core/registry_admission.cc 105
-  "!options_.admit" "!options_.admit || claim->mode != ClaimMode::claim" --moves)
-goakt_planted_fault(missing-record-ends-search cluster/core/actor_locator.cc 1
+goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc 1
+  "!fallback.empty()" "false" --moves)
+goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc 1
+  "ActorRecord::is_of_singleton(claim.value)" "false" --moves)
+goakt_planted_fault(missing-record-ends-search cluster/names/actor_locator.cc 1
   "is_missing && was_denied" "is_missing" --moves)
-goakt_planted_fault(absent-member-not-awaited cluster/core/actor_locator.cc 441
+goakt_planted_fault(absent-member-not-awaited cluster/names/actor_locator.cc 441
   "members.are_complete()" "true" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

@@ -2,25 +2,23 @@
 #   build/release/tests/test_sim_moves --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../names/store.cc ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(moves LINK gossip cluster/core base SWEEP 60)
+goakt_simulation(moves LINK gossip cluster/names base SWEEP 60)
 
-goakt_planted_fault(late-request-accepted cluster/core/registry.cc 1
-  "reject(claim, outdated_move())" "write(claim, written->entry.version)")
-goakt_planted_fault(record-not-given-back cluster/core/registry_moves.cc 302
-  "found->second.previous" "std::string()")
-goakt_planted_fault(resumed-without-the-name cluster/core/uncertain_move.cc 1
+goakt_planted_fault(record-not-given-back cluster/names/claims.cc 1
+  "claim.release == Reason::start_failed" "false")
+goakt_planted_fault(resumed-without-the-name cluster/names/uncertain_move.cc 1
   "taken.has_value()" "true")
-goakt_planted_fault(failed-start-ignored cluster/core/uncertain_move.cc 1
+goakt_planted_fault(failed-start-ignored cluster/names/uncertain_move.cc 1
   "!has_started.value_or(false)" "false")
-goakt_planted_fault(settling-given-up cluster/core/uncertain_move.cc 1
+goakt_planted_fault(settling-given-up cluster/names/uncertain_move.cc 1
   "!taken.error().is(ErrorCode::system_shutting_down)" "false")
-goakt_planted_fault(record-trusted cluster/core/actor_locator.cc 1
+goakt_planted_fault(record-trusted cluster/names/actor_locator.cc 1
   "actor == last_confirmed() && is_confirmed()" "true")
-goakt_planted_fault(confirmation-never-expires cluster/core/actor_locator.cc 1
+goakt_planted_fault(confirmation-never-expires cluster/names/actor_locator.cc 1
   "environment_->clock.now() < last_.valid_until" "last_.valid_until != TimePoint::min()")
-goakt_planted_fault(lost-connection-ignored cluster/core/actor_locator.cc 1
+goakt_planted_fault(lost-connection-ignored cluster/names/actor_locator.cc 1
   "environment_->lost_connections(last_.actor) == last_.lost_connections" "true")
-goakt_planted_fault(silence-taken-for-denial cluster/core/actor_locator.cc 565
+goakt_planted_fault(silence-taken-for-denial cluster/names/actor_locator.cc 565
   "may_have_ended && has_denied" "may_have_ended")
 
 goakt_fault_tests(moves LINK faulty_cluster)

@@ -1,6 +1,6 @@
 #include "tests/simulation/moves/runtime.h"
 
-#include "goakt/cluster/core/uncertain_move.h"
+#include "goakt/cluster/names/uncertain_move.h"
 #include "tests/simulation/addresses.h"
 #include "tests/simulation/moves/actor_names.h"
 #include "tests/simulation/moves/workload.h"
@@ -374,7 +374,7 @@ void Runtime::settle(const std::string& name, const MovingName& moving, const Do
 
 void Runtime::finish_move(const std::string& name, MachineId target) {
   log("forwards " + name + " to " + std::to_string(target));
-  registry_->forget_name(name);
+  registry_->end_move(name);
   const Actor actor = std::move(actors_.extract(name).mapped());
   const ForwarderPtr forwarder = forwarders_[name] = new_forwarder(name, *actor.life, target);
   ledger_.on_forward(*actor.life, id_);

@@ -1,6 +1,6 @@
 #include "tests/simulation/names/cluster.h"
 
-#include "goakt/cluster/core/node_lease.h"
+#include "goakt/cluster/core/keys.h"
 
 #include <algorithm>
 #include <string_view>
@@ -14,11 +14,14 @@ namespace {
 
 constexpr MachineId kStore = 0;
 constexpr std::uint64_t kNames = 4;
-constexpr std::string_view kActorPrefix = "actors::";
+using goakt::cluster::kActorPrefix;
+using goakt::cluster::kSessionPrefix;
 
 // How long the nodes need after the last fault: the longest pauses end, late requests arrive, old
 // sessions expire, and claims with an unknown outcome are withdrawn.
 constexpr Duration kRecovery = 30s;
+// How long they need to correct a store that has been edited or restored.
+constexpr Duration kRepairTime = 15s;
 // Maximum age of a cached name if the store cannot report changes, and if it can.
 constexpr Duration kCacheAge = 5s;
 constexpr Duration kReport = 500ms;
@@ -72,6 +75,7 @@ void Cluster::run() {
     repair();
     run_for(20s, Mode::calm);
   }
+  if (can_watch_) damage_store();
   check_end();
 }
 
@@ -156,13 +160,55 @@ void Cluster::lose_data() {
   may_lose_data_ = world.now() + kRecovery;
   if (world.is_up(kStore)) world.crash(kStore);
   disk_.lose_data();
+  forget_records();
+  world.after(world.up_to(10s), [this] {
+    if (!world.is_up(kStore)) start(kStore);
+  });
+}
+
+void Cluster::forget_records() {
   for (const auto& [name, record] : records_)
     gone_.emplace(record.address.incarnation(), world.now());
   records_.clear();
   sessions_.clear();
-  world.after(world.up_to(10s), [this] {
-    if (!world.is_up(kStore)) start(kStore);
-  });
+}
+
+void Cluster::damage_store() {
+  auto& random = world.random();
+  const auto backup = disk_.store.back_up();
+  run_for(10s, Mode::calm);
+  world.run_for(1s);
+  const std::set<goakt::Uuid> before = incarnations();
+  is_damaged_ = true;
+  if (random.chance(0.5)) {
+    restore(backup);
+  } else {
+    disk_.store.list(std::string(random.chance(0.5) ? kActorPrefix : kSessionPrefix),
+                     [&](const auto& entries) {
+                       if (entries->empty()) return;
+                       const StoreEntry& entry = (*entries)[random.below(entries->size())];
+                       disk_.store.remove(entry.key, entry.version, [](const auto&) {});
+                     });
+  }
+  const bool is_used = has_relocation_ || random.chance(0.5);
+  is_used ? run_for(kRepairTime, Mode::calm) : world.run_for(kRepairTime);
+  is_damaged_ = false;
+  calm_since_ = world.now();
+  if (!is_used && incarnations() != before) throw Violation("repaired", "an actor was stopped");
+  run_for(10s, Mode::calm);
+}
+
+void Cluster::restore(const std::function<void()>& backup) {
+  world.crash(kStore);
+  world.run_for(world.up_to(10s));
+  backup();
+  disk_.lose_history();
+  forget_records();
+  for (const std::string_view prefix : {kSessionPrefix, kActorPrefix})
+    disk_.store.list(std::string(prefix), [this](const auto& entries) {
+      for (const StoreEntry& entry : *entries) on_record({StoreChange::Kind::written, entry});
+    });
+  start(kStore);
 }
 
 void Cluster::repair() {
@@ -231,14 +277,15 @@ std::string Cluster::any_name() {
 }
 
 void Cluster::report(const std::string& invariant, const std::string& what) {
-  if (!violation_) violation_.emplace(invariant, what);
+  if (!violation_ && !is_damaged_) violation_.emplace(invariant, what);
 }
 
 void Cluster::stepped(MachineId id) {
   is_asleep_[id] = false;
   if (id != kStore) {
-    const Node& self = node(id);
-    if (self.forgotten()) report("forgotten", "an actor has lost its name " + *self.forgotten());
+    Node& self = node(id);
+    if (const auto name = self.take_forgotten())
+      report("forgotten", "an actor has lost its name " + *name);
     for (const auto& [name, actor] : self.actors()) {
       if (!self.handles_messages(name)) continue;
       for (const MachineId other : running())
@@ -253,8 +300,8 @@ void Cluster::stepped(MachineId id) {
 void Cluster::on_record(const StoreChange& change) {
   const std::string_view key = change.entry.key;
   const TimePoint now = world.now();
-  if (key.starts_with(goakt::cluster::kSessionPrefix)) {
-    const std::string session(key.substr(goakt::cluster::kSessionPrefix.size()));
+  if (key.starts_with(kSessionPrefix)) {
+    const std::string session(key.substr(kSessionPrefix.size()));
     if (change.kind == StoreChange::Kind::written) {
       sessions_.insert(session);
       return;
@@ -282,6 +329,14 @@ void Cluster::on_record(const StoreChange& change) {
 bool Cluster::is_too_old(TimePoint since) const {
   const Duration age = world.now() - std::max(since, calm_since_);
   return age > (can_watch_ ? kReport : kCacheAge + kReport);
+}
+
+std::set<goakt::Uuid> Cluster::incarnations() {
+  std::set<goakt::Uuid> all;
+  for (const MachineId id : running())
+    for (const auto& [name, actor] : node(id).actors())
+      if (node(id).handles_messages(name)) all.insert(actor.address.incarnation());
+  return all;
 }
 
 const Node::Actor* Cluster::actor_of(const std::string& name) {
@@ -319,6 +374,7 @@ void Cluster::check_lookup(MachineId id, const std::string& name, TimePoint begu
 }
 
 void Cluster::check_records() {
+  if (is_damaged_) return;
   for (auto& [name, record] : records_) {
     const Node::Actor* const actor = actor_of(name);
     const bool is_used = actor != nullptr && actor->address.same_incarnation(record.address);

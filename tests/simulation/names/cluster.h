@@ -5,6 +5,7 @@
 #include "tests/simulation/world.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -28,8 +29,9 @@ namespace sim::names {
 // - free: without faults, the store has no records of actors that do not run, except those of nodes
 //   that have failed. At the end, each name belongs to a running actor or can be claimed.
 // - relocated: with relocation, each record that is left when the faults have ended has an actor
-// that
-//   runs: those of nodes that have failed run again.
+//   that runs: those of nodes that have failed run again.
+// - repaired: if a key is deleted or a backup is restored, all invariants hold again 15 s after the
+//   store is back. If nothing is spawned or stopped meanwhile, the same actors still run.
 class Cluster {
  public:
   explicit Cluster(std::uint64_t seed, bool has_relocation = false);
@@ -54,6 +56,10 @@ class Cluster {
   void use_names();
   void cause_fault();
   void lose_data();
+  // Deletes a key or restores a backup, and waits for the nodes to correct the store.
+  void damage_store();
+  void restore(const std::function<void()>& backup);
+  void forget_records();
   void repair();
   // Lets the leader look for actors of nodes that have failed. With faults, several nodes may lead,
   // and their requests may be late or lost.
@@ -76,6 +82,8 @@ class Cluster {
   void check_records();
   void check_relocated();
   void check_end();
+  // Returns the incarnations of the actors that may handle messages.
+  std::set<goakt::Uuid> incarnations();
   // Returns the actor that may handle messages, on any node.
   const Node::Actor* actor_of(const std::string& name);
   // Returns true if the actor has handled messages since then without interruption.
@@ -99,6 +107,8 @@ class Cluster {
   // When the store forgot an actor, by incarnation.
   std::map<goakt::Uuid, TimePoint> gone_;
   TimePoint calm_since_;
+  // The nodes still have time to correct the store, so no invariant applies.
+  bool is_damaged_ = false;
   // Not before the nodes have recovered from an earlier loss.
   TimePoint may_lose_data_{};
   // Callbacks cannot throw. The next step does.

@@ -110,7 +110,7 @@ void Node::start_registry() {
   registry_->start([this](const Status& started) {
     if (started)
       has_started_ = true;
-    else
+    else if (!started.error().is(ErrorCode::system_shutting_down))
       start_registry();  // as a service manager does
   });
 }

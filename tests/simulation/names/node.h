@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/core/registry.h"
 #include "goakt/cluster/core/relocation.h"
+#include "goakt/cluster/names/registry.h"
 #include "tests/simulation/membership/member_machine.h"
 #include "tests/simulation/names/store.h"
 
@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace sim::names {
@@ -64,8 +65,8 @@ class Node final : public Machine {
     return !is_suspended_ && actors_.contains(name);
   }
 
-  // An actor that was stopped although its name cannot have been taken over.
-  const std::optional<std::string>& forgotten() const { return forgotten_; }
+  // Returns, once, an actor that was stopped although its name cannot have been taken over.
+  std::optional<std::string> take_forgotten() { return std::exchange(forgotten_, std::nullopt); }
 
   void start(TimePoint now) override;
   void packet_received(TimePoint now, MachineId from, std::string_view bytes) override;

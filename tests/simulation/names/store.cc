@@ -226,11 +226,10 @@ void StoreClient::subscribe() {
                                                                                StreamId stream) {
                         const bool continues = next && *next >= disk->first_removal;
                         const std::size_t from = continues ? *next : disk->removals.size();
-                        if (!continues)
-                          server.respond(stream, [from](StoreClient& client) {
-                            client.next_removal_ = from;
-                            client.on_change_({});
-                          });
+                        server.respond(stream, [from](StoreClient& client) {
+                          client.next_removal_ = from;
+                          client.on_change_({});
+                        });
                         server.subscribe(stream, from);
                       }));
 }

@@ -66,6 +66,10 @@ struct Disk {
   // Call it while the server is down.
   void lose_data() {
     store.clear();
+    lose_history();
+  }
+
+  void lose_history() {
     removals.emplace_back();
     first_removal = removals.size();
   }

@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/actor_locator.h"
+#include "goakt/cluster/names/actor_locator.h"
 
 #include "tests/unit/cluster_core/memory_store.h"
 

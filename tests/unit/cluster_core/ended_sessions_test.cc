@@ -1,7 +1,7 @@
 #include "goakt/cluster/core/ended_sessions.h"
 
 #include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/node_lease.h"
+#include "goakt/cluster/core/keys.h"
 
 #include <doctest/doctest.h>
 

@@ -122,6 +122,18 @@ void MemoryStore::clear() {
   for (const auto& sink : sinks_) calls_.add([sink] { sink->report({}); });
 }
 
+std::function<void()> MemoryStore::back_up() {
+  MutexLock lock(mutex_);
+  return [this, items = items_, expiries = expiries_, version = last_version_] {
+    const StateChange change(mutex_, calls_);
+    items_ = items;
+    expiries_ = expiries;
+    last_version_ = version;
+    for (auto& [key, expiry] : expiries_) expiry.at = clock_.now() + expiry.ttl;
+    for (const auto& sink : sinks_) calls_.add([sink] { sink->report({}); });
+  };
+}
+
 StoreEntry MemoryStore::current(const std::string& key) const {
   const auto item = items_.find(key);
   if (item == items_.end()) return {.key = key, .value = {}};

@@ -42,6 +42,10 @@ class MemoryStore final : public Store {
   // Loses all data, as an engine that starts with an empty disk: versions begin again.
   void clear();
 
+  // Returns a function that brings back the current data, as the restore of a backup does. Versions
+  // continue from those of the backup, and the ttl of each entry begins again.
+  std::function<void()> back_up();
+
  private:
   class Watch;
 

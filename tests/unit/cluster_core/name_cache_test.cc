@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/name_cache.h"
+#include "goakt/cluster/names/name_cache.h"
 
 #include <doctest/doctest.h>
 

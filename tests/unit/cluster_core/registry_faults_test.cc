@@ -1,5 +1,5 @@
 #include "goakt/base/random.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/names/registry.h"
 #include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>

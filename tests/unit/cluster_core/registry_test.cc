@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/names/registry.h"
 
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/cluster_core/store_contract.h"
@@ -430,7 +430,7 @@ TEST_CASE("the nodes of a new cluster wait for each other, not for the names of 
   Node a(world, "10.0.0.1:1", true, {"10.0.0.2:1"});
   pass(world, 1s, {&a});
   CHECK(a.started == "(starting)");
-  CHECK(a.registry->obstacle().starts_with("the store is new or has lost its data"));
+  CHECK(a.registry->startup_blocker().starts_with("the store is new or has lost its data"));
   Node b(world, "10.0.0.2:1", true, {"10.0.0.1:1"});
   CHECK(b.started == "ok");
   pass(world, 500ms, {&a, &b});
@@ -620,7 +620,7 @@ TEST_CASE("a relocatable actor of a node that stops can be started by another no
   CHECK(b.resolve("moves") == "10.0.0.2:1");
 }
 
-TEST_CASE("the last node that stops leaves no records") {
+TEST_CASE("a node that stops last removes its own records, and only those") {
   World world;
   Node a(world, "10.0.0.1:1");
   Node b(world, "10.0.0.2:1");
@@ -636,7 +636,91 @@ TEST_CASE("the last node that stops leaves no records") {
   CHECK(a.stop() == "ok");
   CHECK(records() == 2);
   CHECK(b.stop() == "ok");
-  CHECK(records() == 0);
+  CHECK(records() == 1);
+  CHECK(world.entry("actors::x").version != 0);
+}
+
+TEST_CASE("after the restore of a backup, the records are again those of the running actors") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  for (const char* name : {"kept", "old", "moved"}) a.claim(name, true);
+  const auto restore = world.store.back_up();
+  SUBCASE("with the sessions of the backup") {}
+  SUBCASE("with sessions that have begun since") {
+    pass(world, 12s, {});
+    pass(world, 1s, {&a, &b});
+  }
+  for (const char* name : {"old", "moved"}) REQUIRE(a.release(name) == "ok");
+  for (const char* name : {"new", "moved"}) REQUIRE(b.claim(name, true) == "ok");
+  restore();
+  pass(world, 3s, {&b, &a});
+  for (Node* node : {&a, &b}) {
+    CHECK(node->resolve("kept") == "10.0.0.1:1");
+    CHECK(node->resolve("new") == "10.0.0.2:1");
+    CHECK(node->resolve("moved") == "10.0.0.2:1");
+    CHECK(node->resolve("old") == "actor_not_found");
+  }
+  CHECK(a.claim("new") == "actor_already_exists");
+}
+
+TEST_CASE("of two actors that a restore has given the same name, one is stopped") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  const auto restore = world.store.back_up();
+  a.claim("x");
+  restore();
+  REQUIRE(b.claim("x") == "ok");
+  pass(world, 11s, {&a, &b});
+  CHECK(a.events == Events{"lost x"});
+  CHECK(b.events.empty());
+}
+
+TEST_CASE("a deleted record or session is written again") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x");
+  std::string key = "actors::x";
+  SUBCASE("the record") {}
+  SUBCASE("the session") {
+    key = session_key(ActorRecord::decode(world.entry(key).value)->owner);
+  }
+  world.store.remove(key, world.entry(key).version, [](const auto&) {});
+  pass(world, 1s, {&a, &b});
+  CHECK(b.resolve("x") == "10.0.0.1:1");
+  CHECK(b.claim("x") == "actor_already_exists");
+}
+
+TEST_CASE("an actor that fails to start after the failure of its node keeps its record") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x", true);
+  pass(world, 11s, {&b});
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    REQUIRE(b.claim("x", true) == "ok");
+    b.registry->give_back("x");
+    CHECK(b.resolve("x") == "relocation_in_progress");
+  }
+  INFO("a new actor leaves none");
+  b.claim("y", true);
+  b.registry->give_back("y");
+  CHECK(b.resolve("y") == "actor_not_found");
+}
+
+TEST_CASE("the reads of an idle node do not grow with the number of its names") {
+  const auto idle_reads = [](int names, bool can_watch) {
+    World world;
+    Node node(world, "10.0.0.1:1", can_watch);
+    for (int i = 0; i < names; ++i) node.claim(std::to_string(i));
+    node.link.reads = 0;
+    pass(world, 10s, {&node});
+    return node.link.reads;
+  };
+  CHECK(idle_reads(1'000, true) == 0);
+  CHECK(idle_reads(3'000, false) == idle_reads(1'000, false));
 }
 
 TEST_CASE("after close(), a registry does not use its store") {
@@ -651,6 +735,20 @@ TEST_CASE("after close(), a registry does not use its store") {
   pass(world, 30s, {&a});
   CHECK(a.link.reads == 0);
   CHECK(a.events.empty());
+}
+
+TEST_CASE("a late release does not remove a record that has got the same version in a new store") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  a.claim("x");
+  const StoreEntry own = world.entry("actors::x");
+  world.store.clear();
+  for (Version i = 1; i < own.version; ++i)
+    world.store.create(std::to_string(i), "filler", {}, [](const auto&) {});
+  world.store.create("actors::x", "another record", {}, [](const auto&) {});
+  REQUIRE(world.entry("actors::x").version == own.version);
+  CHECK(a.release("x") == "ok");
+  CHECK(world.entry("actors::x").value == "another record");
 }
 
 TEST_CASE("names are at most as long as in GoAkt's clusters") {

@@ -1,7 +1,7 @@
 #include "goakt/cluster/core/relocation.h"
 
-#include "goakt/cluster/core/node_lease.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/names/registry.h"
 
 #include <doctest/doctest.h>
 

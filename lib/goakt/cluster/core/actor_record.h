@@ -24,6 +24,13 @@ struct NodeSession {
   // can start the actor.
   static constexpr std::uint32_t kNone = UINT32_MAX;
 
+  // GoAkt (Go) nodes have no sessions.
+  bool is_goaktd() const { return birthdate != 0; }
+
+  bool is_same_process(const NodeSession& other) const {
+    return node == other.node && birthdate == other.birthdate;
+  }
+
   // Returns for example "10.0.0.4:3320/1700000000000000000/0".
   GOAKT_API std::string to_string() const;
   GOAKT_API static std::optional<NodeSession> parse(std::string_view text);
@@ -49,6 +56,11 @@ struct ActorRecord {
   // All other options, as an encoded internalpb.Actor that has only their fields. Without a
   // passivation strategy, the record says that the actor is long-lived.
   std::string options = {};
+
+  // Returns true if both records are those of one actor, possibly for different sessions.
+  bool is_same_actor(const ActorRecord& other) const {
+    return address.same_incarnation(other.address) && owner.birthdate == other.owner.birthdate;
+  }
 
   GOAKT_API std::string encode() const;
   // Returns nothing if the bytes are invalid or the address is not that of an actor.

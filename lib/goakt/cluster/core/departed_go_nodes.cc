@@ -2,7 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/core/keys.h"
 
 #include <internal/grain.pb.h>
 #include <utility>

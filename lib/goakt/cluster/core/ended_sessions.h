@@ -17,7 +17,7 @@ struct KnownNode {
   bool is_gone = false;
 };
 
-// Entries of sessions (NodeLease) that have not expired although their processes have ended.
+// Entries of sessions (Lease) that have not expired although their processes have ended.
 struct EndedSessions {
   // A newer process runs at the address, or has run there.
   std::vector<StoreEntry> certain = {};

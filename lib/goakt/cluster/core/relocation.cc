@@ -1,6 +1,6 @@
 #include "goakt/cluster/core/relocation.h"
 
-#include "goakt/cluster/core/node_lease.h"
+#include "goakt/cluster/core/keys.h"
 
 #include <algorithm>
 #include <chrono>

@@ -241,7 +241,7 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
     if (is_cancelled && is_cancelled()) return fail(ErrorCode::system_shutting_down);
     if (shared.map) GOAKT_CHECK(check_partitions(shared.map->status()));
     if (SystemClock::instance().now() < report_at) continue;
-    log.warn("waiting for the store of names", {{"reason", names->registry_->obstacle()}});
+    log.warn("waiting for the store of names", {{"reason", names->registry_->startup_blocker()}});
     interval = std::min<Duration>(2 * interval, kMaxReportInterval);
     report_at = SystemClock::instance().now() + interval;
   }

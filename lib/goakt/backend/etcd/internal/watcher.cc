@@ -43,6 +43,8 @@ void Watch::Impl::work() {
           has_begun = has_begun || response;
           return response && handle(*response) && !gateway_.is_canceled();
         });
+    const bool was_idle = has_begun && !result && result.error().is(ErrorCode::request_timeout);
+    if (!was_idle) was_interrupted_ = true;
     if (!result || !has_begun) gateway_.sleep(kReconnectDelay);
   }
   MutexLock lock(mutex_);
@@ -62,11 +64,11 @@ bool Watch::Impl::handle(const WatchResponse& response) {
       next_ = 0;
       return false;
     }
-    // The watch reports what follows the current revision.
-    if (next_ == 0) {
-      next_ = response.revision + 1;
-      listener_.on_reset();
-    }
+    // The revision of a restored etcd may already have caught up, so it proves nothing.
+    const bool is_reset = std::exchange(was_interrupted_, false) || next_ == 0;
+    // A new watch reports what follows the current revision.
+    if (next_ == 0) next_ = response.revision + 1;
+    if (is_reset) listener_.on_reset();
     return true;
   }
   for (const Event& event : response.events) {

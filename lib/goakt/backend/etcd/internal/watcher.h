@@ -29,6 +29,8 @@ class Watch::Impl {
   WatchListener& listener_;
   // The first revision that was not reported yet. 0: there is none, the watch begins now.
   Revision next_ = 0;
+  // The connection has failed since the last reset, so etcd may have been restored from a backup.
+  bool was_interrupted_ = false;
 
   Mutex mutex_;
   CondVar ended_;

@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/uncertain_move.h"
+#include "goakt/cluster/names/uncertain_move.h"
 
 #include <chrono>
 #include <string>

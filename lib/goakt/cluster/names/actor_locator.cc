@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/actor_locator.h"
+#include "goakt/cluster/names/actor_locator.h"
 
 #include "goakt/base/errors.h"
 

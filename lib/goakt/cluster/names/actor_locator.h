@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/names/registry.h"
 
 #include <chrono>
 #include <cstdint>

@@ -2,8 +2,8 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
-#include "goakt/cluster/core/actor_locator.h"
-#include "goakt/cluster/core/registry.h"
+#include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/names/registry.h"
 
 #include <functional>
 #include <memory>

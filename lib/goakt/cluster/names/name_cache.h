@@ -2,7 +2,6 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
-#include "goakt/cluster/core/store.h"
 
 #include <cstddef>
 #include <string>
@@ -19,8 +18,6 @@ class NameCache {
     Address address;
     // The session of the node that runs the actor, as text.
     std::string owner;
-    // Of the record in the store.
-    Version version = 0;
     TimePoint resolved_at{};
   };
 

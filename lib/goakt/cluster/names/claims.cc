@@ -1,0 +1,295 @@
+#include "goakt/cluster/names/claims.h"
+
+#include "goakt/base/assert.h"
+#include "goakt/base/errors.h"
+#include "goakt/cluster/core/keys.h"
+
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+Error outdated_move() {
+  return Error(ErrorCode::actor_already_exists,
+               "the record of the actor has changed since its move began");
+}
+
+// Returns the record with which any node may start the actor; empty if it is not relocatable.
+std::string ownerless(const std::string& value) {
+  auto record = ActorRecord::decode(value);
+  if (!record->relocatable) return {};
+  record->owner.number = NodeSession::kNone;
+  return record->encode();
+}
+
+}  // namespace
+
+Claims::Claims(Strand& strand, StoreClient& store, Session& session, Options options)
+    : strand_(strand), store_(store), session_(session), options_(std::move(options)) {}
+
+// -- Acquiring
+
+coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName former) {
+  const std::string name(record.address.name());
+  while (!is_stopping_ && names_.contains(name)) {
+    Name& earlier = names_.at(name);
+    if (earlier.state != State::releasing) co_return unexpected(errors::actor_already_exists(name));
+    if (!session_.is_active()) co_return unexpected(session_.not_ready());
+    GOAKT_CO_CHECK(co_await earlier.released.add());
+  }
+  if (is_stopping_) co_return fail(ErrorCode::system_shutting_down);
+  if (!session_.can_claim()) co_return unexpected(session_.not_ready());
+
+  Expected expected(0);
+  if (mode != Mode::spawn && former.version != 0 && former.store == session_.store_identity())
+    expected = Expected(former.version, former.record.encode());
+  if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
+
+  record.owner = session_.id();
+  Name& claim = names_[name];
+  claim.value = record.encode();
+  if (mode == Mode::take_over) claim.fallback = expected.value;
+  Status written = co_await write_claim(name, claim, mode, std::move(expected));
+  if (!written) {
+    erase(name);
+    co_return written;
+  }
+  kept_.erase(name);
+  if (const auto earlier = in_doubt_.find(name); earlier != in_doubt_.end())
+    earlier->second.fallbacks.clear();
+  options_.on_change(name);
+  hold(name, claim);
+  co_return Status();
+}
+
+coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mode mode,
+                                       Expected expected) {
+  const NodeSession session = session_.id();
+  // Two instances of a singleton are never acceptable, so all members are asked.
+  if (options_.admit)
+    GOAKT_CO_CHECK(co_await admit(name, ActorRecord::is_of_singleton(claim.value)));
+  auto written = co_await store_.put(actor_key(name), claim.value, expected);
+  while (written && !written->applied) {
+    if (mode == Mode::take_over) co_return unexpected(outdated_move());
+    GOAKT_CO_TRY(expected, co_await displace(name, claim, mode, written->entry));
+    written = co_await store_.put(actor_key(name), claim.value, expected);
+  }
+  if (!written) {
+    doubt(name, claim.value, claim.fallback);
+    co_return unexpected(std::move(written).error());
+  }
+  // The write may have reached a store that has lost its data, in which every name looks free.
+  auto held = co_await session_.check();
+  if (!held || session_.id() != session || !session_.is_active()) {
+    doubt(name, claim.value, claim.fallback);
+    co_return unexpected(held ? session_.not_ready() : std::move(held).error());
+  }
+  claim.version = written->entry.version;
+  co_return Status();
+}
+
+coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& claim, Mode mode,
+                                              const StoreEntry& other) {
+  claim.fallback.clear();
+  if (other.version == 0) co_return Expected(0);
+  const std::string value = corrected(name, other.value);
+  const auto record = ActorRecord::decode(value);
+  if (!record || !record->owner.is_goaktd())
+    co_return unexpected(errors::actor_already_exists(name));
+  // The target has given the name back, or an earlier attempt has taken it back.
+  if (mode == Mode::take_back && record->is_same_actor(*ActorRecord::decode(claim.value)))
+    co_return unchanged(other);
+  // A claim of this session has left the record, and no actor belongs to it.
+  if (record->owner == session_.id()) co_return co_await invalidate(other);
+
+  GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
+  if (has_ended) {
+    if (mode == Mode::spawn) claim.fallback = ownerless(value);
+    // The end of a session has invalidated its names in all caches, but an offer has not.
+    if (record->owner.number != NodeSession::kNone && value == other.value)
+      co_return unchanged(other);
+    co_return co_await invalidate(other);
+  }
+  // After a split, the map may have an outdated record that would block a moving actor for ever.
+  if (mode == Mode::take_back && options_.admit &&
+      kept_[name].age(other.version, strand_.now()) >= kUnusedRecordAge) {
+    GOAKT_CO_CHECK(co_await admit(name, true));
+    co_return unchanged(other);
+  }
+  co_return unexpected(errors::actor_already_exists(name));
+}
+
+coro::Task<Result<Expected>> Claims::invalidate(const StoreEntry& entry) {
+  // Watches report only removals. Without a watch, caches expire instead.
+  if (!store_.has_watch) co_return unchanged(entry);
+  GOAKT_CO_CHECK(co_await store_.remove(entry.key, unchanged(entry)));
+  co_return Expected(0);
+}
+
+coro::Task<Status> Claims::admit(const std::string& name, bool asks_all) {
+  auto admitted = strand_.call<void>(std::bind_front(options_.admit, name, asks_all));
+  co_return co_await admitted;
+}
+
+void Claims::hold(const std::string& name, Name& claim) {
+  GOAKT_ASSERT(claim.state == State::acquiring || claim.state == State::registering);
+  GOAKT_ASSERT(claim.version != 0);
+  claim.state = State::held;
+  claim.is_disputed = false;
+  session_.note_version(claim.version);
+  if (claim.release) strand_.start(give_up(name, claim));
+}
+
+// -- Releasing
+
+coro::Task<Status> Claims::release(std::string name, Reason reason) {
+  const auto found = names_.find(name);
+  if (found == names_.end()) co_return Status();
+  Name& claim = found->second;
+  if (reason != Reason::stopped) has_left_records_ = true;
+  if (reason == Reason::node_stopping && claim.state == State::held &&
+      ActorRecord::decode(claim.value)->relocatable) {
+    kept_.try_emplace(name);
+    erase(name);
+    co_return Status();
+  }
+  if (!claim.release) claim.release = reason;
+  auto released = claim.released.add();
+  if (claim.state == State::held) strand_.start(give_up(name, claim));
+  co_return co_await released;
+}
+
+coro::Task<> Claims::give_up(std::string name, Name& claim) {
+  GOAKT_ASSERT(claim.state == State::held && claim.release);
+  claim.state = State::releasing;
+  std::string successor;
+  if (claim.release == Reason::start_failed) successor = claim.fallback;
+  if (claim.release == Reason::offered || claim.release == Reason::node_stopping)
+    successor = ownerless(claim.value);
+  const ActorRecord actor = *ActorRecord::decode(claim.value);
+  for (;;) {
+    const Expected own(claim.version, claim.value);
+    auto request = successor.empty() ? store_.remove(actor_key(name), own)
+                                     : store_.put(actor_key(name), successor, own);
+    auto written = co_await request;
+    if (!written) {
+      claim.released.finish(strand_.executor(), unexpected(std::move(written).error()));
+      co_await session_.until_retry();
+      continue;
+    }
+    const StoreEntry& entry = written->entry;
+    if (written->applied) break;
+    // Another node has taken over the name, unless the store has merely lost the record.
+    const auto other = ActorRecord::decode(entry.value);
+    const bool is_lost = entry.version == 0 && options_.admit;
+    if (!is_lost && !is_own(other) && !(other && other->is_same_actor(actor))) break;
+    claim.version = entry.version;
+    if (!is_lost) claim.value = entry.value;
+  }
+  erase(name);
+}
+
+void Claims::erase(const std::string& name) {
+  auto erased = names_.extract(name);
+  GOAKT_ASSERT(!erased.empty());
+  options_.on_change(name);
+  erased.mapped().released.finish(strand_.executor(), Status());
+}
+
+coro::Task<> Claims::release_all() {
+  is_stopping_ = true;
+  std::vector<std::string> names;
+  for (const auto& [name, claim] : names_) names.push_back(name);
+  std::vector<coro::Pending<Status>> releases;
+  for (std::string& name : names)
+    releases.push_back(strand_.executor().spawn(release(std::move(name), Reason::stopped)));
+  for (auto& released : releases) static_cast<void>(co_await released);
+}
+
+coro::Task<> Claims::remove_unwanted_records() {
+  if (!has_left_records_) co_return;
+  const auto sessions = co_await store_.list(kSessionPrefix);
+  if (!sessions || !sessions->empty()) co_return;
+  const auto entries = co_await store_.list(kActorPrefix);
+  if (!entries) co_return;
+  // A node without a session may only have lost the store, so its records are left alone.
+  std::vector<coro::Pending<Result<StoreWrite>>> removals;
+  for (const StoreEntry& entry : *entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (record && record->owner.is_same_process(session_.id()))
+      removals.push_back(store_.remove(entry.key, unchanged(entry)));
+  }
+  for (auto& removed : removals) static_cast<void>(co_await removed);
+}
+
+std::optional<std::string> Claims::prepare_offer(const std::string& name) {
+  const auto found = names_.find(name);
+  if (found == names_.end()) return std::nullopt;
+  found->second.is_leaving = true;
+  options_.on_change(name);
+  std::string offered = ownerless(found->second.value);
+  if (offered.empty()) return std::nullopt;
+  return offered;
+}
+
+// -- Moves
+
+Result<MovingName> Claims::find_movable(const std::string& name) const {
+  const auto found = names_.find(name);
+  if (found == names_.end() || found->second.release)
+    return unexpected(errors::actor_not_found(name));
+  if (!session_.can_claim() || found->second.state != State::held)
+    return unexpected(session_.not_ready());
+  auto record = ActorRecord::decode(found->second.value);
+  if (!record->relocatable)
+    return fail(ErrorCode::invalid_argument, "the actor is not relocatable");
+  return MovingName{*std::move(record), session_.store_identity(), found->second.version};
+}
+
+Result<MovingName> Claims::begin_move(const std::string& name) {
+  GOAKT_TRY(MovingName moving, find_movable(name));
+  kept_.try_emplace(name);
+  erase(name);
+  return moving;
+}
+
+void Claims::end_move(const std::string& name) {
+  kept_.erase(name);
+  options_.on_change(name);
+}
+
+// -- Queries
+
+NameUse Claims::use_of(const std::string& name) const {
+  const auto found = names_.find(name);
+  if (found == names_.end() || found->second.release) return NameUse::none;
+  return found->second.state == State::acquiring ? NameUse::claiming : NameUse::held;
+}
+
+std::optional<Address> Claims::address_of(const std::string& name) const {
+  const auto found = names_.find(name);
+  // An actor that is leaving this node may already run on another one, after a split.
+  if (found == names_.end() || found->second.state == State::acquiring || found->second.is_leaving)
+    return std::nullopt;
+  return ActorRecord::decode(found->second.value)->address;
+}
+
+bool Claims::is_leaving(const std::string& name) const {
+  const auto found = names_.find(name);
+  return found != names_.end() && found->second.is_leaving;
+}
+
+const std::string& Claims::corrected(const std::string& name, const std::string& stored) const {
+  const auto state = in_doubt_.find(name);
+  if (state == in_doubt_.end()) return stored;
+  const auto fallback = state->second.fallbacks.find(stored);
+  return fallback == state->second.fallbacks.end() ? stored : fallback->second;
+}
+
+bool Claims::is_own(const std::optional<ActorRecord>& record) const {
+  return record && record->owner.is_same_process(session_.id()) &&
+         record->owner.number != NodeSession::kNone;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,191 @@
+#pragma once
+
+#include "goakt/cluster/core/actor_record.h"
+#include "goakt/cluster/core/heartbeat.h"
+#include "goakt/cluster/names/moving_name.h"
+#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/store_client.h"
+#include "goakt/cluster/names/strand.h"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+namespace goakt::cluster {
+
+// The names that this node owns (docs/design/017-sessions-claims-and-lookups.md).
+//
+//   acquiring ──> held ──> releasing
+//                 ↑  ↓
+//             registering ──> (lost)
+//
+// A name that is not `held` belongs to exactly one coroutine, and only that one changes its state
+// or erases it. A held name has no coroutine and causes no request.
+class Claims {
+ public:
+  enum class Mode : std::uint8_t {
+    spawn,
+    // On the target of a move. Fails if the record of the source has changed.
+    take_over,
+    // On the source of a move. If it succeeds, take_over fails.
+    take_back,
+  };
+
+  // Why a name is released. It determines what becomes of the record.
+  enum class Reason : std::uint8_t {
+    // The record is removed.
+    stopped,
+    // The record that the claim has replaced is restored, so a move or relocation loses no actor.
+    start_failed,
+    // A relocatable record remains without an owner, and any node may start the actor at once.
+    offered,
+    // A relocatable record remains, and any node may start the actor when the session has ended.
+    node_stopping,
+  };
+
+  struct Options {
+    // See RegistryOptions::admit. If it is set, the store may lose records or return outdated ones.
+    std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit;
+    // This node has acquired or given up the name, or is about to.
+    std::function<void(const std::string& name)> on_change;
+    std::function<void(const std::string& name)> on_lost;
+  };
+
+  Claims(Strand& strand, StoreClient& store, Session& session, Options options);
+
+  // See Registry::claim(). `former` is ignored for a spawn.
+  coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
+  // Returns the result of the first attempt. A failed one is repeated until it succeeds.
+  coro::Task<Status> release(std::string name, Reason reason);
+  // Refuses further claims and releases all names.
+  coro::Task<> release_all();
+  // Removes the records that this process has left for other nodes, if none of them has a session.
+  coro::Task<> remove_unwanted_records();
+
+  // The actor is stopping for an offer. Returns the record that will be offered, if any.
+  std::optional<std::string> prepare_offer(const std::string& name);
+
+  [[nodiscard]] Result<MovingName> find_movable(const std::string& name) const;
+  // Gives up the name but leaves its record, until end_move() or a successful take_back.
+  [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
+  void end_move(const std::string& name);
+
+  NameUse use_of(const std::string& name) const;
+  // Returns the address of the actor if it runs here and is not stopping for an offer.
+  std::optional<Address> address_of(const std::string& name) const;
+
+  bool contains(const std::string& name) const { return names_.contains(name); }
+
+  bool is_leaving(const std::string& name) const;
+  // Returns the record that belongs in place of `stored`, which differs if a failed claim left it.
+  const std::string& corrected(const std::string& name, const std::string& stored) const;
+
+  // -- Keeping the store in line with the running actors (claims_repair.cc)
+
+  // Runs until the strand is closed.
+  coro::Task<> audit();
+  // The record of the name may have been removed, or any record may have changed.
+  void suspect(const std::string& name);
+
+  void suspect_all() { is_all_suspect_ = true; }
+
+  void on_members_changed();
+  // See Session::Events.
+  void forget_versions();
+  void register_all(bool is_disputed);
+
+ private:
+  enum class State : std::uint8_t { acquiring, held, registering, releasing };
+
+  struct Name {
+    State state = State::acquiring;
+    // Set by release(). It takes effect as soon as the name is held.
+    std::optional<Reason> release = {};
+    bool is_leaving = false;
+    // The session has expired since the record was written, so another node may own the name.
+    bool is_disputed = false;
+    // The encoded record, and its version in the current store; 0 if that is another store.
+    std::string value = {};
+    Version version = 0;
+    // The record to restore if the actor does not start; empty if there is none.
+    std::string fallback = {};
+    Waiters<void> released = {};
+  };
+
+  // A record of another node that keeps a take_back from succeeding, and since when.
+  struct Obstacle {
+    Version version = 0;
+    TimePoint since{};
+
+    Duration age(Version current, TimePoint now) {
+      if (current != version) *this = {current, now};
+      return now - since;
+    }
+  };
+
+  // A name for which the store may have, or still get, a record of this node without an actor.
+  struct InDoubt {
+    // The number of reads that have found no such record.
+    int reads = 0;
+    // The fallbacks of the records that may have been written. Other records are removed.
+    std::unordered_map<std::string, std::string> fallbacks = {};
+  };
+
+  coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode,
+                                 Expected expected);
+  // Decides whether a claim may overwrite `other`, and returns the condition of that write.
+  coro::Task<Result<Expected>> displace(const std::string& name, Name& claim, Mode mode,
+                                        const StoreEntry& other);
+  // Returns the condition for overwriting a record that other nodes may have cached.
+  coro::Task<Result<Expected>> invalidate(const StoreEntry& entry);
+  coro::Task<Status> admit(const std::string& name, bool asks_all);
+  void hold(const std::string& name, Name& claim);
+  coro::Task<> give_up(std::string name, Name& claim);
+  void erase(const std::string& name);
+
+  // Returns true if the record names a session of this process.
+  bool is_own(const std::optional<ActorRecord>& record) const;
+
+  // claims_repair.cc
+  void doubt(const std::string& name, const std::string& written, const std::string& fallback);
+  coro::Task<> withdraw(std::string name, InDoubt& state);
+  coro::Task<> compare_all();
+  void suspect_next_records();
+  coro::Task<> verify(std::string name, Version version);
+  coro::Task<> register_again(std::string name, Name& claim, std::optional<StoreEntry> conflict);
+  // Returns false if the name is lost. After an error, the attempt must be repeated.
+  coro::Task<Result<bool>> try_register(const std::string& name, Name& claim,
+                                        std::optional<StoreEntry> conflict,
+                                        std::optional<TimePoint>& rival_since);
+  // Decides between a running actor and the entry `other`. Returns the condition for overwriting
+  // the entry, or nothing if the name is lost.
+  coro::Task<Result<std::optional<Expected>>> contest(const std::string& name, const Name& claim,
+                                                      const StoreEntry& other,
+                                                      std::optional<TimePoint>& rival_since);
+
+  Strand& strand_;
+  StoreClient& store_;
+  Session& session_;
+  const Options options_;
+
+  std::unordered_map<std::string, Name> names_;
+  // Names whose records remain without an actor here, because it is moving or the node is stopping.
+  std::unordered_map<std::string, Obstacle> kept_;
+  std::unordered_map<std::string, InDoubt> in_doubt_;
+  bool is_stopping_ = false;
+  bool has_left_records_ = false;
+
+  // The names whose records the next tick reads.
+  std::unordered_set<std::string> suspects_;
+  bool is_all_suspect_ = false;
+  // Without a watch: the names that remain in this round of reads, and when the next one may begin.
+  std::vector<std::string> round_;
+  TimePoint next_round_{};
+  TimePoint unsettled_until_{};
+};
+
+}  // namespace goakt::cluster

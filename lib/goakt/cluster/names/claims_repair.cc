@@ -1,0 +1,219 @@
+#include "goakt/base/assert.h"
+#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/names/claims.h"
+
+#include <algorithm>
+#include <utility>
+
+// Running actors are the truth, and the store can be wrong. This part of Claims removes records of
+// this node that have no actor, and registers the actors that have no record.
+
+namespace goakt::cluster {
+
+// -- Records without an actor
+
+void Claims::doubt(const std::string& name, const std::string& written,
+                   const std::string& fallback) {
+  const auto [state, is_new] = in_doubt_.try_emplace(name);
+  state->second.reads = 0;
+  if (!fallback.empty()) state->second.fallbacks[written] = fallback;
+  if (is_new) strand_.start(withdraw(name, state->second));
+}
+
+coro::Task<> Claims::withdraw(std::string name, InDoubt& state) {
+  co_await strand_.next_tick();
+  for (;;) {
+    const auto entry = co_await store_.get(actor_key(name));
+    if (entry && (!*entry || !is_own(ActorRecord::decode((*entry)->value)) || contains(name))) {
+      if (++state.reads == kInDoubtReads) break;
+    } else if (entry && !kept_.contains(name)) {
+      // The next read shows whether this succeeds.
+      const StoreEntry& left = **entry;
+      const std::string& fallback = corrected(name, left.value);
+      static_cast<void>(fallback == left.value ? store_.remove(left.key, unchanged(left))
+                                               : store_.put(left.key, fallback, unchanged(left)));
+    }
+    co_await strand_.executor().sleep(kInDoubtInterval);
+  }
+  in_doubt_.erase(name);
+}
+
+// -- Finding records that are wrong
+
+void Claims::suspect(const std::string& name) {
+  if (contains(name)) suspects_.insert(name);
+}
+
+void Claims::on_members_changed() {
+  unsettled_until_ = strand_.now() + kUnsettledTime;
+}
+
+coro::Task<> Claims::audit() {
+  for (;;) {
+    co_await strand_.next_tick();
+    if (!session_.can_claim() || is_stopping_) continue;
+    if (!store_.has_watch)
+      suspect_next_records();
+    else if (std::exchange(is_all_suspect_, false))
+      co_await compare_all();
+    for (const std::string& name : std::exchange(suspects_, {})) {
+      const auto found = names_.find(name);
+      if (found == names_.end()) continue;
+      if (found->second.state == State::held)
+        strand_.start(verify(name, found->second.version));
+      else
+        suspects_.insert(name);
+    }
+  }
+}
+
+coro::Task<> Claims::compare_all() {
+  const auto entries = co_await store_.list(kActorPrefix);
+  if (!entries) co_return suspect_all();
+  for (const auto& [name, claim] : names_) suspects_.insert(name);
+  for (const StoreEntry& entry : *entries) {
+    const std::string name = entry.key.substr(kActorPrefix.size());
+    if (const auto found = names_.find(name); found != names_.end()) {
+      if (found->second.version == entry.version && found->second.value == entry.value)
+        suspects_.erase(name);
+    } else if (is_own(ActorRecord::decode(entry.value))) {
+      doubt(name, entry.value, {});
+    }
+  }
+}
+
+void Claims::suspect_next_records() {
+  const TimePoint now = strand_.now();
+  if (round_.empty() && now >= next_round_) {
+    next_round_ = now + kAuditInterval;
+    for (const auto& [name, claim] : names_) round_.push_back(name);
+  }
+  std::size_t reads = names_.size() / kAuditTicks + 1;
+  if (now >= unsettled_until_) reads = std::min(reads, kSettledReads);
+  for (; reads > 0 && !round_.empty(); --reads) {
+    suspect(round_.back());
+    round_.pop_back();
+  }
+}
+
+coro::Task<> Claims::verify(std::string name, Version version) {
+  const auto read = co_await store_.get(actor_key(name));
+  if (!read || !session_.is_active()) {
+    if (store_.has_watch) suspect(name);
+    co_return;
+  }
+  const auto found = names_.find(name);
+  // Otherwise the record has been written since the request was sent.
+  if (found == names_.end() || found->second.state != State::held ||
+      found->second.version != version)
+    co_return;
+  StoreEntry entry = read->value_or(StoreEntry());
+  // If clocks differ, both sides of a split can give the same version to different records.
+  if (entry.version != version || entry.value != found->second.value)
+    strand_.start(register_again(name, found->second, std::move(entry)));
+}
+
+// -- Actors without a record
+
+void Claims::forget_versions() {
+  for (auto& [name, claim] : names_) claim.version = 0;
+}
+
+void Claims::register_all(bool is_disputed) {
+  for (auto& [name, claim] : names_) {
+    // The leader ends sessions in the map early, so they prove nothing about their names.
+    if (is_disputed || options_.admit) claim.is_disputed = true;
+    if (claim.state == State::held) strand_.start(register_again(name, claim, std::nullopt));
+  }
+}
+
+coro::Task<> Claims::register_again(std::string name, Name& claim,
+                                    std::optional<StoreEntry> conflict) {
+  GOAKT_ASSERT(claim.state == State::held);
+  claim.state = State::registering;
+  session_.begin_registration();
+  std::optional<TimePoint> rival_since;
+  for (;;) {
+    const std::uint64_t epoch = session_.epoch();
+    const auto is_owner = co_await try_register(name, claim, std::move(conflict), rival_since);
+    conflict.reset();
+    if (is_owner && epoch == session_.epoch()) {
+      if (*is_owner) {
+        hold(name, claim);
+      } else {
+        options_.on_lost(name);
+        erase(name);
+      }
+      co_return session_.end_registration();
+    }
+    co_await session_.until_retry();
+  }
+}
+
+coro::Task<Result<bool>> Claims::try_register(const std::string& name, Name& claim,
+                                              std::optional<StoreEntry> conflict,
+                                              std::optional<TimePoint>& rival_since) {
+  const std::uint64_t epoch = session_.epoch();
+  auto record = ActorRecord::decode(claim.value);
+  record->owner = session_.id();
+  const std::string value = record->encode();
+  std::optional<Expected> expected(std::in_place, claim.version, claim.value);
+  for (;;) {
+    if (conflict) {
+      GOAKT_CO_TRY(expected, co_await contest(name, claim, *conflict, rival_since));
+      if (!expected) break;
+      if (epoch != session_.epoch()) co_return fail(ErrorCode::request_canceled);
+    }
+    auto written = co_await store_.put(actor_key(name), value, *expected);
+    if (!written) {
+      doubt(name, value, {});  // It may be applied after the actor has stopped.
+      co_return unexpected(std::move(written).error());
+    }
+    if (epoch != session_.epoch()) co_return fail(ErrorCode::request_canceled);
+    if (written->applied || written->entry.value == value) {
+      claim.version = written->entry.version;
+      claim.value = value;
+      co_return true;
+    }
+    conflict = std::move(written->entry);
+  }
+  // If the store has lost its data unnoticed, the other record is that of a claim that will fail.
+  if (!options_.admit) GOAKT_CO_CHECK(co_await session_.check());
+  co_return false;
+}
+
+coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& name,
+                                                            const Name& claim,
+                                                            const StoreEntry& other,
+                                                            std::optional<TimePoint>& rival_since) {
+  const auto record = ActorRecord::decode(other.value);
+  if (is_own(record) || (!record && !claim.is_disputed)) co_return unchanged(other);
+  // While a store is being founded, no claim succeeds. Its records are those of failing claims, or
+  // of nodes that have lost the name without knowing it.
+  if (!session_.is_store_open() && (!record || session_.is_safe())) co_return unchanged(other);
+  // GoAkt nodes write unconditionally, and cannot be asked.
+  if (record && !record->owner.is_goaktd()) co_return std::nullopt;
+  if (options_.admit) {
+    Status admitted = co_await admit(name, true);
+    if (admitted) co_return unchanged(other);
+    if (admitted.error().is(ErrorCode::actor_already_exists)) co_return std::nullopt;
+    co_return unexpected(std::move(admitted).error());
+  }
+  // Another node has taken over the name. It stays lost even if that actor has stopped since.
+  if (claim.is_disputed && session_.is_store_open()) co_return std::nullopt;
+
+  if (record->owner.number == NodeSession::kNone) {
+    GOAKT_CO_TRY(Expected expected, co_await invalidate(other));
+    co_return expected;
+  }
+  GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
+  if (has_ended) co_return unchanged(other);
+  // A backup may have brought the record back. Its node then removes it soon.
+  if (!rival_since) rival_since = strand_.now();
+  if (!claim.is_disputed && store_.has_watch &&
+      strand_.now() < *rival_since + session_.times().repair_time())
+    co_return fail(ErrorCode::actor_already_exists);
+  co_return std::nullopt;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,134 @@
+#include "goakt/cluster/names/lookup.h"
+
+#include "goakt/base/errors.h"
+#include "goakt/cluster/core/keys.h"
+
+#include <utility>
+
+namespace goakt::cluster {
+
+Lookup::Lookup(Strand& strand, StoreClient& store, Session& session, const Claims& claims,
+               std::size_t cache_size)
+    : strand_(strand), store_(store), session_(session), claims_(claims), cache_(cache_size) {}
+
+coro::Task<Result<Address>> Lookup::resolve(std::string name) {
+  if (auto own = claims_.address_of(name)) co_return *std::move(own);
+  if (auto known = cached(name)) co_return *std::move(known);
+  const auto [request, is_new] = requests_.try_emplace(name);
+  auto found = request->second.next.add();
+  if (is_new) strand_.start(serve(name, request->second));
+  co_return co_await found;
+}
+
+coro::Task<> Lookup::serve(std::string name, Request& request) {
+  while (!request.next.empty()) {
+    Waiters<Address> asked = std::exchange(request.next, {});
+    auto found = co_await find(name, request);
+    Result<Address> result = fail(ErrorCode::internal);
+    bool is_current = !request.is_outdated;
+    if (found) {
+      result = found->address;
+      MutexLock lock(cache_mutex_);
+      if (is_current) cache_.insert(name, *std::move(found));
+    } else {
+      // The actor may have started since the request was sent. Other errors end all calls.
+      is_current = !found.error().is(ErrorCode::actor_not_found);
+      result = unexpected(std::move(found).error());
+    }
+    asked.finish(strand_.executor(), result);
+    if (is_current) request.next.finish(strand_.executor(), result);
+  }
+  requests_.erase(name);
+}
+
+coro::Task<Result<NameCache::Entry>> Lookup::find(const std::string& name, Request& request) {
+  for (;;) {
+    request.is_outdated = false;
+    const NodeSession session = session_.id();
+    const bool was_open = session_.is_store_open();
+    GOAKT_CO_TRY(auto found, co_await read(name, request));
+    if (found) co_return *std::move(found);
+    // A missing record proves nothing if the store has lost its data.
+    GOAKT_CO_TRY(const NodeSession held, co_await session_.check());
+    if (was_open && held == session) co_return unexpected(errors::actor_not_found(name));
+    co_await strand_.next_tick();
+  }
+}
+
+coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::string& name,
+                                                                 Request& request) {
+  GOAKT_CO_TRY(const auto entry, co_await store_.get(actor_key(name)));
+  if (!entry) co_return std::nullopt;
+  auto record = ActorRecord::decode(claims_.corrected(name, entry->value));
+  if (!record) co_return std::nullopt;
+  if (record->owner == session_.id()) {
+    // The record is that of an actor that has left since the request, or of a failed claim.
+    if (!claims_.contains(name) && std::exchange(request.is_outdated, false))
+      co_return co_await read(name, request);
+    if (!claims_.contains(name)) co_return std::nullopt;
+    if (claims_.is_leaving(name) && record->relocatable)
+      co_return fail(ErrorCode::relocation_in_progress);
+  }
+  NameCache::Entry found{std::move(record->address), record->owner.to_string(), strand_.now()};
+  const auto live = live_.find(found.owner);
+  if (!record->owner.is_goaktd() || (live != live_.end() && is_fresh(live->second)))
+    co_return found;
+  GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
+  if (has_ended && record->relocatable) co_return fail(ErrorCode::relocation_in_progress);
+  if (has_ended) co_return std::nullopt;
+  if (!request.is_outdated) live_[found.owner] = found.resolved_at;
+  co_return found;
+}
+
+// -- The cache
+
+bool Lookup::is_fresh(TimePoint read_at) const {
+  return strand_.now() - read_at < (store_.has_watch ? kWatchedCacheTime : kCacheTime);
+}
+
+std::optional<Address> Lookup::cached(const std::string& name) {
+  MutexLock lock(cache_mutex_);
+  const NameCache::Entry* const found = cache_.find(name);
+  if (found == nullptr || !is_fresh(found->resolved_at)) return std::nullopt;
+  return found->address;
+}
+
+void Lookup::forget(const Address& address) {
+  const std::string name(address.name());
+  const auto known = cached(name);
+  if (!known || known->text() == address.text()) forget_name(name);
+}
+
+void Lookup::forget_name(const std::string& name) {
+  if (const auto request = requests_.find(name); request != requests_.end())
+    request->second.is_outdated = true;
+  MutexLock lock(cache_mutex_);
+  cache_.erase(name);
+}
+
+void Lookup::forget_node(std::string_view host_port) {
+  const std::string prefix = std::string(host_port) + "/";
+  std::erase_if(live_, [&](const auto& session) { return session.first.starts_with(prefix); });
+  MutexLock lock(cache_mutex_);
+  cache_.erase_if([&](const auto& entry) { return entry.address.host_port() == host_port; });
+}
+
+void Lookup::forget_session(const std::string& session) {
+  outdate_requests();
+  live_.erase(session);
+  MutexLock lock(cache_mutex_);
+  cache_.erase_if([&](const auto& entry) { return entry.owner == session; });
+}
+
+void Lookup::forget_all() {
+  outdate_requests();
+  live_.clear();
+  MutexLock lock(cache_mutex_);
+  cache_.clear();
+}
+
+void Lookup::outdate_requests() {
+  for (auto& [name, request] : requests_) request.is_outdated = true;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,72 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/names/claims.h"
+#include "goakt/cluster/names/name_cache.h"
+#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/store_client.h"
+#include "goakt/cluster/names/strand.h"
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+namespace goakt::cluster {
+
+// Finds the address of a name: among the claims of this node, in the cache, or in the store.
+// Concurrent lookups of a name share their requests.
+//
+// A cached name is dropped when the store reports the removal of its record or the end of its
+// owner's session. If the store has no watch, it expires after kCacheTime.
+class Lookup {
+ public:
+  Lookup(Strand& strand, StoreClient& store, Session& session, const Claims& claims,
+         std::size_t cache_size);
+
+  // See Registry::resolve().
+  coro::Task<Result<Address>> resolve(std::string name);
+  // Thread-safe, and the only function that may be called outside the strand.
+  std::optional<Address> cached(const std::string& name);
+
+  void forget(const Address& address);
+  void forget_name(const std::string& name);
+  // Drop the names of a node, or of a session as text.
+  void forget_node(std::string_view host_port);
+  void forget_session(const std::string& session);
+  void forget_all();
+
+ private:
+  struct Request {
+    // The calls that have arrived since the current read was sent.
+    Waiters<Address> next = {};
+    // The name may have changed since then, so the result is not cached.
+    bool is_outdated = false;
+  };
+
+  // Reads the name until no call waits for it.
+  coro::Task<> serve(std::string name, Request& request);
+  coro::Task<Result<NameCache::Entry>> find(const std::string& name, Request& request);
+  // Returns nothing if the store has no record of a running actor or of one that will be relocated.
+  coro::Task<Result<std::optional<NameCache::Entry>>> read(const std::string& name,
+                                                           Request& request);
+  bool is_fresh(TimePoint read_at) const;
+  void outdate_requests();
+
+  Strand& strand_;
+  StoreClient& store_;
+  Session& session_;
+  const Claims& claims_;
+
+  std::unordered_map<std::string, Request> requests_;
+  // Sessions, as text, and when they were last seen to last.
+  std::unordered_map<std::string, TimePoint> live_;
+
+  Mutex cache_mutex_;
+  NameCache cache_ GOAKT_GUARDED_BY(cache_mutex_);
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,256 @@
+#include "goakt/cluster/names/registry.h"
+
+#include "goakt/cluster/names/claims.h"
+#include "goakt/cluster/names/lookup.h"
+#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/store_client.h"
+#include "goakt/cluster/names/strand.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+// Everything that runs inside the strand, and the connections between its parts.
+struct Registry::Parts {
+  Parts(Store& engine, Clock& clock, const RegistryOptions& options)
+      : strand(std::make_shared<Strand>(clock)),
+        store(*strand, engine),
+        session(*strand, store, first_session(options), {options.ttl}, session_events(options)),
+        claims(*strand, store, session, claims_options(options)),
+        lookup(*strand, store, session, claims, options.cache_size) {}
+
+  static NodeSession first_session(const RegistryOptions& options) {
+    return {options.node, options.birthdate.time_since_epoch() / std::chrono::nanoseconds(1)};
+  }
+
+  Session::Events session_events(const RegistryOptions& options) {
+    Session::Events events;
+    events.on_other_store = [this] {
+      claims.forget_versions();
+      lookup.forget_all();
+    };
+    events.on_registration_due = [this](bool is_disputed) { claims.register_all(is_disputed); };
+    events.on_paused = [this, &options] { strand->output(options.on_suspended); };
+    events.on_resumed = [this, &options] {
+      claims.suspect_all();  // The store may have been restored while it was away.
+      strand->output(options.on_resumed);
+    };
+    return events;
+  }
+
+  Claims::Options claims_options(const RegistryOptions& options) {
+    return {.admit = options.admit,
+            .on_change = [this](const std::string& name) { lookup.forget_name(name); },
+            .on_lost =
+                [this, &options](const std::string& name) {
+                  strand->output(std::bind_front(options.on_lost, name));
+                }};
+  }
+
+  void on_store_change(const StoreChange& change) {
+    const std::string& key = change.entry.key;
+    if (change.kind == StoreChange::Kind::reset) {
+      session.suspect();
+      lookup.forget_all();
+      if (session.has_started()) claims.suspect_all();
+    } else if (key.starts_with(kActorPrefix)) {
+      const std::string name = key.substr(kActorPrefix.size());
+      lookup.forget_name(name);
+      claims.suspect(name);
+    } else if (key.starts_with(kSessionPrefix)) {
+      lookup.forget_session(key.substr(kSessionPrefix.size()));
+      if (key == session_key(session.id())) session.suspect();
+    }
+  }
+
+  coro::Task<Status> stop() {
+    co_await claims.release_all();
+    GOAKT_CO_CHECK(co_await session.end());
+    co_await claims.remove_unwanted_records();
+    co_return Status();
+  }
+
+  coro::Task<Result<std::optional<std::string>>> offer(std::string name) {
+    auto offered = claims.prepare_offer(name);
+    GOAKT_CO_CHECK(co_await claims.release(name, Claims::Reason::offered));
+    co_return offered;
+  }
+
+  void acquire(ActorRecord record, Claims::Mode mode, const MovingName& former,
+               Callback<void> done) {
+    if (const std::size_t size = record.address.name().size(); size > kMaxName)
+      return done(fail(ErrorCode::invalid_argument,
+                       "the name has " + std::to_string(size) +
+                           " bytes; in a cluster, names have at most " + std::to_string(kMaxName)));
+    strand->serve<void>(std::move(done),
+                        [&] { return claims.acquire(std::move(record), mode, former); });
+  }
+
+  void release(const std::string& name, Claims::Reason reason, Callback<void> done) {
+    strand->serve<void>(std::move(done), [&] { return claims.release(name, reason); });
+  }
+
+  const std::shared_ptr<Strand> strand;
+  StoreClient store;
+  Session session;
+  Claims claims;
+  Lookup lookup;
+  std::unique_ptr<StoreWatch> watch;
+};
+
+std::shared_ptr<Registry> Registry::create(Store& store, Clock& clock, RegistryOptions options) {
+  return std::shared_ptr<Registry>(new Registry(store, clock, std::move(options)));
+}
+
+Registry::Registry(Store& store, Clock& clock, RegistryOptions options)
+    : options_(std::move(options)), parts_(std::make_unique<Parts>(store, clock, options_)) {
+  Parts& parts = *parts_;
+  // Removals suffice: a record is replaced only after its owner's session has been removed, or by a
+  // move, after which the former owner forwards.
+  auto watch = store.watch({}, WatchedChanges::removals, [&parts](const StoreChange& change) {
+    parts.strand->access([&] { parts.on_store_change(change); });
+  });
+  parts.strand->run([&] {
+    parts.store.has_watch = watch != nullptr;
+    parts.watch = std::move(watch);
+    parts.strand->start(parts.claims.audit());
+  });
+}
+
+Registry::~Registry() {
+  close();
+}
+
+void Registry::close() {
+  parts_->strand->close();
+  // The watch ends outside the strand, because it waits for a change that is being reported.
+  const auto watch = parts_->strand->access([&] {
+    parts_->lookup.forget_all();
+    return std::move(parts_->watch);
+  });
+}
+
+// -- The session
+
+void Registry::start(Callback<void> done) {
+  auto members = options_.members();
+  parts_->strand->serve<void>(std::move(done), [&] {
+    parts_->session.set_members(std::move(members));
+    return parts_->session.start();
+  });
+}
+
+void Registry::tick() {
+  auto members = options_.members();
+  parts_->strand->run([&] {
+    if (parts_->session.set_members(std::move(members))) parts_->claims.on_members_changed();
+    parts_->session.tick();
+    parts_->strand->tick();
+  });
+}
+
+Duration Registry::tick_interval() const noexcept {
+  return SessionTimes{options_.ttl}.tick();
+}
+
+std::string Registry::startup_blocker() {
+  return parts_->strand->access([&] { return parts_->session.startup_blocker(); });
+}
+
+std::string Registry::store_identity() {
+  return parts_->strand->access([&] {
+    return parts_->session.can_claim() ? parts_->session.store_identity() : std::string();
+  });
+}
+
+bool Registry::is_member(std::string_view host_port) const {
+  const std::vector<std::string> members = options_.members();
+  return std::ranges::find(members, host_port) != members.end();
+}
+
+void Registry::stop(Callback<void> done) {
+  parts_->strand->serve<void>(std::move(done), [&] { return parts_->stop(); });
+}
+
+// -- Claims
+
+void Registry::claim(ActorRecord record, Callback<void> done) {
+  parts_->acquire(std::move(record), Claims::Mode::spawn, {}, std::move(done));
+}
+
+void Registry::take_over(ActorRecord record, const MovingName& name, Callback<void> done) {
+  parts_->acquire(std::move(record), Claims::Mode::take_over, name, std::move(done));
+}
+
+void Registry::take_back(const MovingName& name, Callback<void> done) {
+  parts_->acquire(name.record, Claims::Mode::take_back, name, std::move(done));
+}
+
+void Registry::release(const std::string& name, Callback<void> done) {
+  parts_->release(name, Claims::Reason::stopped, std::move(done));
+}
+
+void Registry::give_back(const std::string& name) {
+  parts_->release(name, Claims::Reason::start_failed, [](const Status&) {});
+}
+
+void Registry::hand_over(const std::string& name) {
+  parts_->release(name, Claims::Reason::node_stopping, [](const Status&) {});
+}
+
+void Registry::prepare_offer(const std::string& name) {
+  parts_->strand->access([&] { parts_->claims.prepare_offer(name); });
+}
+
+void Registry::offer(const std::string& name, Callback<std::optional<std::string>> done) {
+  parts_->strand->serve<std::optional<std::string>>(std::move(done),
+                                                    [&] { return parts_->offer(name); });
+}
+
+Status Registry::check_move(const std::string& name) {
+  GOAKT_CHECK(parts_->strand->access([&] { return parts_->claims.find_movable(name); }));
+  return {};
+}
+
+Result<MovingName> Registry::begin_move(const std::string& name) {
+  Result<MovingName> moving = fail(ErrorCode::system_shutting_down);
+  parts_->strand->run([&] { moving = parts_->claims.begin_move(name); });
+  return moving;
+}
+
+void Registry::end_move(const std::string& name) {
+  parts_->strand->access([&] { parts_->claims.end_move(name); });
+}
+
+NameUse Registry::use_of(const std::string& name) {
+  return parts_->strand->access([&] { return parts_->claims.use_of(name); });
+}
+
+// -- Lookups
+
+void Registry::resolve(const std::string& name, Callback<Address> done) {
+  if (auto known = cached(name)) return done(*std::move(known));
+  parts_->strand->serve<Address>(std::move(done), [&] { return parts_->lookup.resolve(name); });
+}
+
+std::optional<Address> Registry::cached(const std::string& name) {
+  return parts_->lookup.cached(name);
+}
+
+void Registry::forget(const Address& address) {
+  parts_->strand->access([&] { parts_->lookup.forget(address); });
+}
+
+void Registry::forget_name(const std::string& name) {
+  parts_->strand->access([&] { parts_->lookup.forget_name(name); });
+}
+
+void Registry::forget_node(std::string_view host_port) {
+  parts_->strand->access([&] {
+    parts_->lookup.forget_node(host_port);
+    parts_->claims.on_members_changed();
+  });
+}
+
+}  // namespace goakt::cluster
