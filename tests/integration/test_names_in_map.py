@@ -62,6 +62,16 @@ def test_actors_are_found_by_name_on_every_node(folder):
         assert len({metric(node, "goakt_map_epoch") for node in nodes}) == 1
 
 
+def test_a_failed_ask_through_another_node_does_not_call_the_actor_paused(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        wait_for_members(second, [cluster.id(0), cluster.id(1)])
+        spawn(first, "sum")
+        result = second.try_ctl("ask", "sum", "--string", "no number", "--ask-timeout", "1s")
+        assert result.returncode != 0 and "paused" not in result.stderr, result.stderr
+
+
 def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first, cluster.start(1) as second:

@@ -429,7 +429,8 @@ bool Node::is_paused() const {
 }
 
 bool Node::is_paused(std::string_view remoting_address) const {
-  if (!names_) return false;
+  // Only the users of etcd announce whether they have a session.
+  if (!names_ || store_->map) return false;
   const auto members = cluster_->members();
   return std::any_of(members.begin(), members.end(), [&](const cluster::MemberInfo& member) {
     return member.node && member.node->remoting_address() == remoting_address &&
