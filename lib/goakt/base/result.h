@@ -72,3 +72,10 @@ inline tl::unexpected<Error> fail(std::string type_name, std::string message) {
     if (auto goakt_status_ = (__VA_ARGS__); !goakt_status_) [[unlikely]]         \
       return ::tl::unexpected<::goakt::Error>(std::move(goakt_status_).error()); \
   } while (false)
+// GOAKT_CO_CHECK(expression) is GOAKT_CHECK for coroutines.
+#define GOAKT_CO_CHECK(...)                                                         \
+  do {                                                                              \
+    auto goakt_status_ = (__VA_ARGS__);                                             \
+    if (!goakt_status_) [[unlikely]]                                                \
+      co_return ::tl::unexpected<::goakt::Error>(std::move(goakt_status_).error()); \
+  } while (false)

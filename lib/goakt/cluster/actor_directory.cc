@@ -223,7 +223,7 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
     names->resolver().registry().take_over(
         std::move(record),
         {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
-         arrival->version},
+         arrival->version, arrival->record},
         std::move(on_claimed));
   else
     names->resolver().registry().claim(std::move(record), std::move(on_claimed));

@@ -710,6 +710,20 @@ TEST_CASE("an actor that fails to start after the failure of its node keeps its 
   CHECK(b.resolve("y") == "actor_not_found");
 }
 
+TEST_CASE("an offered actor keeps its record if its claim fails halfway") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x", true);
+  a.registry->offer("x", [](const auto&) {});
+  // The first attempt finds the offered record. The second one follows its removal.
+  b.link.on_create = [&] { b.link.on_create = [&] { b.link.state = Link::State::down; }; };
+  CHECK(b.claim("x", true) == "unreachable");
+  b.link.state = Link::State::up;
+  pass(world, 1s, {&a, &b});
+  CHECK(a.resolve("x") == "relocation_in_progress");
+}
+
 TEST_CASE("the reads of an idle node do not grow with the number of its names") {
   const auto idle_reads = [](int names, bool can_watch) {
     World world;

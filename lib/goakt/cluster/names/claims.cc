@@ -43,7 +43,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
 
   Expected expected(0);
   if (mode != Mode::spawn && former.version != 0 && former.store == session_.store_identity())
-    expected = Expected(former.version, former.record.encode());
+    expected = Expected(former.version, former.encoded);
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
 
   record.owner = session_.id();
@@ -67,16 +67,23 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
                                        Expected expected) {
   const NodeSession session = session_.id();
   // Two instances of a singleton are never acceptable, so all members are asked.
-  if (options_.admit)
+  if (is_store_lossy())
     GOAKT_CO_CHECK(co_await admit(name, ActorRecord::is_of_singleton(claim.value)));
   auto written = co_await store_.put(actor_key(name), claim.value, expected);
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
-    GOAKT_CO_TRY(expected, co_await displace(name, claim, mode, written->entry));
+    auto replaced = co_await displace(name, claim, mode, written->entry);
+    if (!replaced) {
+      if (!claim.fallback.empty() && !replaced.error().is(ErrorCode::unreachable))
+        doubt(name, {}, claim.fallback);
+      co_return unexpected(std::move(replaced).error());
+    }
+    expected = *std::move(replaced);
     written = co_await store_.put(actor_key(name), claim.value, expected);
   }
   if (!written) {
     doubt(name, claim.value, claim.fallback);
+    if (expected.version == 0) doubt(name, {}, claim.fallback);
     co_return unexpected(std::move(written).error());
   }
   // The write may have reached a store that has lost its data, in which every name looks free.
@@ -112,7 +119,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
     co_return co_await invalidate(other);
   }
   // After a split, the map may have an outdated record that would block a moving actor for ever.
-  if (mode == Mode::take_back && options_.admit &&
+  if (mode == Mode::take_back && is_store_lossy() &&
       kept_[name].age(other.version, strand_.now()) >= kUnusedRecordAge) {
     GOAKT_CO_CHECK(co_await admit(name, true));
     co_return unchanged(other);
@@ -182,10 +189,10 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
     if (written->applied) break;
     // Another node has taken over the name, unless the store has merely lost the record.
     const auto other = ActorRecord::decode(entry.value);
-    const bool is_lost = entry.version == 0 && options_.admit;
-    if (!is_lost && !is_own(other) && !(other && other->is_same_actor(actor))) break;
+    const bool is_missing = entry.version == 0 && is_store_lossy();
+    if (!is_missing && !is_own(other) && !(other && other->is_same_actor(actor))) break;
     claim.version = entry.version;
-    if (!is_lost) claim.value = entry.value;
+    if (!is_missing) claim.value = entry.value;
   }
   erase(name);
 }
@@ -244,7 +251,8 @@ Result<MovingName> Claims::find_movable(const std::string& name) const {
   auto record = ActorRecord::decode(found->second.value);
   if (!record->relocatable)
     return fail(ErrorCode::invalid_argument, "the actor is not relocatable");
-  return MovingName{*std::move(record), session_.store_identity(), found->second.version};
+  return MovingName{*std::move(record), session_.store_identity(), found->second.version,
+                    found->second.value};
 }
 
 Result<MovingName> Claims::begin_move(const std::string& name) {

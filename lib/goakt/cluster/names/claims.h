@@ -48,7 +48,7 @@ class Claims {
   };
 
   struct Options {
-    // See RegistryOptions::admit. If it is set, the store may lose records or return outdated ones.
+    // See RegistryOptions::admit.
     std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit;
     // This node has acquired or given up the name, or is about to.
     std::function<void(const std::string& name)> on_change;
@@ -74,6 +74,8 @@ class Claims {
   [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
   void end_move(const std::string& name);
 
+  bool is_stopping() const { return is_stopping_; }
+
   NameUse use_of(const std::string& name) const;
   // Returns the address of the actor if it runs here and is not stopping for an offer.
   std::optional<Address> address_of(const std::string& name) const;
@@ -93,8 +95,9 @@ class Claims {
 
   void suspect_all() { is_all_suspect_ = true; }
 
+  // The map may lose records now.
   void on_members_changed();
-  // See Session::Events.
+  // See Session::Hooks.
   void forget_versions();
   void register_all(bool is_disputed);
 
@@ -131,7 +134,8 @@ class Claims {
   struct InDoubt {
     // The number of reads that have found no such record.
     int reads = 0;
-    // The fallbacks of the records that may have been written. Other records are removed.
+    // The fallbacks of the records that may have been written; other records are removed. The
+    // empty key has the record that a claim may have removed without writing its own.
     std::unordered_map<std::string, std::string> fallbacks = {};
   };
 
@@ -146,6 +150,9 @@ class Claims {
   void hold(const std::string& name, Name& claim);
   coro::Task<> give_up(std::string name, Name& claim);
   void erase(const std::string& name);
+
+  // Returns true if the store may lose records or return outdated ones.
+  bool is_store_lossy() const { return options_.admit != nullptr; }
 
   // Returns true if the record names a session of this process.
   bool is_own(const std::optional<ActorRecord>& record) const;
@@ -182,8 +189,9 @@ class Claims {
   // The names whose records the next tick reads.
   std::unordered_set<std::string> suspects_;
   bool is_all_suspect_ = false;
-  // Without a watch: the names that remain in this round of reads, and when the next one may begin.
+  // Without a watch, the names that remain in this round of reads.
   std::vector<std::string> round_;
+  // When all records may be read again.
   TimePoint next_round_{};
   TimePoint unsettled_until_{};
 };

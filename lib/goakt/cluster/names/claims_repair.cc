@@ -24,6 +24,14 @@ coro::Task<> Claims::withdraw(std::string name, InDoubt& state) {
   co_await strand_.next_tick();
   for (;;) {
     const auto entry = co_await store_.get(actor_key(name));
+    if (entry && state.fallbacks.contains(std::string())) {
+      // Without its record, the actor would never be relocated.
+      const std::string removed = state.fallbacks.extract(std::string()).mapped();
+      if (!*entry && !contains(name)) {
+        const auto restored = co_await store_.put(actor_key(name), removed, 0);
+        if (!restored) doubt(name, {}, removed);
+      }
+    }
     if (entry && (!*entry || !is_own(ActorRecord::decode((*entry)->value)) || contains(name))) {
       if (++state.reads == kInDoubtReads) break;
     } else if (entry && !kept_.contains(name)) {
@@ -54,7 +62,7 @@ coro::Task<> Claims::audit() {
     if (!session_.can_claim() || is_stopping_) continue;
     if (!store_.has_watch)
       suspect_next_records();
-    else if (std::exchange(is_all_suspect_, false))
+    else if (strand_.now() >= next_round_ && std::exchange(is_all_suspect_, false))
       co_await compare_all();
     for (const std::string& name : std::exchange(suspects_, {})) {
       const auto found = names_.find(name);
@@ -69,14 +77,21 @@ coro::Task<> Claims::audit() {
 
 coro::Task<> Claims::compare_all() {
   const auto entries = co_await store_.list(kActorPrefix);
-  if (!entries) co_return suspect_all();
+  if (!entries) {
+    next_round_ = strand_.now() + kAuditInterval;
+    co_return suspect_all();
+  }
   for (const auto& [name, claim] : names_) suspects_.insert(name);
+  std::size_t compared = 0;
   for (const StoreEntry& entry : *entries) {
+    if (++compared % kComparisonsPerTick == 0) co_await strand_.next_tick();
     const std::string name = entry.key.substr(kActorPrefix.size());
     if (const auto found = names_.find(name); found != names_.end()) {
       if (found->second.version == entry.version && found->second.value == entry.value)
         suspects_.erase(name);
-    } else if (is_own(ActorRecord::decode(entry.value))) {
+    } else if (entry.value.find(session_.id().node) !=
+                   std::string::npos &&  // cheaper than decoding
+               is_own(ActorRecord::decode(entry.value))) {
       doubt(name, entry.value, {});
     }
   }
@@ -103,7 +118,7 @@ coro::Task<> Claims::verify(std::string name, Version version) {
     co_return;
   }
   const auto found = names_.find(name);
-  // Otherwise the record has been written since the request was sent.
+  // The result is void if the record has been written since the request was sent.
   if (found == names_.end() || found->second.state != State::held ||
       found->second.version != version)
     co_return;
@@ -122,7 +137,7 @@ void Claims::forget_versions() {
 void Claims::register_all(bool is_disputed) {
   for (auto& [name, claim] : names_) {
     // The leader ends sessions in the map early, so they prove nothing about their names.
-    if (is_disputed || options_.admit) claim.is_disputed = true;
+    if (is_disputed || is_store_lossy()) claim.is_disputed = true;
     if (claim.state == State::held) strand_.start(register_again(name, claim, std::nullopt));
   }
 }
@@ -165,7 +180,10 @@ coro::Task<Result<bool>> Claims::try_register(const std::string& name, Name& cla
       if (epoch != session_.epoch()) co_return fail(ErrorCode::request_canceled);
     }
     auto written = co_await store_.put(actor_key(name), value, *expected);
+    // A GoAkt member that owns the partition keeps another key with the same hash.
+    if (!written && written.error().is(ErrorCode::invalid_argument) && is_store_lossy()) break;
     if (!written) {
+      rival_since.reset();     // The other node may have lost the store, too.
       doubt(name, value, {});  // It may be applied after the actor has stopped.
       co_return unexpected(std::move(written).error());
     }
@@ -178,7 +196,7 @@ coro::Task<Result<bool>> Claims::try_register(const std::string& name, Name& cla
     conflict = std::move(written->entry);
   }
   // If the store has lost its data unnoticed, the other record is that of a claim that will fail.
-  if (!options_.admit) GOAKT_CO_CHECK(co_await session_.check());
+  if (!is_store_lossy()) GOAKT_CO_CHECK(co_await session_.check());
   co_return false;
 }
 
@@ -193,7 +211,7 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
   if (!session_.is_store_open() && (!record || session_.is_safe())) co_return unchanged(other);
   // GoAkt nodes write unconditionally, and cannot be asked.
   if (record && !record->owner.is_goaktd()) co_return std::nullopt;
-  if (options_.admit) {
+  if (is_store_lossy()) {
     Status admitted = co_await admit(name, true);
     if (admitted) co_return unchanged(other);
     if (admitted.error().is(ErrorCode::actor_already_exists)) co_return std::nullopt;
@@ -212,7 +230,7 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
   if (!rival_since) rival_since = strand_.now();
   if (!claim.is_disputed && store_.has_watch &&
       strand_.now() < *rival_since + session_.times().repair_time())
-    co_return fail(ErrorCode::actor_already_exists);
+    co_return fail(ErrorCode::relocation_in_progress);
   co_return std::nullopt;
 }
 

@@ -54,13 +54,14 @@ coro::Task<Status> Lease::refresh() {
   if (version_ != 0) {
     const TimePoint sent = strand_.now();
     GOAKT_CO_TRY(const bool exists, co_await store_.renew(session_key(session_)));
-    if (exists || state_ == State::ended) co_return extend(sent);
+    if (exists) co_return extend(sent);
     // A session that has ended never comes back.
     lapse();
     version_ = 0;
     ++session_.number;
   }
   if (state_ == State::starting) GOAKT_CO_CHECK(co_await check_address());
+  if (state_ == State::ended) co_return fail(ErrorCode::system_shutting_down);
   const TimePoint sent = strand_.now();
   auto written = co_await store_.create(session_key(session_), session_.node, times_.ttl);
   if (written && written->applied) {

@@ -14,6 +14,8 @@ struct MovingName {
   // The identity of the store to which the version belongs.
   std::string store = {};
   Version version = 0;
+  // The record as it is stored. Another release of goaktd may encode it differently.
+  std::string encoded = {};
 };
 
 }  // namespace goakt::cluster

@@ -16,7 +16,7 @@ struct Registry::Parts {
   Parts(Store& engine, Clock& clock, const RegistryOptions& options)
       : strand(std::make_shared<Strand>(clock)),
         store(*strand, engine),
-        session(*strand, store, first_session(options), {options.ttl}, session_events(options)),
+        session(*strand, store, first_session(options), {options.ttl}, session_hooks(options)),
         claims(*strand, store, session, claims_options(options)),
         lookup(*strand, store, session, claims, options.cache_size) {}
 
@@ -24,19 +24,22 @@ struct Registry::Parts {
     return {options.node, options.birthdate.time_since_epoch() / std::chrono::nanoseconds(1)};
   }
 
-  Session::Events session_events(const RegistryOptions& options) {
-    Session::Events events;
-    events.on_other_store = [this] {
+  Session::Hooks session_hooks(const RegistryOptions& options) {
+    Session::Hooks hooks;
+    hooks.members = options.members;
+    hooks.on_other_store = [this] {
       claims.forget_versions();
       lookup.forget_all();
     };
-    events.on_registration_due = [this](bool is_disputed) { claims.register_all(is_disputed); };
-    events.on_paused = [this, &options] { strand->output(options.on_suspended); };
-    events.on_resumed = [this, &options] {
+    hooks.on_registration_due = [this](bool is_disputed) { claims.register_all(is_disputed); };
+    hooks.on_paused = [this, &options] {
+      if (!claims.is_stopping()) strand->output(options.on_suspended);
+    };
+    hooks.on_resumed = [this, &options] {
       claims.suspect_all();  // The store may have been restored while it was away.
       strand->output(options.on_resumed);
     };
-    return events;
+    return hooks;
   }
 
   Claims::Options claims_options(const RegistryOptions& options) {
@@ -97,6 +100,8 @@ struct Registry::Parts {
   Claims claims;
   Lookup lookup;
   std::unique_ptr<StoreWatch> watch;
+  // The other members at the last tick, sorted.
+  std::vector<std::string> members;
 };
 
 std::shared_ptr<Registry> Registry::create(Store& store, Clock& clock, RegistryOptions options) {
@@ -134,17 +139,14 @@ void Registry::close() {
 // -- The session
 
 void Registry::start(Callback<void> done) {
-  auto members = options_.members();
-  parts_->strand->serve<void>(std::move(done), [&] {
-    parts_->session.set_members(std::move(members));
-    return parts_->session.start();
-  });
+  parts_->strand->serve<void>(std::move(done), [&] { return parts_->session.start(); });
 }
 
 void Registry::tick() {
   auto members = options_.members();
+  std::ranges::sort(members);
   parts_->strand->run([&] {
-    if (parts_->session.set_members(std::move(members))) parts_->claims.on_members_changed();
+    if (std::exchange(parts_->members, members) != members) parts_->claims.on_members_changed();
     parts_->session.tick();
     parts_->strand->tick();
   });

@@ -9,12 +9,28 @@
 
 namespace goakt::cluster {
 
+namespace {
+
+// Returns true if each member has a session, and each session is the first one of its process.
+bool are_first_sessions(const std::vector<StoreEntry>& sessions,
+                        const std::vector<std::string>& members) {
+  const auto is_first = [](const StoreEntry& entry) { return entry.key.ends_with("/0"); };
+  const auto has_session = [&](const std::string& member) {
+    const std::string prefix = std::string(kSessionPrefix) + member + "/";
+    return std::ranges::any_of(sessions,
+                               [&](const StoreEntry& one) { return one.key.starts_with(prefix); });
+  };
+  return std::ranges::all_of(sessions, is_first) && std::ranges::all_of(members, has_session);
+}
+
+}  // namespace
+
 Session::Session(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
-                 Events events)
+                 Hooks hooks)
     : strand_(strand),
       store_(store),
       times_(times),
-      events_(std::move(events)),
+      hooks_(std::move(hooks)),
       lease_(strand, store, std::move(first), times,
              {.on_held = [this] { on_lease_held(); },
               .on_lapsed = [this](TimePoint safe_until) { on_lease_lapsed(safe_until); }}) {}
@@ -35,11 +51,6 @@ void Session::tick() {
   if (std::exchange(is_suspect_, false)) strand_.start(check_lease());
   if (!store_.has_watch) ended_.clear();
   resume_if_possible();
-}
-
-bool Session::set_members(std::vector<std::string> members) {
-  std::ranges::sort(members);
-  return std::exchange(members_, members) != members;
 }
 
 void Session::suspect() {
@@ -98,7 +109,7 @@ void Session::on_lease_lapsed(TimePoint safe_until) {
   if (state_ != State::active) return;
   state_ = State::paused;
   safe_until_ = safe_until;
-  events_.on_paused();
+  hooks_.on_paused();
 }
 
 // -- The identity of the store
@@ -121,7 +132,7 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
   if (store_state_ == StoreState::unknown) {
     store_state_ = StoreState::founding;
     founding_since_ = strand_.now();
-    events_.on_other_store();
+    hooks_.on_other_store();
     register_names(true);
   }
   // A node that has not registered its names by then has paused, and may lose them.
@@ -138,20 +149,17 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
 coro::Task<bool> Session::is_new_cluster() {
   const auto sessions = co_await store_.list(kSessionPrefix);
   if (!sessions) co_return false;
-  const auto is_first = [](const StoreEntry& entry) { return entry.key.ends_with("/0"); };
-  const auto has_session = [&](const std::string& member) {
-    const std::string prefix = std::string(kSessionPrefix) + member + "/";
-    return std::ranges::any_of(*sessions,
-                               [&](const StoreEntry& one) { return one.key.starts_with(prefix); });
-  };
-  co_return std::ranges::all_of(*sessions, is_first) && std::ranges::all_of(members_, has_session);
+  auto request = strand_.call<std::vector<std::string>>(
+      [members = hooks_.members](const auto& done) { done(members()); });
+  const auto members = co_await request;
+  co_return are_first_sessions(*sessions, *members);
 }
 
 void Session::open_store(std::string identity) {
   GOAKT_ASSERT(store_state_ != StoreState::open);
   const bool was_founded = store_state_ == StoreState::founding;
   const bool is_same = !was_founded && identity == store_identity_;
-  if (!was_founded && !is_same) events_.on_other_store();
+  if (!was_founded && !is_same) hooks_.on_other_store();
   // The former session has not expired if it has vanished too early for that, or if the versions
   // have gone back: it was deleted, or the store was restored from a backup.
   const bool was_erased = is_same && (is_safe() || lease_.version() <= last_version_);
@@ -169,7 +177,7 @@ void Session::note_version(Version version) {
 
 void Session::register_names(bool is_disputed) {
   ++epoch_;
-  events_.on_registration_due(is_disputed);
+  hooks_.on_registration_due(is_disputed);
   resume_if_possible();
 }
 
@@ -194,7 +202,7 @@ coro::Task<> Session::resume() {
   const std::uint64_t epoch = epoch_;
   const auto held = co_await lease_.check();
   if (!held || epoch != epoch_ || !may_resume()) co_return;
-  if (std::exchange(state_, State::active) == State::paused) events_.on_resumed();
+  if (std::exchange(state_, State::active) == State::paused) hooks_.on_resumed();
   starting_.finish(strand_.executor(), Status());
 }
 

@@ -31,7 +31,9 @@ namespace goakt::cluster {
 // the time to register its names. Until then, no name can be claimed or declared missing.
 class Session {
  public:
-  struct Events {
+  struct Hooks {
+    // See RegistryOptions::members. It is called outside the strand.
+    std::function<std::vector<std::string>()> members;
     // The store is another one, so what was read from the former one does not apply.
     std::function<void()> on_other_store;
     // All names must be registered again. If `is_disputed`, other nodes may have taken them over.
@@ -40,15 +42,13 @@ class Session {
     std::function<void()> on_resumed;
   };
 
-  Session(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times, Events events);
+  Session(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times, Hooks hooks);
 
   // Waits until the node is active. Errors: those of Lease::acquire(), request_canceled.
   coro::Task<Status> start();
   // Ends the session, so that other nodes need not wait for its expiry.
   coro::Task<Status> end();
   void tick();
-  // Sets the remoting addresses of the other members. Returns true if they have changed.
-  bool set_members(std::vector<std::string> members);
   // The store may have lost the session. The next tick checks that.
   void suspect();
 
@@ -117,9 +117,8 @@ class Session {
   Strand& strand_;
   StoreClient& store_;
   const SessionTimes times_;
-  const Events events_;
+  const Hooks hooks_;
   Lease lease_;
-  std::vector<std::string> members_;
 
   State state_ = State::starting;
   Waiters<void> starting_;

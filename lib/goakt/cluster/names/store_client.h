@@ -3,6 +3,7 @@
 #include "goakt/cluster/core/store.h"
 #include "goakt/cluster/names/strand.h"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,14 +30,13 @@ class StoreClient {
   }
 
   coro::Pending<Result<StoreWrite>> create(std::string key, std::string value, Duration ttl) {
-    return request<StoreWrite>(&Store::create, std::move(key), std::move(value), ttl);
+    return write(&Store::create, std::move(key), std::move(value), ttl);
   }
 
   // Replaces the expected entry, or creates one if the expected version is 0.
   coro::Pending<Result<StoreWrite>> put(std::string key, std::string value, Expected expected) {
     if (expected.version == 0) return create(std::move(key), std::move(value), Duration::zero());
-    return request<StoreWrite>(&Store::replace, std::move(key), std::move(value),
-                               std::move(expected));
+    return write(&Store::replace, std::move(key), std::move(value), std::move(expected));
   }
 
   coro::Pending<Result<StoreWrite>> remove(std::string key, Expected expected) {
@@ -52,8 +52,24 @@ class StoreClient {
   coro::Pending<Result<T>> request(Operation operation, Arguments... arguments) {
     return strand_.call<T>([&store = store_, operation,
                             ... arguments = std::move(arguments)](Store::Callback<T> done) mutable {
-      (store.*operation)(std::move(arguments)..., std::move(done));
+      std::invoke(operation, store, std::move(arguments)..., std::move(done));
     });
+  }
+
+  // A member of the map could report a write without a version, which the callers rely on.
+  template <class Operation, class... Arguments>
+  coro::Pending<Result<StoreWrite>> write(Operation operation, Arguments... arguments) {
+    const auto checked = [operation](Store& store, Arguments... passed,
+                                     Store::Callback<StoreWrite> done) {
+      (store.*operation)(std::move(passed)..., [done = std::move(done)](Result<StoreWrite> result) {
+        if (result && result->entry.version == 0 &&
+            (result->applied || !result->entry.value.empty()))
+          return done(
+              fail(ErrorCode::invalid_response, "the store has an entry without a version"));
+        done(std::move(result));
+      });
+    };
+    return request<StoreWrite>(checked, std::move(arguments)...);
   }
 
   Strand& strand_;

@@ -6,7 +6,7 @@ void Strand::close() {
   const auto self = shared_from_this();
   {
     MutexLock lock(mutex_);
-    if (std::exchange(is_closed_, true)) return;
+    if (is_closed_.exchange(true)) return;
     executor_.close();
   }
   run_outputs();

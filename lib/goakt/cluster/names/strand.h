@@ -5,6 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <coroutine>
 #include <deque>
 #include <functional>
@@ -13,13 +14,6 @@
 #include <type_traits>
 #include <utility>
 #include <vector>
-
-// GOAKT_CO_CHECK(expression) is GOAKT_CHECK for coroutines.
-#define GOAKT_CO_CHECK(...)                                                              \
-  do {                                                                                   \
-    auto goakt_status_ = (__VA_ARGS__);                                                  \
-    if (!goakt_status_) co_return ::goakt::unexpected(std::move(goakt_status_).error()); \
-  } while (false)
 
 namespace goakt::cluster {
 
@@ -133,6 +127,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
   coro::Pending<Result<T>> call(std::function<void(Callback<T>)> begin) {
     auto state = std::make_shared<typename coro::Pending<Result<T>>::State>();
     output([self = shared_from_this(), state, begin = std::move(begin)] {
+      if (self->is_closed_) return;  // What `begin` refers to may be gone.
       begin([self, state](Result<T> result) {
         self->run([&] { self->executor_.complete<Result<T>>(*state, std::move(result)); });
       });
@@ -182,7 +177,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
 
   // Guards everything inside, including the state of the objects whose coroutines run here.
   Mutex mutex_;
-  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::atomic<bool> is_closed_{false};
   Signal tick_;
 
   Mutex output_mutex_;

@@ -57,6 +57,8 @@ inline constexpr Duration kAuditInterval = std::chrono::seconds(5);
 inline constexpr Duration kUnsettledTime = std::chrono::seconds(60);
 inline constexpr std::size_t kAuditTicks = 10;
 inline constexpr std::size_t kSettledReads = 32;
+// A comparison of all records yields after so many, so that it does not delay the lease.
+inline constexpr std::size_t kComparisonsPerTick = 100'000;
 
 // The lifetime of a cached name if the store has no watch, and if it has one. Moves are announced
 // by their source and not by the store, and an announcement can be lost.
