@@ -72,7 +72,12 @@ Status release_go_records(Store& store, const std::string& departed,
 }
 
 Status set_record_aside(Store& store, const std::string& name, const std::string& record) {
-  GOAKT_CHECK(write_changes(store, {{.key = copy_key(record), .value = record, .version = 0}}));
+  auto copied = begin_call<StoreWrite>(
+      [&](auto done) { store.create(copy_key(record), record, {}, std::move(done)); });
+  GOAKT_TRY(const StoreWrite copy, copied.get());
+  if (copy.entry.value != record)
+    return fail(ErrorCode::relocation_in_progress,
+                "the record of " + name + " has the same hash as that of another actor");
   return remove_if_equal(store, std::string(kActorPrefix) + name, record);
 }
 

@@ -28,7 +28,7 @@ GOAKT_API Status release_go_records(Store& store, const std::string& departed,
 
 // GoAkt refuses to spawn an actor whose name has a record, but the record is all that remains of an
 // actor that waits for its relocation. So it is copied to another key before it is removed. It is
-// not removed if it differs from `record`.
+// not removed if it differs from `record`. Fails while the copy of another record has that key.
 GOAKT_API Status set_record_aside(Store& store, const std::string& name, const std::string& record);
 // Removes the copy, once the actor runs.
 GOAKT_API Status discard_record_copy(Store& store, const std::string& record);

@@ -100,4 +100,22 @@ TEST_CASE("a record that was removed for a spawn on a Go node returns, unless th
                           {"actors::started", actor("go", "started").encode()}});
 }
 
+TEST_CASE("a record is not removed while the copy of another one has the key of its copy") {
+  FakeClock clock;
+  MemoryStore store(clock);
+  const auto list = [&](const std::string& prefix) {
+    std::vector<StoreEntry> entries;
+    store.list(prefix, [&](const auto& listed) { entries = *listed; });
+    return entries;
+  };
+  const std::string record = actor("gone", "x").encode();
+  REQUIRE(set_record_aside(store, "x", record));
+  CHECK(set_record_aside(store, "x", record));
+  const StoreEntry copy = list("goaktd.").at(0);
+  store.replace(copy.key, actor("gone", "y").encode(), copy.version, [](const auto&) {});
+  store.create("actors::x", record, {}, [](const auto&) {});
+  CHECK_FALSE(set_record_aside(store, "x", record));
+  CHECK(list("actors::").size() == 1);
+}
+
 }  // namespace go_records_test
