@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from support.actors import COLLIDING_NAMES
 from support.go_peers import peer_program
 from support.node import Node
 from support.ports import free_ports
@@ -225,3 +226,39 @@ def test_removed_names_stay_away(folder):
             leader.kill()
             wait_for_members(1, ours.map)
             assert len(KEYS) - len(unreadable(ours.map)) == 0, "returned after a crash"
+
+
+def test_keys_with_the_same_hash_beside_a_go_member(folder):
+    ours, theirs = Ports(), Ports()
+    seeds = f"127.0.0.1:{ours.gossip}"
+    keys = [f"actors::{name}" for name in COLLIDING_NAMES]
+    # The hash covers the name of the map. Keys collide in all maps whose names have this length, in other partitions.
+    maps = [f"goakt.dm{number:02}" for number in range(20)]
+    with our_member(folder, ours, seeds):
+        wait_for_members(1, ours.map)
+        write(ours.map)
+        with Client(ours.map) as client:
+            assert set(client.ask_all([("dm.put", one, key, key) for one in maps for key in keys[:2]])) == {"OK"}
+        with OlricMember(theirs.map, theirs.gossip, seeds), Client(ours.map) as client:
+            wait_for_members(2, ours.map, theirs.map)
+
+            def stored(one):
+                entries = client.ask_all([("dm.get", one, key, "RW") for key in keys])
+                found = {key: entry for key, entry in zip(keys, entries) if isinstance(entry, bytes)}
+                assert all(entry.endswith(key.encode()) for key, entry in found.items()), "the value of another key"
+                return found
+
+            eventually("the Go member has its partitions", lambda: entries_of(theirs.map)[0] > 0 and all(
+                len(owners) == 1 for _, owners, _ in client.ask("cluster.routingtable")))
+            eventually("the other entries are readable", lambda: not unreadable(theirs.map))
+            of_go = [one for one in maps if "NOTOWNER" in str(client.ask("goaktd.owner.dm.get", one, keys[2]))]
+            assert 0 < len(of_go) < len(maps), "both members own some of the partitions"
+            for one in maps:
+                key, entry = max(stored(one).items())
+                version = int.from_bytes(entry[1 + len(key) + 8:][:8], "big")
+                client.ask("goaktd.remove", one, keys[2], str(version))
+                written = client.ask("goaktd.write", one, keys[2], "0", keys[2])
+                if one in of_go:
+                    assert "same hash" in written and key in stored(one), "a partition of the Go member"
+                else:
+                    assert written[0] == 1 and set(stored(one)) == set(keys), "our partition"

@@ -7,6 +7,10 @@ from support.cluster import CRASH_DETECTION, rows
 from support.node import Node
 from support.waiting import DEADLINE, eventually
 
+# The keys of these names have the same hash in the distributed map. XXH3 adds up a term for each word of a long input,
+# and the changes of two words cancel out.
+COLLIDING_NAMES = [f"xxxxxx{one}xxx0tad{'x' * 120}{other}xxxK8tZ{'x' * 81}" for one, other in ("ar", "bq", "cp")]
+
 
 def actors_of(node, *flags):
     return [actor["name"] for actor in rows(node, "ls", *flags)[0]]

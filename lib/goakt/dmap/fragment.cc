@@ -7,7 +7,7 @@
 // The hash table uses linear probing, with its elements in the order of their hashes. The home of a
 // hash follows from its upper bits. An element is in its home, or in a later slot if no slot
 // between the two is empty. Thus there is no need to mark removed elements: those that were
-// displaced move back.
+// displaced move back. Elements with the same hash are adjacent.
 //
 // The table does not continue at its beginning. It has more slots than homes, as many as the last
 // elements need, and the last slot is always empty and ends each search.
@@ -19,25 +19,26 @@ std::size_t Fragment::search(std::uint64_t hash) const noexcept {
   return at;
 }
 
-std::optional<std::size_t> Fragment::index_of(std::uint64_t hash) const noexcept {
+std::optional<std::size_t> Fragment::index_of(std::uint64_t hash, std::string_view key) const {
   if (empty()) return std::nullopt;
-  const std::size_t at = search(hash);
-  return !slots_[at].is_empty() && slots_[at].hash == hash ? std::optional(at) : std::nullopt;
+  for (std::size_t at = search(hash); !slots_[at].is_empty() && slots_[at].hash == hash; ++at)
+    if (entry_at(slots_[at].offset).key == key) return at;
+  return std::nullopt;
 }
 
 Entry Fragment::entry_at(std::uint64_t offset) const {
   return *Entry::decode_first(std::string_view(entries_).substr(offset));
 }
 
-std::optional<Entry> Fragment::find(std::uint64_t hash) const {
-  const auto at = index_of(hash);
+std::optional<Entry> Fragment::find(std::uint64_t hash, std::string_view key) const {
+  const auto at = index_of(hash, key);
   return at ? std::optional(entry_at(slots_[*at].offset)) : std::nullopt;
 }
 
 void Fragment::put(std::uint64_t hash, const Entry& entry) {
   // A copy, because the views of the entry may refer to entries_.
   const std::string bytes = entry.encode();
-  if (const auto at = index_of(hash)) {
+  if (const auto at = index_of(hash, entry.key)) {
     auto& offset = slots_[*at].offset;
     const std::size_t replaced = entry_at(offset).size();
     if (replaced == bytes.size()) {
@@ -55,21 +56,22 @@ void Fragment::put(std::uint64_t hash, const Entry& entry) {
 
 bool Fragment::merge(std::uint64_t hash, const Entry& entry) {
   // A renewal keeps the timestamp, because that is the version of the entry.
-  const auto existing = find(hash);
+  const auto existing = find(hash, entry.key);
   if (existing && existing->timestamp == entry.timestamp && existing->expiry > entry.expiry)
     return false;
   return replicate(hash, entry);
 }
 
 bool Fragment::replicate(std::uint64_t hash, const Entry& entry) {
-  if (const auto existing = find(hash); existing && existing->timestamp > entry.timestamp)
+  if (const auto existing = find(hash, entry.key);
+      existing && existing->timestamp > entry.timestamp)
     return false;
   put(hash, entry);
   return true;
 }
 
-bool Fragment::erase(std::uint64_t hash) {
-  const auto found = index_of(hash);
+bool Fragment::erase(std::uint64_t hash, std::string_view key) {
+  const auto found = index_of(hash, key);
   if (!found) return false;
   if (size_ == 1) {
     // A plain assignment would keep the memory of entries_.
@@ -90,10 +92,13 @@ std::uint64_t Fragment::scan(
     std::uint64_t from, std::size_t count,
     const std::function<void(std::uint64_t hash, const Entry& entry)>& visit) const {
   if (empty()) return 0;
+  std::size_t visited = 0;
+  std::optional<std::uint64_t> previous;
   for (std::size_t at = search(from); at < slots_.size(); ++at) {
     const Slot& slot = slots_[at];
     if (slot.is_empty()) continue;
-    if (count-- == 0) return slot.hash;
+    if (visited++ >= count && slot.hash != previous) return slot.hash;
+    previous = slot.hash;
     visit(slot.hash, entry_at(slot.offset));
   }
   return 0;

@@ -13,7 +13,8 @@
 
 namespace goakt::dmap {
 
-// The entries of one map in one partition, by the hashes of their keys (hash_key).
+// The entries of one map in one partition. An entry is identified by its key; `hash` is always the
+// hash of that key (hash_key), which several keys can have in common.
 //
 // The entries are in one block of memory, one after the other, and a hash table has their offsets.
 // The table is ordered by hash, so a scan can continue after any changes. An entry costs 29 bytes
@@ -29,7 +30,7 @@ class GOAKT_API Fragment {
   bool empty() const noexcept { return size_ == 0; }
 
   // The views are valid until the next change.
-  std::optional<Entry> find(std::uint64_t hash) const;
+  std::optional<Entry> find(std::uint64_t hash, std::string_view key) const;
   // Stores the entry, whose views may refer to this fragment.
   void put(std::uint64_t hash, const Entry& entry);
   // Stores the entry unless a later one exists, or a later renewal of the same one. Returns true if
@@ -39,10 +40,12 @@ class GOAKT_API Fragment {
   // because the clock of the map may have gone back.
   bool replicate(std::uint64_t hash, const Entry& entry);
   // Returns true if the entry existed.
-  bool erase(std::uint64_t hash);
+  bool erase(std::uint64_t hash, std::string_view key);
 
-  // Calls `visit` for at most `count` entries with hashes of at least `from`, in the order of their
-  // hashes, and returns where to continue: 0 at the end. `visit` must not change the fragment.
+  // Calls `visit` for `count` entries with hashes of at least `from`, in the order of their hashes,
+  // and returns where to continue: 0 at the end. It visits more entries if they have the same hash
+  // as the last one, because a cursor cannot point between them. `visit` must not change the
+  // fragment.
   std::uint64_t scan(
       std::uint64_t from, std::size_t count,
       const std::function<void(std::uint64_t hash, const Entry& entry)>& visit) const;
@@ -69,10 +72,10 @@ class GOAKT_API Fragment {
   // Returns the slot in which the hash is unless others have displaced it.
   std::size_t home(std::uint64_t hash) const noexcept { return hash >> shift_; }
 
-  // Returns the index of the slot that has the hash, or into which it can be inserted.
+  // Returns the index of the first slot that has the hash, or into which it can be inserted.
   std::size_t search(std::uint64_t hash) const noexcept;
-  // Returns nothing if no slot has the hash.
-  std::optional<std::size_t> index_of(std::uint64_t hash) const noexcept;
+  // Returns nothing if no entry has the key.
+  std::optional<std::size_t> index_of(std::uint64_t hash, std::string_view key) const;
   Entry entry_at(std::uint64_t offset) const;
   void insert(Slot slot);
   // Makes a table for `size` elements.

@@ -24,7 +24,8 @@ struct GOAKT_API FragmentPack {
   std::string map = {};
   // Encoded entries, one after the other.
   std::string entries = {};
-  // The hash of each key and the offset of its entry in `entries`.
+  // The hash of each key and the offset of its entry in `entries`. Of several entries with the
+  // same hash, a member written in Go keeps one.
   std::vector<std::pair<std::uint64_t, std::uint64_t>> offsets = {};
 
   void add(std::uint64_t hash, const Entry& entry);

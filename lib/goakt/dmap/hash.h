@@ -12,8 +12,9 @@ GOAKT_API std::uint64_t xxh64(std::string_view bytes) noexcept;
 // Returns the XXH3 hash with seed 0, with which GoAkt distributes keys and partitions.
 GOAKT_API std::uint64_t xxh3(std::string_view bytes) noexcept;
 
-// Identifies an entry: Olric stores entries by this hash, not by their keys. The partition of the
-// key is the hash modulo the number of partitions.
+// The partition of a key is this hash modulo the number of partitions. It does not identify an
+// entry, because keys with the same hash are easy to construct. Members written in Go nevertheless
+// store only one entry per hash.
 GOAKT_API std::uint64_t hash_key(std::string_view map, std::string_view key);
 
 }  // namespace goakt::dmap

@@ -45,11 +45,11 @@ struct OpenRequest {
 
 void remove_expired(Partition::Maps& maps, WallTime now) {
   for (auto& [name, fragment] : maps) {
-    std::vector<std::uint64_t> expired;
+    std::vector<std::pair<std::uint64_t, std::string>> expired;
     fragment.scan(0, fragment.size(), [&](std::uint64_t hash, const Entry& entry) {
-      if (entry.is_expired(now)) expired.push_back(hash);
+      if (entry.is_expired(now)) expired.emplace_back(hash, entry.key);
     });
-    for (const std::uint64_t hash : expired) fragment.erase(hash);
+    for (const auto& [hash, key] : expired) fragment.erase(hash, key);
   }
 }
 

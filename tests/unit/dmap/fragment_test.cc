@@ -6,6 +6,7 @@
 #include <map>
 #include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace fragment_test {
@@ -38,34 +39,38 @@ TEST_CASE("a fragment has the same entries as a map after any changes") {
     std::mt19937_64 random(7);
     const std::uint64_t mask = upper_bits == 64 ? ~std::uint64_t{0} : 255;
     Fragment fragment;
-    std::map<std::uint64_t, std::string> expected;
+    std::map<std::pair<std::uint64_t, std::string>, std::string> expected;
     for (int i = 0; i < 6000; ++i) {
       const bool is_growing = i / 1000 % 2 == 0;
       std::uint64_t hash = random() & mask;
       if (upper_bits > 0 && upper_bits < 64)
         hash |= random() >> (64 - upper_bits) << (64 - upper_bits);
-      if (!expected.empty() && random() % 4 == 0)
-        hash = expected.lower_bound(hash) == expected.end() ? expected.begin()->first
-                                                            : expected.lower_bound(hash)->first;
+      if (!expected.empty() && random() % 2 == 0) {
+        const auto next = expected.lower_bound({hash, ""});
+        hash = (next == expected.end() ? expected.begin() : next)->first.first;
+      }
+      // Up to three keys have the same hash.
+      const std::string key = "ke" + std::to_string(random() % 3);
+      const std::pair id(hash, key);
       if (random() % 8 < (is_growing ? 6u : 2u)) {
         const std::string value(random() % 64, static_cast<char>('a' + i % 26));
-        fragment.put(hash, entry_of("key", value));
-        expected[hash] = value;
+        fragment.put(hash, entry_of(key, value));
+        expected[id] = value;
       } else {
-        CHECK(fragment.erase(hash) == (expected.erase(hash) == 1));
+        CHECK(fragment.erase(hash, key) == (expected.erase(id) == 1));
       }
       REQUIRE(fragment.size() == expected.size());
-      const auto found = fragment.find(hash);
-      REQUIRE(found.has_value() == expected.contains(hash));
-      if (found) REQUIRE(found->value == expected[hash]);
+      const auto found = fragment.find(hash, key);
+      REQUIRE(found.has_value() == expected.contains(id));
+      if (found) REQUIRE(found->value == expected[id]);
       if (i % 100 != 0) continue;
       std::vector<std::uint64_t> hashes;
       std::size_t bytes = 0;
       for (const auto& [other, value] : expected) {
-        hashes.push_back(other);
+        hashes.push_back(other.first);
         bytes += 29 + 3 + value.size();
-        REQUIRE(fragment.find(other));
-        REQUIRE(fragment.find(other)->value == value);
+        REQUIRE(fragment.find(other.first, other.second));
+        REQUIRE(fragment.find(other.first, other.second)->value == value);
       }
       REQUIRE(hashes_of(fragment, 1 + static_cast<std::size_t>(i) % 7) == hashes);
       REQUIRE(fragment.used() == bytes);
@@ -79,8 +84,8 @@ TEST_CASE("the lowest and highest hashes are stored") {
   const std::vector<std::uint64_t> hashes = {0, 1, ~std::uint64_t{0} - 1, ~std::uint64_t{0}};
   for (const auto hash : hashes) fragment.put(hash, entry_of("k", std::to_string(hash)));
   CHECK(hashes_of(fragment, 1) == hashes);
-  for (const auto hash : hashes) CHECK(fragment.find(hash)->value == std::to_string(hash));
-  for (const auto hash : hashes) CHECK(fragment.erase(hash));
+  for (const auto hash : hashes) CHECK(fragment.find(hash, "k")->value == std::to_string(hash));
+  for (const auto hash : hashes) CHECK(fragment.erase(hash, "k"));
   CHECK(fragment.empty());
   CHECK(fragment.allocated() < 100);
 }
@@ -92,8 +97,8 @@ TEST_CASE("a scan continues after changes without missing or repeating an entry"
   const auto visit = [&](std::uint64_t hash, const Entry&) { seen.push_back(hash >> 57); };
   const auto next = fragment.scan(0, 50, visit);
   CHECK(next == std::uint64_t{50} << 57);
-  for (std::uint64_t i = 0; i < 50; ++i) fragment.erase(i << 57);
-  fragment.erase(next);
+  for (std::uint64_t i = 0; i < 50; ++i) fragment.erase(i << 57, "k");
+  fragment.erase(next, "k");
   for (std::uint64_t i = 0; i < 1000; ++i) fragment.put(i, entry_of("new", "v"));
   CHECK(fragment.scan(next, 1000, visit) == 0);
   REQUIRE(seen.size() == 99);
@@ -107,13 +112,13 @@ TEST_CASE("an entry of the fragment itself can be stored again") {
   const std::string value(100, 'v');
   fragment.put(1, entry_of("key", value));
   for (std::uint64_t i = 2; i < 200; ++i) {
-    auto entry = *fragment.find(i - 1);
+    auto entry = *fragment.find(i - 1, "key");
     entry.expiry = static_cast<std::int64_t>(i);
     fragment.put(i - 1, entry);
-    fragment.put(i, *fragment.find(i - 1));
+    fragment.put(i, *fragment.find(i - 1, "key"));
   }
-  CHECK(fragment.find(199)->value == value);
-  CHECK(fragment.find(100)->expiry == 101);
+  CHECK(fragment.find(199, "key")->value == value);
+  CHECK(fragment.find(100, "key")->expiry == 101);
   CHECK(fragment.garbage() == 0);
 }
 
@@ -121,11 +126,19 @@ TEST_CASE("of two versions of an entry, the later one is kept") {
   Fragment fragment;
   CHECK(fragment.merge(1, entry_of("k", "first", 5)));
   CHECK(!fragment.merge(1, entry_of("k", "earlier", 4)));
-  CHECK(fragment.find(1)->value == "first");
+  CHECK(fragment.find(1, "k")->value == "first");
   CHECK(fragment.merge(1, entry_of("k", "same time", 5)));
   CHECK(fragment.merge(1, entry_of("k", "later", 6)));
-  CHECK(fragment.find(1)->value == "later");
+  CHECK(fragment.find(1, "k")->value == "later");
   CHECK(fragment.size() == 1);
+}
+
+TEST_CASE("the version of another key with the same hash does not count") {
+  Fragment fragment;
+  CHECK(fragment.merge(1, entry_of("late", "v", 5)));
+  CHECK(fragment.merge(1, entry_of("merged", "v", 4)));
+  CHECK(fragment.replicate(1, entry_of("replicated", "v", 3)));
+  CHECK(fragment.size() == 3);
 }
 
 TEST_CASE("an older copy does not undo the renewal of an entry") {
@@ -137,10 +150,10 @@ TEST_CASE("an older copy does not undo the renewal of an entry") {
   CHECK(fragment.merge(1, first));
   CHECK(fragment.merge(1, renewed));
   CHECK(!fragment.merge(1, first));
-  CHECK(fragment.find(1)->expiry == 200);
+  CHECK(fragment.find(1, "k")->expiry == 200);
   // The owner can shorten it.
   CHECK(fragment.replicate(1, first));
-  CHECK(fragment.find(1)->expiry == 100);
+  CHECK(fragment.find(1, "k")->expiry == 100);
 }
 
 TEST_CASE("the space of replaced entries is reclaimed") {

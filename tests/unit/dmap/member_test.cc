@@ -1,12 +1,15 @@
 #include "goakt/dmap/member.h"
 
 #include "goakt/dmap/entry.h"
+#include "goakt/dmap/hash.h"
 #include "tests/unit/dmap/map_cluster.h"
 
 #include <doctest/doctest.h>
 
 #include <set>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace dmap_member_test {
@@ -76,6 +79,57 @@ TEST_CASE("a single member stores entries") {
   CHECK(cluster.request(kFirst, {"dm.incr", kMap, "a", "5"}).integer == 6);
   CHECK(cluster.request(kFirst, {"dm.del", kMap, "a", "b"}).integer == 2);
   CHECK(cluster.request(kFirst, {"dm.get", kMap, "a"}).is_error("KEYNOTFOUND"));
+}
+
+TEST_CASE("keys with the same hash remain separate entries while members join and crash") {
+  // XXH3 adds up a term for each word of a long input, and the changes of these two cancel out.
+  std::vector<std::string> keys;
+  for (const std::string_view pair : {"ar", "bq", "cp", "do"}) {
+    keys.push_back(std::string("actors::xxxxxx") + pair[0] + "xxx0tad" + std::string(120, 'x') +
+                   pair[1] + "xxxK8tZ" + std::string(81, 'x'));
+    REQUIRE(hash_key(kMap, keys.back()) == hash_key(kMap, keys.front()));
+  }
+  Config config;
+  config.partitions = 7;
+  MapCluster cluster(config);
+  const auto values = [&](const std::string& member) {
+    std::string all;
+    for (const std::string& one : keys) {
+      const Reply reply = cluster.request(member, {"dm.get", kMap, one});
+      all += reply.is_error("KEYNOTFOUND") ? "-" : reply.text;
+    }
+    return all;
+  };
+  std::string oldest = "127.0.0.1:7000";
+  cluster.add(oldest);
+  CHECK(cluster.request(oldest, {"dm.put", kMap, keys[0], "a", "NX"}).text == "OK");
+  CHECK(cluster.request(oldest, {"dm.put", kMap, keys[1], "b", "NX"}).text == "OK");
+  CHECK(cluster.request(oldest, {"dm.put", kMap, keys[2], "c", "EX", "1"}).text == "OK");
+  CHECK(values(oldest) == "abc-");
+  cluster.advance(30s);
+  CHECK(values(oldest) == "ab--");
+
+  // The partition gets other owners by transfers, and by the promotion of backups.
+  for (int port = 7001; port < 7007; ++port) {
+    const std::string next = "127.0.0.1:" + std::to_string(port);
+    CAPTURE(next);
+    cluster.add(next);
+    CHECK(values(next) == "ab--");
+    cluster.advance(3s);
+    CHECK(cluster.request(next, {"dm.put", kMap, keys[2], "c", "NX"}).text == "OK");
+    CHECK(cluster.request(next, {"dm.put", kMap, keys[3], "d", "NX"}).text == "OK");
+    cluster.request(next, {"dm.del", kMap, keys[3]});
+    cluster.remove(std::exchange(oldest, next));
+    CHECK(values(next) == "abc-");
+    cluster.request(next, {"dm.del", kMap, keys[2]});
+  }
+
+  const std::string partition = std::to_string(hash_key(kMap, keys[0]) % config.partitions);
+  CHECK(cluster.request(oldest, {"goaktd.list", kMap, partition, "actors::"}).items.size() == 2);
+  const Reply page = cluster.request(oldest, {"dm.scan", partition, kMap, "0", "COUNT", "1"});
+  REQUIRE(page.items.size() == 2);
+  CHECK(page.items[0].text == "0");
+  CHECK(page.items[1].items.size() == 2);
 }
 
 TEST_CASE("entries remain readable while members join, leave and crash") {

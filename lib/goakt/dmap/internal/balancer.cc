@@ -127,7 +127,7 @@ Task<bool> Balancer::erase_removed(std::size_t index, std::string address) {
       const std::uint64_t hash = hash_key(map, key);
       const auto exists = [&] {
         const auto fragment = own.find(map);
-        return fragment != own.end() && fragment->second.find(hash).has_value();
+        return fragment != own.end() && fragment->second.find(hash, key).has_value();
       };
       if (exists()) continue;
       // A write may be in progress, which begins with the backups.
@@ -195,11 +195,11 @@ void Balancer::remove_sent(const Transfer& transfer, const FragmentPack& pack) {
   if (transfer.from == CopyKind::backup && is_backup) return;
   for (const auto& [hash, offset] : pack.offsets) {
     const auto sent = Entry::decode_first(std::string_view(pack.entries).substr(offset));
-    const auto stored = fragment.find(hash);
+    const auto stored = fragment.find(hash, sent->key);
     // An entry that has changed since goes with the next transfer.
-    if (!sent || !stored || stored->timestamp != sent->timestamp) continue;
+    if (!stored || stored->timestamp != sent->timestamp) continue;
     if (is_backup) partition.backup[pack.map].merge(hash, *stored);
-    fragment.erase(hash);
+    fragment.erase(hash, sent->key);
   }
 }
 

@@ -121,7 +121,7 @@ class Core {
   Clock& clock;
   MapClock map_clock{clock};
   const std::shared_ptr<Executor> executor;
-  // Of the keys that are being changed, by hash.
+  // Of the keys that are being changed, by hash. Keys with the same hash only wait for each other.
   Locks key_locks{*executor};
   // Of partitions: exclusive while entries are on their way to another member, shared while one is
   // removed. Otherwise an entry could arrive after its removal.

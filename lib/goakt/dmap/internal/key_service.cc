@@ -36,6 +36,13 @@ bool is_ok(const Result<Reply>& reply) {
   return reply && !reply->is_error();
 }
 
+// A member written in Go replies with whichever entry has the hash of the key. Returns true if
+// `reply`, to a request for the whole entry, is that of another key.
+bool is_of_other_key(const Reply& reply, std::string_view key) {
+  const auto entry = reply.kind == Reply::Kind::bulk ? Entry::decode(reply.text) : std::nullopt;
+  return entry && entry->key != key;
+}
+
 }  // namespace
 
 const Entry* KeyService::find(const KeyCommand& command, std::uint64_t hash,
@@ -43,7 +50,7 @@ const Entry* KeyService::find(const KeyCommand& command, std::uint64_t hash,
   const auto& maps = core_.partitions[hash % core_.config.partitions].primary;
   const auto map = maps.find(command.map);
   if (map == maps.end()) return nullptr;
-  entry = map->second.find(hash);
+  entry = map->second.find(hash, command.key);
   return entry && !entry->is_expired(core_.map_clock.wall()) ? &*entry : nullptr;
 }
 
@@ -54,7 +61,7 @@ void KeyService::apply(const KeyCommand& command, std::uint64_t hash, const Chan
     if (map == maps.end()) map = maps.try_emplace(std::string(command.map)).first;
     map->second.put(hash, change.entry);
   } else if (change.kind == Change::Kind::erase && map != maps.end()) {
-    map->second.erase(hash);
+    map->second.erase(hash, command.key);
   }
 }
 
@@ -239,6 +246,8 @@ Task<std::string> KeyService::forward_to_go_member(const KeyCommand& command, st
   const auto reply =
       co_await core_.call(owner, std::move(request), core_.config.call_timeout + command.wait);
   if (!reply) co_return network_error(reply.error(), owner);
+  if (command.is_read() && command.is_raw && is_of_other_key(*reply, command.key))
+    co_return error_reply("KEYNOTFOUND key not found");
   std::string bytes;
   append_reply(bytes, *reply);
   co_return bytes;
@@ -247,8 +256,9 @@ Task<std::string> KeyService::forward_to_go_member(const KeyCommand& command, st
 Task<std::string> KeyService::emulate(const KeyCommand& command, std::string owner) {
   const auto before = co_await core_.ask(owner, "dm.get", command.map, command.key, "RW");
   if (!before) co_return network_error(before.error(), owner);
+  const bool is_hash_taken = is_of_other_key(*before, command.key);
   std::optional<Entry> entry;
-  if (before->kind == Reply::Kind::bulk) entry = Entry::decode(before->text);
+  if (before->kind == Reply::Kind::bulk && !is_hash_taken) entry = Entry::decode(before->text);
   std::string buffer;
   std::string reply;
   const Change change = decide(command, entry ? &*entry : nullptr, core_.now(), buffer, reply);
@@ -258,6 +268,9 @@ Task<std::string> KeyService::emulate(const KeyCommand& command, std::string own
     if (!removed) co_return network_error(removed.error(), owner);
     co_return reply;
   }
+  if (is_hash_taken)
+    co_return error_reply("INVALIDARGUMENT another key has the same hash, and " + owner +
+                          ", which is written in Go, cannot store both; use another name");
 
   const std::string expiry = std::to_string(change.entry.expiry);
   Arguments write{"dm.put", command.map, command.key, change.entry.value};
@@ -277,7 +290,7 @@ Task<std::string> KeyService::emulate(const KeyCommand& command, std::string own
   reply.clear();
   append_array(reply, 2);
   append_integer(reply, written->is_error() ? 0 : 1);
-  if (after->kind == Reply::Kind::bulk)
+  if (after->kind == Reply::Kind::bulk && !is_of_other_key(*after, command.key))
     append_bulk(reply, after->text);
   else
     append_null(reply);

@@ -227,7 +227,7 @@ Status MemberCommands::get_entry(const Arguments& arguments, std::string& reply)
   const std::uint64_t hash = hash_key(arguments[1], arguments[2]);
   const auto& maps = core_.partitions[hash % core_.config.partitions].copy(copy_kind(is_backup));
   const auto map = maps.find(arguments[1]);
-  const auto entry = map == maps.end() ? std::nullopt : map->second.find(hash);
+  const auto entry = map == maps.end() ? std::nullopt : map->second.find(hash, arguments[2]);
   if (!entry || entry->is_expired(core_.map_clock.wall()))
     return reply_error(std::string(kKeyNotFound));
   append_bulk(reply, entry->encode());
@@ -351,7 +351,8 @@ Task<Result<std::string>> MemberCommands::delete_entry(const Arguments& argument
   Partition& partition = core_.partitions[index];
   // The backup of an owner becomes its primary copy.
   for (auto* maps : {&partition.backup, &partition.copy(copy_kind(*is_backup))})
-    if (const auto map = maps->find(arguments[1]); map != maps->end()) map->second.erase(hash);
+    if (const auto map = maps->find(arguments[1]); map != maps->end())
+      map->second.erase(hash, arguments[2]);
   co_return integer_reply(1);
 }
 
