@@ -1,13 +1,15 @@
 """Tests clusters whose names are in the distributed map, which is the default."""
+import collections
+import json
 import socket
 import threading
 
 import pytest
 
-from support.actors import spawn_with_barrier, spawned
+from support.actors import COLLIDING_NAMES, spawn_with_barrier, spawned
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, Cluster, events, rows, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, events, rows, three_nodes, wait_for_members
 from support.waiting import DEADLINE, eventually
 
 
@@ -70,6 +72,53 @@ def test_a_failed_ask_through_another_node_does_not_call_the_actor_paused(folder
         spawn(first, "sum")
         result = second.try_ctl("ask", "sum", "--string", "no number", "--ask-timeout", "1s")
         assert result.returncode != 0 and "paused" not in result.stderr, result.stderr
+
+
+def test_names_with_the_same_hash_are_different_actors(folder):
+    cluster = Cluster(folder, 2)
+    cluster.seeds = cluster.gossip[:1]
+    ids = [cluster.id(0), cluster.id(1)]
+    one, other, third = COLLIDING_NAMES
+    with cluster.start(0) as first:
+        first.ready()
+        spawn(first, one)
+        with cluster.start(1) as second:
+            wait_for_members(second.ready(), ids)
+            second.ctl("ask", other, "--int", "1", code=3)
+            spawn(first, other)
+            spawn(second, third)
+            assert len({partitions(first, "--name", name)[0]["id"] for name in COLLIDING_NAMES}) == 1
+            assert [ask(second, one), ask(second, other), ask(first, third)] == ['"1"'] * 3
+            first.ctl("kill", other, "-y")
+            eventually("the name is free", lambda: spawned(second, other))
+            assert "already-exists" in spawn(second, one, code=4), "the record of the other name remains"
+            assert ask(second, one) == '"2"'
+
+
+def test_the_names_of_the_counters_of_goakt_are_refused(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        for node in (first, second):
+            wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+        for name in ("actors_rr_index", "grains_rr_index"):
+            for flags in ([], ["--dry-run"], ["--placement", "rr"], ["--node", cluster.id(1)], ["--singleton"]):
+                refusal = spawn(first, name, *flags, code=2)
+                assert "is reserved" in refusal and "counter of GoAkt" in refusal, flags
+        spawn(first, "parent")
+        spawn(first, "actors_rr_index", "--parent", "parent")
+
+
+def test_round_robin_spreads_each_kind_and_role_evenly(folder):
+    cluster = Cluster(folder, 3)
+    cluster.seeds = cluster.gossip[:1]
+    ids = [cluster.id(number) for number in range(3)]
+    with three_nodes(cluster, ["--cluster.roles=web"], ["--cluster.roles=web,db"], ["--cluster.roles=db"]) as nodes:
+        groups = [(kind, role) for kind in ("demo.counter", "demo.echo") for role in ("web", "db")]
+        places = {group: collections.Counter() for group in groups}
+        for number, (kind, role) in enumerate(groups * 4):
+            actor = nodes[number % 3].ctl("spawn", f"n{number}", "--kind", kind, "--role", role, "--placement", "rr", "-o", "json")
+            places[kind, role][json.loads(actor)["node"]] += 1
+        assert places == {(kind, role): dict.fromkeys(ids[:2] if role == "web" else ids[1:], 2) for kind, role in groups}
 
 
 def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder):

@@ -6,6 +6,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/uuid.h"
 #include "goakt/cluster/actor_queries.h"
+#include "goakt/cluster/core/cluster_name.h"
 #include "goakt/cluster/core/run_claim.h"
 #include "goakt/cluster/named_route.h"
 #include "goakt/remoting/client.h"
@@ -207,6 +208,7 @@ std::shared_ptr<Store> ActorDirectory::store() const {
 void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
+  if (Status allowed = check_cluster_name(actor.name()); !allowed) return done(std::move(allowed));
   names->cancel_offer(actor.name());  // of an earlier actor that has failed to start
   if (!names->options.has_quorum())
     return done(fail(ErrorCode::cluster_quorum,

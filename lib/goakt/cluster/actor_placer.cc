@@ -3,8 +3,11 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/hash.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/base/random.h"
+#include "goakt/base/type_names.h"
+#include "goakt/cluster/core/cluster_name.h"
 #include "goakt/cluster/core/host.h"
 #include "goakt/cluster/core/singleton.h"
 #include "goakt/cluster/core/store.h"
@@ -16,7 +19,6 @@
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -33,8 +35,7 @@ namespace {
 
 using remoting::Peer;
 
-// The same key as in GoAkt, so that all members share one order.
-constexpr const char* kCounter = "actors::actors_rr_index";
+constexpr std::string_view kCounterPrefix = "goaktd.round-robin::";
 // A member that does not tell its load within this time is chosen last.
 constexpr std::chrono::milliseconds kLoadTimeout{300};
 constexpr std::chrono::seconds kSpawnTimeout{30};
@@ -44,6 +45,13 @@ struct Candidate {
   NodeMeta node;
   bool is_self = false;
   Host host = {};
+};
+
+// The members that may run the actor, in the order in which they should be tried.
+struct Choice {
+  std::vector<Candidate> members;
+  // The number of members at the front whose order is left to the round-robin counter.
+  std::size_t rotating = 0;
 };
 
 Peer peer_of(const Candidate& member, remoting::Client& client, Duration timeout) {
@@ -110,15 +118,10 @@ Result<std::vector<Candidate>> find_active(const ActorPlacer::Cluster& cluster,
           .with_hint("goaktctl members"));
 }
 
-std::uint64_t next_number(const ActorPlacer::Cluster& cluster) {
-  static std::atomic<std::uint64_t> own{0};
-  if (cluster.store) {
-    const auto counted = begin_call<std::uint64_t>([&](auto done) {
-                           cluster.store->increment(kCounter, std::move(done));
-                         }).get();
-    if (counted) return *counted;
-  }
-  return ++own;
+// Each kind and role has its own round-robin counter. With a single one, as in GoAkt, spawns that
+// alternate between two of them would get every other number, and thus skip half of the members.
+std::string counter_of(std::string_view kind, const std::string& role) {
+  return std::string(kCounterPrefix) + names::normalize_type(kind) + "/" + role;
 }
 
 std::size_t find_least_loaded(const std::vector<Candidate>& candidates, bool is_weighted,
@@ -150,19 +153,18 @@ Strategy strategy_of(Placement placement, const PlacementPolicy* policy) {
 std::size_t apply_strategy(Strategy strategy, const std::vector<Candidate>& candidates,
                            const ActorPlacer::Cluster& cluster) {
   if (candidates.size() == 1) return 0;
-  if (strategy == Strategy::round_robin) return (next_number(cluster) - 1) % candidates.size();
   if (strategy == Strategy::random) return Rng::local()() % candidates.size();
   for (std::size_t i = 0; i < candidates.size(); ++i)
     if (strategy == Strategy::local && candidates[i].is_self) return i;
   return find_least_loaded(candidates, strategy == Strategy::weighted, cluster);
 }
 
-// Returns the members in the order in which they should be tried. Errors: as find_active().
-Result<std::vector<Candidate>> choose(const ActorPlacer::Cluster& cluster, std::string_view name,
-                                      std::string_view kind, const SpawnOnOptions& options) {
+// Errors: as find_active().
+Result<Choice> choose(const ActorPlacer::Cluster& cluster, std::string_view name,
+                      std::string_view kind, const SpawnOnOptions& options) {
   GOAKT_TRY(auto candidates, find_active(cluster, options));
   if (options.actor.singleton || !options.node.empty() || options.placement == Placement::local)
-    return candidates;
+    return Choice{std::move(candidates)};
 
   const auto rules =
       cluster.rules ? cluster.rules->cached() : std::make_shared<const PlacementRules>();
@@ -181,11 +183,17 @@ Result<std::vector<Candidate>> choose(const ActorPlacer::Cluster& cluster, std::
   std::vector<Candidate> best = candidates;
   prefer(best, is_pinned);
   remove_outdated(best, [](const Candidate& member) { return member.host.status.app_version; });
-  const Candidate& first =
-      best[apply_strategy(strategy_of(options.placement, policy), best, cluster)];
+  const Strategy strategy = strategy_of(options.placement, policy);
+  if (strategy == Strategy::round_robin && best.size() > 1) {
+    std::stable_partition(candidates.begin(), candidates.end(), [&](const Candidate& member) {
+      return std::ranges::find(best, member.node, &Candidate::node) != best.end();
+    });
+    return Choice{std::move(candidates), best.size()};
+  }
+  const Candidate& first = best[apply_strategy(strategy, best, cluster)];
   std::rotate(candidates.begin(), std::ranges::find(candidates, first.node, &Candidate::node),
               candidates.end());
-  return candidates;
+  return Choice{std::move(candidates)};
 }
 
 // Returns true if the member has certainly not started the actor, and another one might.
@@ -243,6 +251,20 @@ bool ActorPlacer::wait(Duration duration) {
   return cluster_ != nullptr;
 }
 
+std::uint64_t ActorPlacer::next_turn(Store*& store, const std::string& counter) {
+  // Otherwise the first actor of each kind would run on the oldest member.
+  const auto first = static_cast<std::uint32_t>(stable_hash(counter));
+  if (store != nullptr) {
+    const auto counted = begin_call<std::uint64_t>([&](auto done) {
+                           store->increment(counter, std::move(done));
+                         }).get();
+    if (counted) return first + *counted;
+    store = nullptr;
+  }
+  MutexLock lock(mutex_);
+  return first + ++own_counters_[counter];
+}
+
 std::shared_ptr<const ActorPlacer::Cluster> ActorPlacer::cluster() {
   MutexLock lock(mutex_);
   return cluster_;
@@ -257,6 +279,8 @@ Status ActorPlacer::check(const SpawnOnOptions& options) {
 Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
                                const SpawnOnOptions& options) {
   const auto cluster = this->cluster();
+  // Another member would report an internal error, and one of GoAkt would accept the name.
+  if (cluster && cluster->store) GOAKT_CHECK(check_cluster_name(name));
   if (options.actor.singleton) {
     if (!cluster || !cluster->store)
       return fail(ErrorCode::cluster_disabled, "singletons need a cluster with common names");
@@ -284,8 +308,19 @@ Result<Pid> ActorPlacer::spawn_singleton(const Cluster& cluster, const std::stri
 Result<Pid> ActorPlacer::spawn_on_first(const Cluster& cluster, std::string_view name,
                                         std::string_view kind, const SpawnOnOptions& options) {
   Error error = no_candidate(options);
-  GOAKT_TRY(const auto members, choose(cluster, name, kind, options));
-  for (const Candidate& member : members) {
+  GOAKT_TRY(const Choice choice, choose(cluster, name, kind, options));
+  Store* store = cluster.store.get();
+  std::vector<bool> was_tried(choice.members.size());
+  for (std::size_t attempt = 0; attempt < choice.members.size(); ++attempt) {
+    std::size_t index = attempt;
+    if (attempt < choice.rotating) {
+      // Each attempt takes a turn, so the successor of a member that refuses gets no double share.
+      index = next_turn(store, counter_of(kind, options.actor.role)) % choice.rotating;
+      // Concurrent spawns may have taken the turns of all others.
+      while (was_tried[index]) index = Rng::local()() % choice.rotating;
+    }
+    was_tried[index] = true;
+    const Candidate& member = choice.members[index];
     auto pid = member.is_self
                    ? spawn_here_(name, kind, options.actor)
                    : spawn_remotely(member, *cluster.client,

@@ -6,7 +6,9 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -36,7 +38,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   struct Cluster {
     std::shared_ptr<const Membership> membership;
     std::shared_ptr<remoting::Client> client;
-    // Has the counter for `round_robin`. If it is null, this node counts for itself.
+    // Has the counters for `round_robin`. If it is null, this node counts for itself.
     std::shared_ptr<Store> store;
     // If these are null, all members are active and there are no rules.
     std::shared_ptr<const MemberStates> states = {};
@@ -63,6 +65,9 @@ class GOAKT_API ActorPlacer final : public Placer {
   // Tries the members one after the other while they cannot run the actor.
   Result<Pid> spawn_on_first(const Cluster& cluster, std::string_view name, std::string_view kind,
                              const SpawnOnOptions& options);
+  // Increments a round-robin counter. If `store` fails, it is set to null, so that one spawn waits
+  // for it only once. Without a store, this node counts for itself.
+  std::uint64_t next_turn(Store*& store, const std::string& counter);
   // Returns false if the placer was closed meanwhile.
   bool wait(Duration duration);
 
@@ -70,6 +75,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   Mutex mutex_;
   CondVar closed_;
   std::shared_ptr<const Cluster> cluster_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::string, std::uint64_t> own_counters_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::cluster

@@ -16,6 +16,7 @@
 #include "goakt/cluster/actor_directory.h"
 #include "goakt/cluster/actor_mover.h"
 #include "goakt/cluster/actor_placer.h"
+#include "goakt/cluster/core/cluster_name.h"
 #include "goakt/cluster/core/departed_go_nodes.h"
 #include "goakt/cluster/go_successors.h"
 #include "goakt/cluster/membership.h"
@@ -448,6 +449,7 @@ std::string Node::id() const {
 
 Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
   GOAKT_CHECK(names::check_user_actor(request.name));
+  if (names_ && request.parent.empty()) GOAKT_CHECK(cluster::check_cluster_name(request.name));
   if (is_bound_here(request)) GOAKT_CHECK(find_kind(kinds_, request.kind));
   Status has_place = is_bound_here(request) ? Status() : placer_->check(choice_of(request));
   if (!has_place && !may_exist(request, has_place.error()))

@@ -151,12 +151,15 @@ struct Trio {
 
 TEST_CASE("new actors are placed in one order that all members share") {
   Trio trio;
-  CHECK(trio.spawn(0, "a") == "1");
-  CHECK(trio.spawn(1, "b") == "2");
-  // The third member does not know the kind, so the next one gets the actor.
-  CHECK(trio.spawn(0, "c") == "1");
-  CHECK(trio.spawn(1, "d") == "1");
-  CHECK(trio.spawn(0, "d", {.placement = Placement::local}) == "actor=(d) actor already exists");
+  // The third member does not know the kind, and the other two share its turns.
+  std::string places;
+  std::size_t from = 0;
+  for (const char* const name : {"a", "b", "c", "d", "e", "f"})
+    places += trio.spawn(from++ % 2, name);
+  CHECK((places == "121212" || places == "212121"));
+  const char* const taken = places[0] == '1' ? "a" : "b";
+  CHECK(trio.spawn(0, taken, {.placement = Placement::local}) ==
+        "actor=(" + std::string(taken) + ") actor already exists");
 }
 
 TEST_CASE("an actor runs on the member that its options name, or that has its role") {
