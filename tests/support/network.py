@@ -71,6 +71,29 @@ class Host(Namespace):
         """Packets between isolated hosts disappear silently. They still reach all other hosts."""
         self.switch.ip("link", "set", self.port, "type", "bridge_slave", "isolated", "on")
 
+    def drop(self, *senders):
+        """Packets from these hosts to this one disappear silently. The other direction is not affected."""
+        self.filter(senders, "drop")
+
+    def reject(self, *senders):
+        """A firewall refuses packets from these hosts. To them, it looks as if no process listened on this host."""
+        # The refusals of the sender's own firewall pass, so that two hosts can reject each other.
+        self.filter(senders, "tcp flags & rst == 0 reject with tcp reset",
+                    "meta l4proto udp reject with icmp type port-unreachable")
+
+    def heal(self):
+        """Ends the effects of drop() and reject()."""
+        self.nft("flush ruleset")
+
+    def filter(self, senders, *actions):
+        addresses = ", ".join(sender.address for sender in senders)
+        rules = [f"add rule ip faults input ip saddr {{ {addresses} }} {action}" for action in actions]
+        self.nft("add table ip faults", "add chain ip faults input { type filter hook input priority 0; }", *rules)
+
+    def nft(self, *commands):
+        requires("nft", "apt-get install nftables")
+        subprocess.run(["nft", "-f", "-"], input="\n".join(commands) + "\n", preexec_fn=self.enter, text=True, check=True)
+
 
 class Network(contextlib.ExitStack):
     """Skips the test if this machine does not allow network namespaces."""
