@@ -14,9 +14,9 @@ import time
 
 import pytest
 
-from support import build
 from support.actors import actors_of
 from support.admin import UnixConnection, admin_of
+from support.cluster import start_node
 from support.etcd import Etcd
 from support.history import FREE, NEVER, Call, conflict, overlap
 from support.node import Node
@@ -130,17 +130,6 @@ class Clients:
 
     def note(self, action, status, body):
         self.unexpected[action, status, (body or {}).get("code")] += 1
-
-
-def start_node(folder, hosts, number, etcd=None, flags=("--system.relocation=false",)):
-    """Without etcd, the names are in the distributed map. Without relocation, clients can take over names."""
-    home = folder / str(number)
-    seeds = ",".join(f"{host.address}:3322" for host in hosts)
-    store = etcd.store_flags if etcd else ()
-    return Node(home, f"--plugin={build.plugin('cli_plugin')}", "--cluster.enabled=true", *store, *flags,
-                f"--remoting.bind={hosts[number].address}", "--remoting.insecure=true",
-                "--cluster.discovery-port=3322", f"--discovery.static.hosts={seeds}",
-                environment={"PING_RECORD": f"{home}/record"}, preexec_fn=hosts[number].enter)
 
 
 def handled_messages(nodes):

@@ -2,6 +2,7 @@
 import contextlib
 import json
 
+from support import build
 from support.node import Node
 from support.ports import free_ports
 from support.waiting import eventually
@@ -35,6 +36,20 @@ class Cluster:
 
     def id(self, number):
         return f"{self.host}:{self.peers[number]}"
+
+
+def start_node(folder, hosts, number, etcd=None, flags=("--system.relocation=false",)):
+    """Starts a node on a host of a Network.
+
+    Without etcd, the names are in the distributed map. Without relocation, clients can take over names.
+    """
+    home = folder / str(number)
+    seeds = ",".join(f"{host.address}:3322" for host in hosts)
+    store = etcd.store_flags if etcd else ()
+    return Node(home, f"--plugin={build.plugin('cli_plugin')}", "--cluster.enabled=true", *store, *flags,
+                f"--remoting.bind={hosts[number].address}", "--remoting.insecure=true",
+                "--cluster.discovery-port=3322", f"--discovery.static.hosts={seeds}",
+                environment={"PING_RECORD": f"{home}/record"}, preexec_fn=hosts[number].enter)
 
 
 def rows(node, *words, code=0):

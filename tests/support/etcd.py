@@ -1,13 +1,14 @@
 """A real etcd."""
-import base64
-import json
 import shutil
 import subprocess
-import urllib.request
 
 from support.ports import free_ports
 from support.server import Server, requires
 from support.waiting import DEADLINE, eventually
+
+# The keys of a cluster with the default system name.
+ACTORS = "goakt/goakt/actors::"
+SESSIONS = "goakt/goakt/goaktd.nodes::"
 
 
 class Etcd(Server):
@@ -19,12 +20,13 @@ class Etcd(Server):
         client, peer = (f"{host.address if host else '127.0.0.1'}:{port}" for port in free_ports(2))
         self.endpoint, self.member = f"{scheme}://{client}", f"{name}=http://{peer}"
         self.data = folder / name
+        self.identity = (f"--name={name}", f"--data-dir={self.data}", f"--initial-advertise-peer-urls=http://{peer}",
+                         f"--initial-cluster={self.member}")
         # The flags of nodes that keep their names here.
         self.store_flags = ("--cluster.store=etcd", f"--cluster.etcd.endpoints={self.endpoint}")
         super().__init__(
-            ["etcd", f"--name={name}", f"--data-dir={self.data}", f"--listen-client-urls={self.endpoint}",
-             f"--advertise-client-urls={self.endpoint}", f"--listen-peer-urls=http://{peer}",
-             f"--initial-advertise-peer-urls=http://{peer}", f"--initial-cluster={self.member}", *flags],
+            ["etcd", *self.identity, f"--listen-client-urls={self.endpoint}", f"--advertise-client-urls={self.endpoint}",
+             f"--listen-peer-urls=http://{peer}", *flags],
             folder / f"{name}.log", preexec_fn=host and host.enter)
 
     def is_ready(self):
@@ -35,9 +37,17 @@ class Etcd(Server):
         shutil.rmtree(self.data)
         self.start()
 
-    def ctl(self, *words, stdin=None):
-        return subprocess.run(["etcdctl", f"--endpoints={self.endpoint}", *words], check=False, input=stdin,
-                              env={"ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"}, capture_output=True, text=True, timeout=DEADLINE)
+    def restore(self, snapshot):
+        """Starts again with the data of a file that `etcdctl snapshot save` has written."""
+        self.stop()
+        shutil.rmtree(self.data)
+        assert self.succeeds("snapshot", "restore", str(snapshot), *self.identity), "restore"
+        self.start()
+        eventually("etcd is healthy", lambda: self.succeeds("endpoint", "health"))
+
+    def ctl(self, *words, stdin=None, text=True):
+        return subprocess.run(["etcdctl", f"--endpoints={self.endpoint}", *words], check=False, input=stdin, **self.options,
+                              env={"ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"}, capture_output=True, text=text, timeout=DEADLINE)
 
     def succeeds(self, *words, stdin=None):
         return self.ctl(*words, stdin=stdin).returncode == 0
@@ -49,14 +59,22 @@ class Etcd(Server):
     def put(self, key, value):
         eventually("written", lambda: self.succeeds("put", key, value))
 
+    def keys(self, prefix):
+        """Returns the keys below the prefix in order, without the prefix."""
+        result = self.ctl("get", "--prefix", "--keys-only", prefix)
+        assert result.returncode == 0, result.stderr
+        return [key.removeprefix(prefix) for key in result.stdout.split()]
+
+    def value(self, key):
+        """Returns the bytes of the value, which are empty if the key does not exist."""
+        return self.ctl("get", "--print-value-only", key, text=False).stdout.removesuffix(b"\n")
+
     def actor_names(self):
-        """Returns the keys of the records of actors, without their common prefix."""
-        prefix = b"goakt/goakt/actors::"
-        body = {"key": base64.b64encode(prefix).decode(), "range_end": base64.b64encode(prefix[:-1] + b";").decode(),
-                "keys_only": True}
-        with urllib.request.urlopen(f"{self.endpoint}/v3/kv/range", json.dumps(body).encode(), DEADLINE) as response:
-            found = json.load(response).get("kvs", [])
-        return [base64.b64decode(each["key"])[len(prefix):].decode() for each in found]
+        return self.keys(ACTORS)
+
+    def sessions(self, address):
+        """Returns the keys of the sessions of the node with this remoting address."""
+        return [SESSIONS + key for key in self.keys(SESSIONS) if key.startswith(f"{address}/")]
 
 
 def start_etcd_members(folder, size, *flags):
