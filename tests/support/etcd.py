@@ -9,6 +9,8 @@ from support.waiting import DEADLINE, eventually
 # The keys of a cluster with the default system name.
 ACTORS = "goakt/goakt/actors::"
 SESSIONS = "goakt/goakt/goaktd.nodes::"
+# For tests that wait until the actors of a killed node continue on others.
+SHORT_LEASE = "--cluster.etcd.ttl=5s"
 
 
 class Etcd(Server):

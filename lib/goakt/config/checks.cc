@@ -77,6 +77,13 @@ class Checks {
                       std::string(other) + ", which is " + settings_.text(other));
   }
 
+  void up_to_an_hour(std::string_view key, std::chrono::seconds least) {
+    if (invalid_keys_.contains(key)) return;
+    if (settings_.duration(key) < least || settings_.duration(key) > std::chrono::hours(1))
+      report(key, settings_.text(key) + " is out of range (" + std::to_string(least.count()) +
+                      "s to 1h)");
+  }
+
   void readable(std::string_view key) {
     const std::string& path = settings_.text(key);
     if (path.empty()) return;
@@ -168,11 +175,10 @@ void check_cluster(const Settings& settings, Checks& checks) {
   checks.different_ports("remoting.port", "cluster.discovery-port");
   checks.at_most("cluster.write-quorum", "cluster.replica-count");
   checks.at_most("cluster.read-quorum", "cluster.replica-count");
-  if (const char* const key = "cluster.split-brain.timeout";
-      settings.text(key) != "auto" && checks.are_valid(key, "cluster.enabled") &&
-      (settings.duration(key) < std::chrono::seconds(1) ||
-       settings.duration(key) > std::chrono::hours(1)))
-    checks.report(key, settings.text(key) + " is out of range (1s to 1h)");
+  if (settings.text("cluster.split-brain.timeout") != "auto")
+    checks.up_to_an_hour("cluster.split-brain.timeout", std::chrono::seconds(1));
+  // With its default settings, etcd grants no shorter lease.
+  checks.up_to_an_hour("cluster.etcd.ttl", std::chrono::seconds(2));
   // Unlike a password, a URL is shown to everybody who may read the settings or the log.
   for (const auto& [key, credentials] : kServerKeys)
     if (settings.text(key).find('@') != std::string::npos)
@@ -224,6 +230,8 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
     else if (key.name.starts_with("cluster.split-brain.") &&
              settings.text("cluster.store") != "map")
       checks.report(key.name, "has no effect unless cluster.store is \"map\"");
+    else if (key.name == "cluster.etcd.ttl" && settings.text("cluster.store") != "etcd")
+      checks.report(key.name, "has no effect unless cluster.store is \"etcd\"");
   }
   if (is_remoting_enabled(settings) && !settings.text("tls.cert").empty() &&
       !settings.flag("tls.client-auth") && !is_loopback(settings.text("remoting.bind")))

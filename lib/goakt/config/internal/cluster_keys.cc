@@ -46,6 +46,14 @@ constexpr Key kClusterKeys[] = {
      .default_value = "http://127.0.0.1:2379",
      .doc = "etcd endpoints for cluster.store = \"etcd\"; all members need the same etcd",
      .cluster_only = true},
+    {.name = "cluster.etcd.ttl",
+     .type = KeyType::duration,
+     .default_value = "10s",
+     .doc =
+         "time of a node's lease; the actors of a failed node start elsewhere when it has expired, "
+         "and a node that cannot reach etcd pauses its actors after 80% of it; must be the same on "
+         "all nodes",
+     .cluster_only = true},
     {.name = "cluster.etcd.username",
      .type = KeyType::text,
      .default_value = "",

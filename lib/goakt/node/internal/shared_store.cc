@@ -122,6 +122,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
     shared.store = open_etcd(settings, [credentials] { return credentials->get(); });
     shared.reload = [credentials](const config::Settings& fresh) { credentials->read(fresh); };
   }
+  if (kind == "etcd") shared.session_ttl = settings.duration("cluster.etcd.ttl");
   if (kind != "map") return shared;
   GOAKT_TRY(shared.map, open_map(settings, remoting));
   shared.resolver = std::make_shared<cluster::SplitBrainResolver>(

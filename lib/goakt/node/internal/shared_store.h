@@ -6,7 +6,6 @@
 #include "goakt/config/settings.h"
 #include "goakt/node/remoting.h"
 
-#include <chrono>
 #include <functional>
 #include <memory>
 
@@ -30,7 +29,7 @@ struct SharedStore {
   // Set together with `map`. With etcd, the sessions decide which nodes continue after a split.
   std::shared_ptr<cluster::SplitBrainResolver> resolver = nullptr;
   // For how long the names of a node that has failed remain taken.
-  Duration session_ttl = std::chrono::seconds(10);
+  Duration session_ttl{};
   // Applies changed credentials. Thread-safe.
   std::function<void(const config::Settings&)> reload = [](const config::Settings&) {};
 
