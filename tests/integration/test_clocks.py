@@ -10,6 +10,7 @@ import pytest
 from support import build
 from support.actors import ask_while_relocated, wait_until_relocated
 from support.cluster import Cluster, events, wait_for_members
+from support.etcd import SHORT_LEASE
 from support.waiting import eventually
 
 FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
@@ -57,7 +58,7 @@ def check_clocks(cluster, hours):
 
 @pytest.mark.slow
 def test_clocks_can_be_an_hour_apart_with_etcd(folder, etcd):
-    check_clocks(Cluster(folder, 3, *etcd.store_flags), (0, 1, -1))
+    check_clocks(Cluster(folder, 3, *etcd.store_flags, SHORT_LEASE), (0, 1, -1))
 
 
 @pytest.mark.slow

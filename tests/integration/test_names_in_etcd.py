@@ -10,7 +10,7 @@ from support import build
 from support.actors import spawn_with_barrier, spawned
 from support.admin import admin_of
 from support.cluster import CRASH_DETECTION, Cluster, events, members, rows, wait_for_members
-from support.etcd import Etcd
+from support.etcd import SHORT_LEASE, Etcd
 from support.ports import free_ports
 from support.waiting import eventually
 
@@ -79,7 +79,7 @@ def test_no_actor_is_lost_if_etcd_has_lost_its_data(folder, etcd):
 
 
 def test_a_name_that_was_claimed_by_a_killed_node_becomes_free(folder, etcd):
-    cluster = Cluster(folder, 2, *etcd.store_flags, "--demo.kinds=true")
+    cluster = Cluster(folder, 2, *etcd.store_flags, SHORT_LEASE, "--demo.kinds=true")
     with cluster.start(0, f"--plugin={build.plugin('cli_plugin')}") as first, cluster.start(1) as second:
         first.ready(), second.ready()
         with subprocess.Popen([build.goaktctl(), "spawn", "late", "--kind", "ping.late"], env=first.environment,

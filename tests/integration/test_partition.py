@@ -16,8 +16,8 @@ import pytest
 
 from support.actors import actors_of
 from support.admin import UnixConnection, admin_of
-from support.cluster import start_node
-from support.etcd import Etcd
+from support.cluster import healthy, start_node, wait_for_members
+from support.etcd import SESSIONS, Etcd
 from support.history import FREE, NEVER, Call, conflict, overlap
 from support.node import Node
 from support.waiting import DEADLINE, eventually
@@ -329,6 +329,52 @@ def test_sides_that_both_reach_etcd_keep_their_actors_and_share_no_name(folder, 
                 assert [owner(first, "one"), owner(second, "own")] == ["one", "own"], "on the same side"
                 assert owner(second, "one") is None, "across the split"
                 assert [set(own_actors(node)) for node in (first, second)] == [{"one"}, {"own", "new"}]
+
+
+@pytest.mark.slow
+def test_no_actor_runs_twice_if_a_firewall_rejects_the_nodes_but_not_etcd(folder, network):
+    """To each side, the processes of the other one seem to have ended."""
+    *hosts, store = network.hosts
+    ids = [f"{host.address}:3320" for host in hosts]
+    with Etcd(folder, host=store) as etcd, contextlib.ExitStack() as stack:
+        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number, etcd, flags=())).ready()
+                 for number in range(3)]
+        for number, node in enumerate(nodes):
+            wait_for_members(node, ids)
+            assert spawn(node, f"n{number}", "note") == 201
+        nodes[0].ctl("spawn", "one", "--kind", "ping.reader", "--singleton", "--dependency",
+                     json.dumps({"type": "ping.Note", "text": "note"}))
+        places = [{"n0", "one"}, {"n1"}, {"n2"}]
+        sessions = etcd.keys(SESSIONS)
+
+        def check_places():
+            assert [set(own_actors(node)) for node in nodes] == places
+            for node, names in zip(nodes, places):
+                assert {owner(node, name) for name in names} == {"note"}, "the actors handle messages"
+            assert etcd.keys(SESSIONS) == sessions
+
+        hosts[0].reject(*hosts[1:])
+        for host in hosts[1:]:
+            host.reject(hosts[0])
+        nodes[0].said("member failed", times=2)
+        for node in nodes[1:]:
+            node.said("member failed")
+        assert not any(healthy(node) for node in nodes)
+        # Each side has a leader now, which reads the sessions four times per second.
+        end = time.monotonic() + 3
+        while time.monotonic() < end:
+            check_places()
+            time.sleep(0.5)
+
+        for host in hosts:
+            host.heal()
+        for node in nodes:
+            wait_for_members(node, ids)
+            for name in set.union(*places):
+                eventually(f"{name} is found", lambda node=node, name=name: owner(node, name))
+        check_places()
+        assert [set(handled_messages([node])) for node in nodes] == places, "each name was handled on one node"
+        eventually("the cluster is healthy", lambda: all(healthy(node) for node in nodes))
 
 
 @pytest.mark.slow

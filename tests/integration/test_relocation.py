@@ -9,6 +9,7 @@ from support import build
 from support.actors import ask_while_relocated, places, wait_until_relocated
 from support.admin import metric
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, three_nodes, wait_for_members
+from support.etcd import SHORT_LEASE
 from support.waiting import eventually
 
 
@@ -79,7 +80,7 @@ def test_actors_of_a_killed_leader_continue_on_others(folder):
     check_relocation_after_crashes(Cluster(folder, 3), [0])
 
 
-def check_a_crash_frees_the_names(cluster):
+def check_a_crash_frees_the_names(cluster, waits_for_lease):
     """Kills a node and starts it again at once, at the same addresses."""
     ids = [cluster.id(number) for number in range(3)]
     names = [f"n{number}" for number in range(12)]
@@ -89,8 +90,9 @@ def check_a_crash_frees_the_names(cluster):
         third.ctl("spawn", "bound", "--kind", "demo.counter", "--no-relocatable")
         third.kill()
         with cluster.start(2) as again:
-            # Nobody has waited until the session has expired.
-            first.said("the names of a node are free, because its process has ended")
+            ended = "the names of a node are free, because its process has ended"
+            if not waits_for_lease:
+                first.said(ended)
             again.said("goaktd ready", times=2)
             wait_until_relocated(first, names, ids)
             second.ctl("spawn", "bound", "--kind", "demo.counter")
@@ -98,21 +100,22 @@ def check_a_crash_frees_the_names(cluster):
                 wait_for_members(node, ids)
             again.ctl("spawn", "new", "--kind", "demo.counter")
             assert places(first, ["new"]) == [("new", ids[2])], "place of a new actor"
+            assert bool(first.lines(ended)) != waits_for_lease, "the leader has ended the session"
 
 
 @pytest.mark.slow
 def test_the_names_of_a_killed_node_are_free_at_once(folder):
-    check_a_crash_frees_the_names(Cluster(folder, 3))
+    check_a_crash_frees_the_names(Cluster(folder, 3), waits_for_lease=False)
 
 
 @pytest.mark.slow
-def test_the_names_of_a_killed_node_are_free_at_once_with_etcd(folder, etcd):
-    check_a_crash_frees_the_names(Cluster(folder, 3, *etcd.store_flags))
+def test_the_names_of_a_killed_node_are_free_when_its_lease_in_etcd_has_expired(folder, etcd):
+    check_a_crash_frees_the_names(Cluster(folder, 3, *etcd.store_flags, SHORT_LEASE), waits_for_lease=True)
 
 
 @pytest.mark.slow
 def test_actors_of_two_killed_nodes_continue_on_the_last_one(folder, etcd):
-    check_relocation_after_crashes(Cluster(folder, 3, *etcd.store_flags), [0, 1])
+    check_relocation_after_crashes(Cluster(folder, 3, *etcd.store_flags, SHORT_LEASE), [0, 1])
 
 
 @pytest.mark.slow

@@ -7,6 +7,7 @@ import pytest
 
 from support.actors import places
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
+from support.etcd import SHORT_LEASE
 from support.waiting import eventually
 
 
@@ -57,7 +58,7 @@ def test_singletons_run_once(folder):
 
 
 def test_singletons_run_once_with_etcd(folder, etcd):
-    check_singletons(Cluster(folder, 3, NO_DRAIN, *etcd.store_flags))
+    check_singletons(Cluster(folder, 3, NO_DRAIN, *etcd.store_flags, SHORT_LEASE))
 
 
 def test_a_singleton_starts_again_until_it_is_stopped_on_request(folder):

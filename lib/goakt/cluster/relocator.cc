@@ -16,7 +16,6 @@
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/shared_rules.h"
 #include "goakt/cluster/survey.h"
-#include "goakt/net/connect.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -169,12 +168,8 @@ bool Relocator::end_sessions(const std::vector<StoreEntry>& sessions,
   for (const MemberInfo& member : members)
     if (member.node)
       nodes.push_back({member.node->remoting_address(), member.birthdate, !member.is_present()});
-  EndedSessions ended = find_ended_sessions(sessions, nodes);
-  for (StoreEntry& session : ended.probable)
-    if (options_.trusts_gossip || refuses_connections(session.value))
-      ended.certain.push_back(std::move(session));
   bool has_ended = false;
-  for (const StoreEntry& session : ended.certain) {
+  for (const StoreEntry& session : find_ended_sessions(sessions, nodes)) {
     const auto removed = wait_for<StoreWrite>(
         [&](auto done) { options_.store->remove(session.key, session.version, std::move(done)); });
     if (!removed) continue;
@@ -183,11 +178,6 @@ bool Relocator::end_sessions(const std::vector<StoreEntry>& sessions,
                       {{"node", member_id(members, session.value)}});
   }
   return has_ended;
-}
-
-bool Relocator::refuses_connections(const std::string& node) const {
-  const auto answer = peer_of(*options_.client, node, kQuestionTimeout).load().get();
-  return !answer && net::is_refused(answer.error());
 }
 
 bool Relocator::adopt_go_actors(std::vector<StoreEntry>& records,
@@ -218,7 +208,8 @@ Duration Relocator::look(const std::vector<MemberInfo>& members) {
   const std::vector<std::string> present = present_nodes(members);
   auto sessions = list(kSessionPrefix);
   if (!sessions) return kBusyInterval;
-  if (end_sessions(*sessions, members)) next_full_look_ = {};  // their actors are missing
+  if (options_.trusts_gossip && end_sessions(*sessions, members))
+    next_full_look_ = {};  // Their actors are missing.
   if (*sessions == sessions_ && present == present_ && now < next_full_look_ &&
       !options_.departed_go_nodes->is_waiting() && !relocation_.is_busy() &&
       !relocation_.is_due(now))

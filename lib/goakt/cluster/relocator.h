@@ -40,8 +40,8 @@ struct RelocatorOptions {
   std::shared_ptr<remoting::Client> client;
   // Has the names of the actors.
   std::shared_ptr<Store> store;
-  // The names of a node that gossip has declared dead are free. Otherwise only if its process has
-  // certainly ended, or its session has expired.
+  // Ends the session of a node that gossip has declared dead, which requires the split-brain
+  // resolver. Otherwise only its lease decides: even a refused connection may be a firewall.
   bool trusts_gossip = false;
   std::shared_ptr<ActorDirectory> directory;
   std::shared_ptr<const MemberStates> states;
@@ -98,11 +98,9 @@ class GOAKT_API Relocator {
   // Reads the store, and starts what is missing. Returns when to do that again.
   Duration look(const std::vector<MemberInfo>& members);
   std::optional<std::vector<StoreEntry>> list(std::string_view prefix) const;
-  // Removes the sessions of processes that have ended. Returns true if there were any.
+  // Removes the sessions that have ended according to gossip. Returns true if there were any.
   bool end_sessions(const std::vector<StoreEntry>& sessions,
                     const std::vector<MemberInfo>& members) const;
-  // Returns true if no process runs at the address of the node.
-  bool refuses_connections(const std::string& node) const;
   // Returns false if no member can start actors now.
   bool start_missing(const std::vector<MemberInfo>& members);
   std::vector<Host> find_targets(const std::vector<MemberInfo>& members) const;

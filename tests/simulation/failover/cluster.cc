@@ -107,7 +107,8 @@ void Cluster::end_one_node() {
     world.run_for(world.up_to(1s));
     return world.start(id);
   }
-  wait_until("relocation", may_double_ || leaves || has_moves_ ? 40s : 3s, [&] {
+  const Duration failover = options_.uses_etcd ? kEtcdLease + 3s : 3s;
+  wait_until("relocation", may_double_ || leaves || has_moves_ ? 40s : failover, [&] {
     for (const MachineId other : others)
       if (!options_.uses_etcd && !node(other).resolver().check())
         throw Violation("relocation", std::to_string(other) + " has paused");

@@ -20,8 +20,8 @@ namespace sim::failover {
 // Invariants:
 // - once: no two nodes handle the messages of a singleton at the same time, whatever happens. The
 //   same holds for other actors, with the exceptions below.
-// - relocation: when a node leaves or is killed, its actors soon run elsewhere, and the resolver
-//   pauses no other node.
+// - relocation: when a node leaves or is killed, its actors soon run elsewhere (with etcd, after
+//   its lease has expired), and the resolver pauses no other node.
 // - placement: such a singleton runs on the oldest member that has its role.
 // - split: the side that the strategy names continues, and all others stop their actors.
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find

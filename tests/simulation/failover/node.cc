@@ -60,7 +60,7 @@ Node::~Node() {
 cluster::RegistryOptions Node::registry_options() {
   cluster::RegistryOptions result{.node = address_of(id_),
                                   .birthdate = wall_time(birthdate()),
-                                  .ttl = options_.uses_etcd ? 10s : 20s};
+                                  .ttl = options_.uses_etcd ? kEtcdLease : 20s};
   result.members = [this] { return present_nodes(); };
   if (!options_.uses_etcd)
     result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
@@ -176,7 +176,7 @@ void Node::look() {
   list(cluster::kActorPrefix, [this](const Entries& records) {
     list(cluster::kSessionPrefix, [this, records](const Entries& sessions) {
       if (!options_.uses_etcd && !resolver_.is_settled()) return;
-      end_sessions(sessions);
+      if (!options_.uses_etcd) end_sessions(sessions);
       relocate(records, sessions);
     });
   });
@@ -194,18 +194,8 @@ void Node::list(std::string_view prefix, std::function<void(const Entries&)> nex
 void Node::end_sessions(const Entries& sessions) {
   std::vector<cluster::KnownNode> nodes;
   for (const auto& [id, node] : known_) nodes.push_back(node);
-  const auto ended = cluster::find_ended_sessions(sessions, nodes);
-  const auto remove = [this](const cluster::StoreEntry& session) {
+  for (const auto& session : cluster::find_ended_sessions(sessions, nodes))
     store_.remove(session.key, session.version, [this](const auto&) { next_look_ = {}; });
-  };
-  for (const auto& session : ended.certain) remove(session);
-  for (const auto& session : ended.probable) {
-    if (options_.uses_etcd)
-      member_.gossip().send_reliably(clock_.now(), machine_at(session.value), {},
-                                     [=] { remove(session); });
-    else
-      remove(session);
-  }
 }
 
 void Node::relocate(const Entries& records, const Entries& sessions) {

@@ -10,6 +10,7 @@
 #include "tests/simulation/moves/workload.h"
 #include "tests/simulation/names/store.h"
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -26,6 +27,8 @@ namespace cluster = goakt::cluster;
 
 // The machine of etcd. All others run nodes.
 inline constexpr MachineId kEtcd = 0;
+// The time of a session in etcd.
+inline constexpr std::chrono::seconds kEtcdLease{10};
 
 // A node with the real cores of gossip, the map, the split-brain resolver, the registry, moves and
 // relocation. It connects them as node::ActorNames and cluster::Relocator do.

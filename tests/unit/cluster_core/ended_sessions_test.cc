@@ -26,29 +26,23 @@ KnownNode node(const std::string& address, std::int64_t birthdate, bool is_gone)
 
 }  // namespace
 
-TEST_CASE("the sessions of nodes that are gone have probably ended") {
+TEST_CASE("the sessions of nodes that are gone have ended") {
   const std::vector<StoreEntry> sessions = {session("a:1", 10), session("b:1", 20),
                                             session("unknown:1", 30)};
   const auto ended = find_ended_sessions(sessions, {node("a:1", 10, true), node("b:1", 20, false)});
-  CHECK(ended.certain.empty());
-  CHECK(ended.probable == std::vector{sessions[0]});
+  CHECK(ended == std::vector{sessions[0]});
 }
 
 TEST_CASE("the session of an earlier process at the same address has ended") {
   const std::vector<StoreEntry> sessions = {session("a:1", 10), session("a:1", 20)};
-  CHECK(find_ended_sessions(sessions, {node("a:1", 20, false)}).certain ==
-        std::vector{sessions[0]});
-  CHECK(find_ended_sessions(sessions, {node("a:1", 20, false)}).probable.empty());
+  CHECK(find_ended_sessions(sessions, {node("a:1", 20, false)}) == std::vector{sessions[0]});
   // Gossip may know both processes if the node has changed its gossip port.
   const auto ended = find_ended_sessions(sessions, {node("a:1", 10, true), node("a:1", 20, false)});
-  CHECK(ended.certain == std::vector{sessions[0]});
-  CHECK(ended.probable.empty());
+  CHECK(ended == std::vector{sessions[0]});
 }
 
 TEST_CASE("a process that gossip does not know yet has not ended") {
-  const auto ended = find_ended_sessions({session("a:1", 20)}, {node("a:1", 10, true)});
-  CHECK(ended.certain.empty());
-  CHECK(ended.probable.empty());
+  CHECK(find_ended_sessions({session("a:1", 20)}, {node("a:1", 10, true)}).empty());
 }
 
 }  // namespace ended_sessions_test

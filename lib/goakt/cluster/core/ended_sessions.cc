@@ -9,9 +9,9 @@
 
 namespace goakt::cluster {
 
-EndedSessions find_ended_sessions(const std::vector<StoreEntry>& sessions,
-                                  const std::vector<KnownNode>& nodes) {
-  EndedSessions ended;
+std::vector<StoreEntry> find_ended_sessions(const std::vector<StoreEntry>& sessions,
+                                            const std::vector<KnownNode>& nodes) {
+  std::vector<StoreEntry> ended;
   for (const StoreEntry& entry : sessions) {
     const auto session =
         NodeSession::parse(std::string_view(entry.key).substr(kSessionPrefix.size()));
@@ -23,10 +23,8 @@ EndedSessions find_ended_sessions(const std::vector<StoreEntry>& sessions,
         });
     if (newest == nodes.end() || !is_there(*newest)) continue;
     const WallTime birthdate{std::chrono::nanoseconds(session->birthdate)};
-    if (birthdate < newest->birthdate)
-      ended.certain.push_back(entry);
-    else if (birthdate == newest->birthdate && newest->is_gone)
-      ended.probable.push_back(entry);
+    if (birthdate < newest->birthdate || (birthdate == newest->birthdate && newest->is_gone))
+      ended.push_back(entry);
   }
   return ended;
 }

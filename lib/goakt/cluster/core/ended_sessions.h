@@ -17,17 +17,13 @@ struct KnownNode {
   bool is_gone = false;
 };
 
-// Entries of sessions (Lease) that have not expired although their processes have ended.
-struct EndedSessions {
-  // A newer process runs at the address, or has run there.
-  std::vector<StoreEntry> certain = {};
-  // Gossip says that the process is gone, which is wrong if it is only paused or cut off.
-  std::vector<StoreEntry> probable = {};
-};
-
-// `nodes` are those that gossip knows. Sessions of others, and of processes that have started
-// since, are not among the results.
-GOAKT_API EndedSessions find_ended_sessions(const std::vector<StoreEntry>& sessions,
-                                            const std::vector<KnownNode>& nodes);
+// Returns the entries of those sessions (Lease) whose processes have ended according to gossip:
+// the process is gone, or a newer one has run at its address. `nodes` are those that gossip knows.
+// Sessions of others, and of processes that have started since, are not among the results.
+//
+// A process that is only paused or cut off looks the same. Therefore this is for the distributed
+// map only, where the split-brain resolver has stopped the actors of such a process.
+GOAKT_API std::vector<StoreEntry> find_ended_sessions(const std::vector<StoreEntry>& sessions,
+                                                      const std::vector<KnownNode>& nodes);
 
 }  // namespace goakt::cluster
