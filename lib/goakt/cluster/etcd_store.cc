@@ -121,11 +121,11 @@ void EtcdStore::remove(std::string key, Expected expected, Callback<StoreWrite> 
 void EtcdStore::renew(std::string key, Callback<bool> done) {
   const etcd::LeaseId lease = lease_of(key);
   if (lease == 0) return done(false);
-  client_.keep_alive(lease,
-                     [this, key = std::move(key), lease, done = std::move(done)](auto exists) {
-                       if (exists && !*exists) forget_lease(key, lease);
-                       done(std::move(exists));
-                     });
+  client_.keep_key_alive(prefix_ + key, lease,
+                         [this, key, lease, done = std::move(done)](auto exists) {
+                           if (exists && !*exists) forget_lease(key, lease);
+                           done(std::move(exists));
+                         });
 }
 
 etcd::LeaseId EtcdStore::lease_of(const std::string& key) {

@@ -76,9 +76,23 @@ class Count {
 }  // namespace
 
 TEST_CASE("the store in etcd satisfies the contract") {
-  EtcdStore store(options(), prefix());
+  const std::string keys = prefix();
+  EtcdStore store(options(), keys);
+  EtcdStore other(options(), keys);
   store_contract::check(
-      store, [](Duration time) { std::this_thread::sleep_for(time); }, 6s);
+      store, other, [](Duration time) { std::this_thread::sleep_for(time); }, 6s);
+}
+
+TEST_CASE("an entry is not renewed if another client has created one with its key") {
+  const std::string keys = prefix();
+  EtcdStore store(options(), keys);
+  EtcdStore other(options(), keys);
+  const auto own = wait<StoreWrite>([&](auto done) { store.create("x", "same", 1h, done); });
+  REQUIRE(own);
+  CHECK(wait<StoreWrite>([&](auto done) { other.remove("x", own->entry.version, done); })->applied);
+  CHECK(wait<StoreWrite>([&](auto done) { other.create("x", "same", 1h, done); })->applied);
+  CHECK_FALSE(*wait<bool>([&](auto done) { store.renew("x", done); }));
+  CHECK(*wait<bool>([&](auto done) { other.renew("x", done); }));
 }
 
 TEST_CASE("a write that expects a value does not change another entry with the same version") {

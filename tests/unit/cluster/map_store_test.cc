@@ -175,13 +175,13 @@ ErrorCode error_of_get(Store& store, const std::string& key) {
 
 TEST_CASE("the store in the distributed map satisfies the contract with one member") {
   Cluster cluster(1);
-  store_contract::check(cluster[0], pass, 3s);
+  store_contract::check(cluster[0], cluster[0], pass, 3s);
 }
 
 TEST_CASE("the store in the distributed map satisfies the contract with three members") {
   Cluster cluster(3);
   AlternatingStore store(cluster);
-  store_contract::check(store, pass, 3s);
+  store_contract::check(store, cluster[1], pass, 3s);
 }
 
 TEST_CASE("entries survive the crash of a member, and keep their versions") {

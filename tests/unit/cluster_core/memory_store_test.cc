@@ -13,7 +13,7 @@ TEST_CASE("the store in memory satisfies the contract") {
   FakeClock clock;
   MemoryStore store(clock);
   store_contract::check(
-      store, [&](Duration duration) { clock.advance(duration); }, std::chrono::seconds(6));
+      store, store, [&](Duration duration) { clock.advance(duration); }, std::chrono::seconds(6));
 }
 
 }  // namespace memory_store_test

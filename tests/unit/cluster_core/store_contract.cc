@@ -132,6 +132,15 @@ void check_ttl(Waiting store, const std::function<void(Duration)>& pass, Duratio
   CHECK_FALSE(store.renew("lease"));
 }
 
+void check_removal_by_another(Waiting store, Waiting other, Duration ttl) {
+  INFO("an entry that another client has removed cannot be renewed");
+  const auto created = store.create("removed", "x", 100 * ttl);
+  CHECK(store.renew("removed"));
+  CHECK(other.remove("removed", created.entry.version).applied);
+  CHECK_FALSE(store.renew("removed"));
+  CHECK_FALSE(store.get("removed").has_value());
+}
+
 void check_concurrency(Store& store) {
   Waiting waiting(store);
   constexpr int kCalls = 300;
@@ -219,11 +228,12 @@ void check_watch(Store& store) {
 
 }  // namespace
 
-void check(Store& store, const std::function<void(Duration)>& pass, Duration ttl) {
+void check(Store& store, Store& other, const std::function<void(Duration)>& pass, Duration ttl) {
   check_writes(Waiting(store));
   check_bytes(Waiting(store));
   check_lists(Waiting(store));
   check_ttl(Waiting(store), pass, ttl);
+  check_removal_by_another(Waiting(store), Waiting(other), ttl);
   check_concurrency(store);
   check_watch(store);
 }

@@ -21,9 +21,10 @@ goakt::Result<T> wait(Call call) {
   return future.get();
 }
 
-// Checks a Store against its documentation. It must be empty. `pass` lets that much time pass for
-// the store, whose entries expire after `ttl` in these checks.
-void check(goakt::cluster::Store& store, const std::function<void(goakt::Duration)>& pass,
-           goakt::Duration ttl);
+// Checks a Store against its documentation. It must be empty. `other` is another client of the same
+// data, if the engine can have one. `pass` lets that much time pass for the store, whose entries
+// expire after `ttl` in these checks.
+void check(goakt::cluster::Store& store, goakt::cluster::Store& other,
+           const std::function<void(goakt::Duration)>& pass, goakt::Duration ttl);
 
 }  // namespace store_contract

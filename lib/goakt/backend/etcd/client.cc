@@ -188,6 +188,16 @@ Result<std::vector<KeyValue>> read_all(Gateway& gateway, const std::string& pref
   }
 }
 
+Result<bool> renew_key(Gateway& gateway, const std::string& key, LeaseId lease, TimePoint limit) {
+  GOAKT_TRY(const std::string renewed,
+            gateway.post("/v3/lease/keepalive", encode_lease(lease), limit));
+  GOAKT_TRY(const bool is_alive, decode_keep_alive(renewed));
+  if (!is_alive) return false;
+  GOAKT_TRY(const std::string read, gateway.post("/v3/kv/txn", encode_gets({&key, 1}), limit));
+  GOAKT_TRY(const auto entries, decode_gets(read, 1));
+  return entries.front() && entries.front()->lease == lease;
+}
+
 }  // namespace
 
 WatchListener::~WatchListener() = default;
@@ -260,6 +270,15 @@ void Client::grant(std::chrono::seconds ttl, Callback<LeaseId> done) {
 void Client::keep_alive(LeaseId lease, Callback<bool> done) {
   impl_->post<bool>("/v3/lease/keepalive", encode_lease(lease), std::move(done),
                     [](const std::string& body) { return decode_keep_alive(body); });
+}
+
+void Client::keep_key_alive(std::string key, LeaseId lease, Callback<bool> done) {
+  const TimePoint limit = impl_->limit();
+  // The read uses this lane too, so that a backlog of other reads cannot delay a renewal.
+  impl_->leases.add({limit, [=](Result<Gateway*> gateway) {
+                       if (!gateway) return done(unexpected(std::move(gateway).error()));
+                       done(renew_key(**gateway, key, lease, limit));
+                     }});
 }
 
 void Client::revoke(LeaseId lease, Callback<void> done) {

@@ -74,6 +74,9 @@ class GOAKT_API Client {
   void grant(std::chrono::seconds ttl, Callback<LeaseId> done);
   // Restarts the time of a lease. The result is false if it has expired.
   void keep_alive(LeaseId lease, Callback<bool> done);
+  // The same, but the result is also false if `key` does not exist or belongs to another lease,
+  // because a lease outlives a key that is deleted. Costs one read more.
+  void keep_key_alive(std::string key, LeaseId lease, Callback<bool> done);
   // Ends a lease and deletes its keys.
   void revoke(LeaseId lease, Callback<void> done);
 
