@@ -2,6 +2,7 @@
 import json
 import signal
 import threading
+import urllib.request
 
 import pytest
 
@@ -9,15 +10,23 @@ from support.actors import actors_of, spawned
 from support.admin import admin_of
 from support.certificates import make_loopback_certificate
 from support.cluster import Cluster, wait_for_members
-from support.etcd import Etcd, start_etcd_members
+from support.etcd import SHORT_LEASE, Etcd, start_etcd_members
 from support.node import run_goaktd
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 COMPACTION = ("--auto-compaction-mode=revision", "--auto-compaction-retention=100")
 
 
 def etcd_with_tls(folder, *flags):
     return Etcd(folder, *COMPACTION, f"--cert-file={folder}/etcd.pem", f"--key-file={folder}/etcd.key", *flags, scheme="https")
+
+
+def enable_authentication(etcd, *flags):
+    """Adds the user root with the password root. `flags` are those of etcdctl."""
+    eventually("etcd", lambda: etcd.succeeds(*flags, "endpoint", "health"))
+    for words in (("user", "add", "root:root"), ("role", "add", "root"), ("user", "grant-role", "root", "root"),
+                  ("auth", "enable")):
+        assert etcd.succeeds(*flags, *words), " ".join(words)
 
 
 class Spawner:
@@ -123,6 +132,33 @@ def test_actors_continue_when_the_password_and_the_certificate_of_etcd_are_repla
             eventually("discovery", lambda: "failing" not in first.ctl("discovery", "status"))
 
 
+@pytest.mark.slow
+def test_nodes_authenticate_again_after_etcd_was_set_up_anew(folder):
+    with Etcd(folder, "--bcrypt-cost=4") as etcd:
+        # A token names a position in etcd's log, and a request with it waits until the log is that long.
+        for _ in range(200):
+            urllib.request.urlopen(f"{etcd.endpoint}/v3/kv/put", b'{"key": "eA=="}', DEADLINE).close()
+        enable_authentication(etcd)
+        cluster = Cluster(folder, 2, *etcd.store_flags, SHORT_LEASE, "--cluster.etcd.username=root",
+                          "--cluster.etcd.password=root")
+        with cluster.start(0) as first, cluster.start(1) as second:
+            first.ready(), second.ready()
+            first.ctl("spawn", "sum", "--kind", "demo.counter")
+            assert first.ctl("ask", "sum", "--int", "50").strip() == '"50"'
+            etcd.lose_data()
+            enable_authentication(etcd)
+            for node, name in ((first, "one"), (second, "two")):
+                eventually("a new name", lambda node=node, name=name: spawned(node, name))
+            assert second.ctl("ask", "sum", "--int", "1").strip() == '"51"', "the same actor"
+
+
+def test_the_time_of_the_lease_is_a_setting(folder, etcd):
+    with Cluster(folder, 1, *etcd.store_flags, "--cluster.etcd.ttl=77s").start(0) as node:
+        node.ready()
+        lease = etcd.ctl("lease", "list").stdout.split()[-1]
+        assert "granted with TTL(77s)" in etcd.ctl("lease", "timetolive", lease).stdout
+
+
 def test_a_client_certificate_that_etcd_refuses_is_explained(folder):
     make_loopback_certificate(folder, "etcd")
     tls = f"--cacert={folder}/etcd.pem", f"--cert={folder}/etcd.pem", f"--key={folder}/etcd.key"
@@ -133,10 +169,7 @@ def test_a_client_certificate_that_etcd_refuses_is_explained(folder):
         def check(*flags):
             return run_goaktd(*command, *flags, cwd=folder).stderr
 
-        eventually("etcd", lambda: etcd.succeeds(*tls, "endpoint", "health"))
-        for words in (("user", "add", "root:root"), ("role", "add", "root"), ("user", "grant-role", "root", "root"),
-                      ("auth", "enable")):
-            assert etcd.succeeds(*tls, *words), " ".join(words)
+        enable_authentication(etcd, *tls)
         rejected = check()
         assert "the server has rejected the client certificate" in rejected, "no certificate"
         assert "tls.cert" in rejected

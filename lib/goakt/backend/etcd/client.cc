@@ -206,10 +206,10 @@ class Client::Impl {
  public:
   explicit Impl(Options o)
       : options(std::move(o)),
-        reads(options, take_gets, run_gets),
-        writes(options, take_commits, run_commits),
-        lists(options, take_one, run_other),
-        leases(options, take_one, run_other) {}
+        reads(options, token, take_gets, run_gets),
+        writes(options, token, take_commits, run_commits),
+        lists(options, token, take_one, run_other),
+        leases(options, token, take_one, run_other) {}
 
   // The function of a call may make further calls, also to a lane that is destroyed earlier.
   ~Impl() {
@@ -235,6 +235,7 @@ class Client::Impl {
   }
 
   const Options options;
+  SharedToken token;
   // Each kind of request has a connection, so that none waits for a slower one.
   Lane<GetCall> reads;
   Lane<CommitCall> writes;
@@ -287,8 +288,8 @@ void Client::revoke(LeaseId lease, Callback<void> done) {
 }
 
 Watch Client::watch(std::string prefix, bool only_deletions, WatchListener& listener) {
-  return Watch(
-      std::make_unique<Watch::Impl>(impl_->options, std::move(prefix), only_deletions, listener));
+  return Watch(std::make_unique<Watch::Impl>(impl_->options, impl_->token, std::move(prefix),
+                                             only_deletions, listener));
 }
 
 Watch::Watch(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}

@@ -33,8 +33,24 @@ bool is_outcome_unknown(const Error& error) {
 
 }  // namespace
 
-Gateway::Gateway(const Options& options, std::chrono::milliseconds silence)
-    : options_(options), silence_(silence) {}
+std::string SharedToken::get() {
+  MutexLock lock(mutex_);
+  return token_;
+}
+
+void SharedToken::set(std::string token) {
+  MutexLock lock(mutex_);
+  token_ = std::move(token);
+}
+
+void SharedToken::discard(const std::string& token) {
+  MutexLock lock(mutex_);
+  if (token_ == token) token_.clear();
+}
+
+Gateway::Gateway(const Options& options, SharedToken& shared_token,
+                 std::chrono::milliseconds silence)
+    : options_(options), shared_token_(shared_token), silence_(silence) {}
 
 Result<std::string> Gateway::post(std::string_view path, const std::string& body, TimePoint limit) {
   is_repeated_ = false;
@@ -55,14 +71,15 @@ Result<std::string> Gateway::post(std::string_view path, const std::string& body
 }
 
 Result<std::string> Gateway::send(std::string_view path, const std::string& body) {
-  for (const bool is_first : {true, false}) {
+  // The connection's token and the shared one may both be outdated; the third one is new.
+  for (const bool is_last : {false, false, true}) {
     GOAKT_CHECK(connect());
     GOAKT_TRY(http::Response response, exchange(request(path, body)));
     if (response.status < 300) return std::move(response.body);
     const Rejection rejection = decode_rejection(response.status, response.body);
     // Tokens expire, and end with the member of etcd that has issued them.
-    if (is_first && rejection.is_unauthenticated() && !token_.empty()) {
-      token_.clear();
+    if (!is_last && rejection.is_unauthenticated() && !token_.empty()) {
+      discard_token();
       continue;
     }
     return unexpected(error_of(rejection));
@@ -94,9 +111,10 @@ Status Gateway::stream(std::string_view path, const std::string& body,
       return true;
     });
   });
+  // A stream may also end because etcd no longer accepts the token.
+  disconnect();
   if (response && response->status < 300) return {};
   use_next_endpoint();
-  token_.clear();
   if (!response) return unexpected(http::with_node_hint(response.error()));
   return unexpected(error_of(decode_rejection(response->status, response->body)));
 }
@@ -115,6 +133,7 @@ Result<http::Client*> Gateway::connect() {
     MutexLock lock(mutex_);
     client_ = std::move(client);
   }
+  if (token_.empty()) token_ = shared_token_.get();
   if (!options_.credentials || !token_.empty()) return current_;
   const Credentials credentials = options_.credentials();
   if (credentials.username.empty()) return current_;
@@ -123,6 +142,7 @@ Result<http::Client*> Gateway::connect() {
   if (response.status >= 300)
     return unexpected(error_of(decode_rejection(response.status, response.body)));
   GOAKT_TRY(token_, decode_token(response.body));
+  shared_token_.set(token_);
   return current_;
 }
 
@@ -141,7 +161,12 @@ void Gateway::use_next_endpoint() {
   disconnect();
 }
 
+void Gateway::discard_token() {
+  shared_token_.discard(std::exchange(token_, {}));
+}
+
 void Gateway::disconnect() {
+  discard_token();
   current_ = nullptr;
   MutexLock lock(mutex_);
   client_.reset();

@@ -15,12 +15,27 @@
 
 namespace goakt::etcd {
 
+// The latest token of a client. Its connections share it, because each check of a password costs
+// etcd about 100 ms of CPU time. Thread-safe.
+class SharedToken {
+ public:
+  // Returns an empty string if there is none.
+  std::string get();
+  void set(std::string token);
+  // Does nothing if another token has replaced this one.
+  void discard(const std::string& token);
+
+ private:
+  Mutex mutex_;
+  std::string token_ GOAKT_GUARDED_BY(mutex_);
+};
+
 // Sends requests to etcd's JSON gateway, one at a time, over a persistent connection. Belongs to
 // one thread, except cancel().
 class Gateway {
  public:
   // `silence` is the time without data after which an endpoint counts as unreachable.
-  Gateway(const Options& options, std::chrono::milliseconds silence);
+  Gateway(const Options& options, SharedToken& shared_token, std::chrono::milliseconds silence);
 
   // Returns the body of the response. If an endpoint does not respond, the request is repeated on
   // the next one until `limit`. Errors: unreachable (no endpoint has received the request),
@@ -55,12 +70,15 @@ class Gateway {
   // Closes the connection and chooses the next endpoint.
   void use_next_endpoint();
   void disconnect();
+  void discard_token();
 
   const Options& options_;
+  SharedToken& shared_token_;
   const std::chrono::milliseconds silence_;
   std::size_t endpoint_ = 0;
   bool is_repeated_ = false;
-  // Proves the identity of the user. Empty before the first request.
+  // Proves the identity of the user. It ends with the connection, because etcd does not always
+  // reject an outdated token: after a loss of its data, it lets requests with one wait forever.
   std::string token_;
   // Owned by `client_`.
   http::Client* current_ = nullptr;

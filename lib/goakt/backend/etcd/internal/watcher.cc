@@ -13,9 +13,9 @@ constexpr auto kReconnectDelay = std::chrono::milliseconds(100);
 
 }  // namespace
 
-Watch::Impl::Impl(const Options& options, std::string prefix, bool only_deletions,
-                  WatchListener& listener)
-    : gateway_(options, kMaxSilence),
+Watch::Impl::Impl(const Options& options, SharedToken& token, std::string prefix,
+                  bool only_deletions, WatchListener& listener)
+    : gateway_(options, token, kMaxSilence),
       prefix_(std::move(prefix)),
       only_deletions_(only_deletions),
       listener_(listener),
@@ -40,7 +40,7 @@ void Watch::Impl::work() {
     const Status result = gateway_.stream(
         "/v3/watch", encode_watch(prefix_, only_deletions_, next_), [&](std::string_view line) {
           const auto response = decode_watch(line);
-          has_begun = has_begun || response;
+          has_begun = has_begun || (response && !response->canceled);
           return response && handle(*response) && !gateway_.is_canceled();
         });
     const bool was_idle = has_begun && !result && result.error().is(ErrorCode::request_timeout);

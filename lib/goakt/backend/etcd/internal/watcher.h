@@ -13,7 +13,8 @@ namespace goakt::etcd {
 // A thread that receives the changes of keys and reconnects if necessary.
 class Watch::Impl {
  public:
-  Impl(const Options& options, std::string prefix, bool only_deletions, WatchListener& listener);
+  Impl(const Options& options, SharedToken& token, std::string prefix, bool only_deletions,
+       WatchListener& listener);
   ~Impl();
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
