@@ -15,6 +15,8 @@ from support.node import run_goaktd
 from support.waiting import DEADLINE, eventually
 
 COMPACTION = ("--auto-compaction-mode=revision", "--auto-compaction-retention=100")
+# With the default cost, the password checks of a busy machine take longer than the timeout of a request.
+CHEAP_PASSWORDS = "--bcrypt-cost=4"
 
 
 def etcd_with_tls(folder, *flags):
@@ -95,7 +97,7 @@ def test_actors_continue_when_the_password_and_the_certificate_of_etcd_are_repla
         config.write_text(f'[cluster]\netcd.password = "{password}"\n[discovery]\netcd.password = "{password}"\n', encoding="utf-8")
 
     configure("first")
-    with etcd_with_tls(folder) as etcd:
+    with etcd_with_tls(folder, CHEAP_PASSWORDS) as etcd:
         root = f"--cacert={folder}/etcd.pem", "--user=root:root"
         eventually("etcd", lambda: etcd.succeeds(root[0], "endpoint", "health"))
         for words in (("user", "add", "root:root"), ("role", "add", "root"), ("user", "grant-role", "root", "root"),
@@ -134,7 +136,7 @@ def test_actors_continue_when_the_password_and_the_certificate_of_etcd_are_repla
 
 @pytest.mark.slow
 def test_nodes_authenticate_again_after_etcd_was_set_up_anew(folder):
-    with Etcd(folder, "--bcrypt-cost=4") as etcd:
+    with Etcd(folder, CHEAP_PASSWORDS) as etcd:
         # A token names a position in etcd's log, and a request with it waits until the log is that long.
         for _ in range(200):
             urllib.request.urlopen(f"{etcd.endpoint}/v3/kv/put", b'{"key": "eA=="}', DEADLINE).close()
