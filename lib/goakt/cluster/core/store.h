@@ -119,7 +119,8 @@ class GOAKT_API Store {
   virtual void remove(std::string key, Expected expected, Callback<StoreWrite> done) = 0;
 
   // Restarts the ttl of an entry that this Store has created. The ttl begins at the time of the
-  // call or later. The result is false if the entry has expired. Does not change the version.
+  // call or later. The result is false if the entry has expired, or if any node has removed it.
+  // Does not change the version.
   virtual void renew(std::string key, Callback<bool> done) = 0;
 
   // Returns all entries whose keys start with `prefix`, ordered by key. They are the state of one
