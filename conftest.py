@@ -12,6 +12,11 @@ from support import build  # noqa: E402
 def pytest_addoption(parser):
     parser.addoption("--build", metavar="DIR", type=pathlib.Path, default=build.folder,
                      help="the build folder whose programs are tested (default: build/dev)")
+    faults = parser.getgroup("the fault suite (-m faults)")
+    faults.addoption("--fault-seconds", metavar="N", type=int, default=80,
+                     help="the time after which no further round of faults begins (default: 80)")
+    faults.addoption("--fault-seed", metavar="N", type=int, help="repeats the faults of an earlier run (default: a new seed)")
+    faults.addoption("--fault-kind", metavar="KIND", action="append", help="only faults of this kind; can be repeated")
 
 
 def pytest_configure(config):
