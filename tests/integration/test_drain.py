@@ -9,7 +9,7 @@ import threading
 import time
 
 from support import build
-from support.actors import actors_of
+from support.actors import actors_of, spawned
 from support.admin import UnixConnection, post
 from support.cluster import CRASH_DETECTION, Cluster, members, rows, three_nodes
 from support.frames import frame, tell_at
@@ -196,6 +196,21 @@ def test_no_ask_fails_while_nodes_are_drained_and_leave(folder):
 
 def test_no_ask_fails_while_nodes_are_drained_with_etcd(folder, etcd):
     check_moves_under_load(*trio(folder, *etcd.store_flags))
+
+
+def test_commands_reach_an_actor_whose_former_node_is_cached(folder):
+    cluster, _ = trio(folder)
+    with three_nodes(cluster) as (first, second, third):
+        settle(first, second, third)
+        for command in ("restart", "kill"):
+            second.ctl("spawn", command, "--kind", "demo.counter")
+            first.ctl("ask", command, "--int", "1")
+            second.ctl("kill", command, "-y")
+            eventually("the name is free", lambda name=command: spawned(third, name))
+            third.ctl("ask", command, "--int", "1")
+            first.ctl(command, command, "-y")
+        assert actors_of(third, "--node", "self") == ["restart"]
+        assert json.loads(third.ctl("get", "restart", "-o", "json"))["metrics"]["restarts"] == 1
 
 
 def test_an_actor_that_moves_is_never_reported_as_missing(folder):

@@ -65,7 +65,9 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
   if (!record || record->owner.node != from.remoting_address())
     return unexpected(errors::actor_not_found(name));
-  GOAKT_CHECK(source.stop(name));
+  if (Status stopped = source.stop(name);
+      !stopped && !stopped.error().is(ErrorCode::address_not_found))
+    return stopped;
 
   // GoAkt removes the record later, and by name. It would remove that of the new actor as well.
   const TimePoint deadline = SystemClock::instance().now() + kRecordRemovalTimeout;

@@ -280,7 +280,7 @@ Status status_of(Result<T> result) {
 }  // namespace
 
 Status Peer::stop(std::string_view name) const {
-  return ignore_not_found(status_of(about<RemoteStopResponse, RemoteStopRequest>(name)));
+  return status_of(about<RemoteStopResponse, RemoteStopRequest>(name));
 }
 
 Status Peer::restart(std::string_view name) const {

@@ -138,8 +138,9 @@ class GOAKT_API Peer {
   // Tells a GoAkt (Go) member which actors the members must start again when the node has left.
   [[nodiscard]] Status announce_leave(const LeavingNode& node) const;
 
-  // These three succeed if the actor does not exist, as in GoAkt.
+  // Error: address_not_found if the actor does not exist.
   [[nodiscard]] Status stop(std::string_view name) const;
+  // These two succeed if the actor does not exist, as in GoAkt.
   [[nodiscard]] Status restart(std::string_view name) const;
   [[nodiscard]] Status reinstate(std::string_view name) const;
 

@@ -207,14 +207,16 @@ TEST_CASE("a node starts the actors of another one again, with their options") {
   CHECK(f.peer.kinds().get() == std::vector<std::string>{"test.echo"});
 }
 
-TEST_CASE("a remote actor is restarted and stopped, also if it does not exist") {
+TEST_CASE("a remote actor is restarted and stopped, and only a stop reports that it is missing") {
   const Fixture f;
   REQUIRE(f.peer.spawn({.name = "one", .kind = "test.echo"}));
   REQUIRE(f.peer.restart("one"));
   CHECK(f.peer.metric("one")->restarts == 1);
   REQUIRE(f.peer.stop("one"));
   CHECK_FALSE(f.peer.find("one"));
-  CHECK(f.peer.stop("one"));
+  const Status missed = f.peer.stop("one");
+  REQUIRE_FALSE(missed);
+  CHECK(missed.error().is(ErrorCode::address_not_found));
   CHECK(f.peer.restart("one"));
   CHECK(f.peer.reinstate("one"));
 }

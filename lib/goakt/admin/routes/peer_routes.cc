@@ -66,6 +66,11 @@ struct Found {
   Address address;
 };
 
+Peer peer_at(const Address& actor, node::Node& node, Duration timeout) {
+  return Peer(node.remoting()->client(), std::string(actor.host()),
+              static_cast<std::uint16_t>(actor.port()), timeout);
+}
+
 tl::expected<Found, ProblemDetails> find_actor(const Request& request, node::Node& node,
                                                Duration timeout = kCallTimeout) {
   Peer peer = peer_of(request, node, timeout);
@@ -74,9 +79,7 @@ tl::expected<Found, ProblemDetails> find_actor(const Request& request, node::Nod
   // A member of a cluster also finds the actors of others, but commands must reach their own node.
   const bool is_elsewhere = address->host_port() != request.target_node;
   if (is_elsewhere && !request.has_query("node"))  // it has moved since the request was routed
-    return Found{Peer(node.remoting()->client(), std::string(address->host()),
-                      static_cast<std::uint16_t>(address->port()), timeout),
-                 *address};
+    return Found{peer_at(*address, node, timeout), *address};
   if (is_elsewhere)
     return problem(Problem::actor_not_found, "the actor " + std::string(name_of(request)) +
                                                  " runs on " +
@@ -270,12 +273,15 @@ Prepared stop_peer_actor(const Request& request, node::Node& node) {
     return PlannedChange{"actor.stop", name, "would do nothing: " + name + " does not exist",
                          no_content};
   if (!actor) return problem(actor.error());
-  return PlannedChange{"actor.stop", name, "would stop " + name + " at " + request.target_node,
-                       [&request, &node, name]() -> HandlerResult {
-                         const Status stopped = peer_of(request, node, kCommandTimeout).stop(name);
-                         if (!stopped) return call_problem(request, stopped.error());
-                         return no_content();
-                       }};
+  return PlannedChange{
+      "actor.stop", name, "would stop " + name + " at " + std::string(actor->address.host_port()),
+      [&request, &node, name, address = actor->address]() -> HandlerResult {
+        const Status stopped = peer_at(address, node, kCommandTimeout).stop(name);
+        if (stopped ||
+            (stopped.error().is(ErrorCode::address_not_found) && query_flag(request, "ifExists")))
+          return no_content();
+        return call_problem(request, stopped.error());
+      }};
 }
 
 // A command for an existing actor.
@@ -288,9 +294,10 @@ Preparer on_peer_actor(node::Node& node, const char* verb, Act act) {
     const std::string name(name_of(request));
     return PlannedChange{
         std::string("actor.") + verb, name,
-        std::string("would ") + verb + " " + name + " at " + request.target_node,
+        std::string("would ") + verb + " " + name + " at " +
+            std::string(actor->address.host_port()),
         [&request, &node, actor = *std::move(actor), name, act]() -> HandlerResult {
-          const Peer peer = peer_of(request, node, kCommandTimeout);
+          const Peer peer = peer_at(actor.address, node, kCommandTimeout);
           if (const Status done = (peer.*act)(name); !done)
             return call_problem(request, done.error());
           return document_of(request, actor, node);
