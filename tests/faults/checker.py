@@ -184,10 +184,10 @@ class Checker:
         during = stop.begin, stop.end + REACTION
         if self.affected(Trouble.DATA_LOST, stop.begin - REPAIR, stop.end):
             return Excuse.STOP_AFTER_DATA_LOSS
-        if self.hosts[stop.name] & (self.affected(Trouble.CRASHED, *during) | self.affected(Trouble.LOST_STORE, *during)):
-            return Excuse.STOP_NOT_STORED
         if self.affected(Trouble.MAP_SPLIT, *during):
             return Excuse.STOP_DURING_SPLIT
+        if self.hosts[stop.name] & (self.affected(Trouble.CRASHED, *during) | self.affected(Trouble.LOST_STORE, *during)):
+            return Excuse.STOP_NOT_STORED
         return None
 
     def affected(self, trouble, begin, end):
