@@ -37,14 +37,17 @@ Watch::Impl::~Impl() {
 void Watch::Impl::work() {
   while (!gateway_.is_canceled()) {
     bool has_begun = false;
+    auto last_line = std::chrono::steady_clock::now();
     const Status result = gateway_.stream(
         "/v3/watch", encode_watch(prefix_, only_deletions_, next_), [&](std::string_view line) {
           const auto response = decode_watch(line);
+          last_line = std::chrono::steady_clock::now();
           has_begun = has_begun || (response && !response->canceled);
           return response && handle(*response) && !gateway_.is_canceled();
         });
-    const bool was_idle = has_begun && !result && result.error().is(ErrorCode::request_timeout);
-    if (!was_idle) was_interrupted_ = true;
+    // A connection that this side has replaced for its silence is no sign of a restart.
+    const auto silence = std::chrono::steady_clock::now() - last_line;
+    if (!has_begun || silence < kMaxSilence - kReconnectDelay) was_interrupted_ = true;
     if (!result || !has_begun) gateway_.sleep(kReconnectDelay);
   }
   MutexLock lock(mutex_);
