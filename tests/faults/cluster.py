@@ -177,5 +177,4 @@ class FaultyCluster:
             for actor in actors["items"]:
                 hosts[actor["name"]].append(number)
         replies = {name: [identify(node, name)[1] for node in self.nodes] for name in hosts}
-        # GoAkt keeps the counter of the round-robin placement among the records.
-        return Survey(dict(hosts), replies, set(self.etcd.actor_names()) - {"actors_rr_index"} if self.etcd else None)
+        return Survey(dict(hosts), replies, set(self.etcd.actor_names()) if self.etcd else None)
