@@ -84,13 +84,28 @@ void stop_for_move(Cell& cell) {
   begin_stop(cell, StopMode::move, nullptr);
 }
 
+// An actor that has not started since its last move has failed is stopped already.
+void move_unstarted(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  x.departure->snapshot = x.start->after_move->snapshot;
+  x.start.reset();
+  finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
+  x.stop_mode = StopMode::move;
+  cell.masked |= kMaskDeparting;
+  cell.system->topics.forget(cell);
+  end_life(cell);
+  on_stopped_for_move(cell);
+}
+
 void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint hurry_at) {
   if (cell.has(kDeparting)) {
     departure->report(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
     return;
   }
   cell.flags.fetch_or(kDeparting, std::memory_order_release);
-  extension_of(cell).departure = departure;
+  CellExtension& x = extension_of(cell);
+  x.departure = departure;
+  if (x.start && x.start->after_move) return move_unstarted(cell);
   poll_in_turn(
       cell, [mark = MailboxMark(cell), hurry_at, probe = DescendantProbe()](Cell& actor) mutable {
         auto is_ready = finish_work(actor, mark, hurry_at);

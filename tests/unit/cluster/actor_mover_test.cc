@@ -79,6 +79,7 @@ struct Script {
   std::atomic<bool> has_kind{true};
   std::atomic<bool> fails_to_save{false};
   std::atomic<bool> fails_to_restore{false};
+  std::atomic<bool> fails_to_start{false};
   std::atomic<int> stops{0};
   std::atomic<int> requests{0};
   std::atomic<std::int64_t> handled{0};
@@ -118,6 +119,11 @@ class Ledger final : public Actor {
     script_.before_start.pass();
     if (script_.fails_to_restore) return fail("test.BadSnapshot", "unknown format");
     std::memcpy(next_.data(), snapshot.data(), sizeof next_);
+    return {};
+  }
+
+  Status pre_start(Context&) override {
+    if (script_.fails_to_start) return fail("test.Down", "the database is down");
     return {};
   }
 
@@ -513,6 +519,17 @@ TEST_CASE_FIXTURE(Trio, "an actor that does not start on the target continues wi
   CHECK(count() == 4);
   CHECK(c.system->actor_of("x")->path() == x.path());
   CHECK(a.move(c));
+}
+
+TEST_CASE_FIXTURE(Trio, "an actor that starts on neither node moves on with state and messages") {
+  send(2);
+  a.script.fails_to_start = true;
+  b.script.fails_to_start = true;
+  REQUIRE_FALSE(a.move(b));
+  send(2);
+  REQUIRE(a.move(c));
+  CHECK(count() == 4);
+  CHECK(a.script.stops == 1);
 }
 
 TEST_CASE_FIXTURE(Trio, "messages that reach a target on which the actor does not start go back") {

@@ -54,6 +54,8 @@ struct StartTries {
   unsigned failed = 0;      // failed tries of this round
   TimePoint deadline{};     // of this round
   std::uint32_t timer = 0;  // id of the timer that starts the next try
+  // Set after a move that has failed. Another move takes this snapshot along.
+  std::shared_ptr<const Arrival> after_move;
 };
 
 // The part of an actor's state that most actors do not need. Created by the spawn or on first use;

@@ -26,6 +26,10 @@ namespace {
 // A singleton that cannot start tries again at this interval, unless its supervisor has one.
 constexpr Duration kSingletonStartInterval = std::chrono::seconds(5);
 
+// An actor whose move has failed was healthy before, so it keeps trying, too.
+constexpr ExponentialBackoff kStartAfterMoveBackoff{std::chrono::milliseconds(250),
+                                                    kSingletonStartInterval};
+
 // Creates the actor's object, unless an earlier try has done so.
 Status make_object(Cell& cell) {
   if (cell.actor != nullptr) return {};
@@ -70,12 +74,13 @@ void try_start(Cell& cell) {
                                                ") failed to restart: " + status.error().message());
       system.observe_failure(cell, error);
       system.log_failure(cell, "restart", error);
-      if (!cell.has(kSingleton)) return abandon_start(cell, std::move(error));
+      if (!cell.has(kSingleton) && !tries.after_move) return abandon_start(cell, std::move(error));
       finish_all(std::exchange(x.completions, {}), std::move(error));
     }
     tries.failed = 0;
-    delay =
-        RetryBackoff{tries.round_delay, tries.round_delay}.after(tries.rounds_failed, Rng::local());
+    delay = tries.after_move ? kStartAfterMoveBackoff.after(tries.rounds_failed)
+                             : RetryBackoff{tries.round_delay, tries.round_delay}.after(
+                                   tries.rounds_failed, Rng::local());
   }
   const std::uint32_t id = ++tries.timer;
   system.timers.after(delay, [pid = pid_of(cell), id] {
@@ -119,6 +124,7 @@ void begin_start(Cell& cell) {
   if (x.original != nullptr) cell.behaviour = x.original;
   x.behaviours.clear();
   StartTries tries;
+  tries.after_move = x.arrival;
   if (cell.has(kSingleton)) tries.round_delay = kSingletonStartInterval;
   if (std::exchange(x.is_supervised_restart, false)) {
     const Supervisor& supervisor = supervisor_of(cell);
