@@ -21,7 +21,8 @@ constexpr std::size_t kMaxClaims = 1000;
 
 std::vector<Result<Pid>> spawn_recipes(
     ActorSystem& system, const std::vector<std::string>& names,
-    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make) {
+    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
+    Starts starts) {
   System& runtime = system.internals();
   std::vector<Result<Pid>> results;
   results.reserve(names.size());
@@ -29,7 +30,7 @@ std::vector<Result<Pid>> spawn_recipes(
   std::vector<SpawnRequest> requests;
   std::vector<std::size_t> places;  // in `results`, of the requests
   const auto spawn = [&] {
-    std::vector<Result<Pid>> spawned = spawn_actors(runtime, std::exchange(requests, {}));
+    std::vector<Result<Pid>> spawned = spawn_actors(runtime, std::exchange(requests, {}), starts);
     for (std::size_t i = 0; i < spawned.size(); ++i) results[places[i]] = std::move(spawned[i]);
     places.clear();
   };

@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -11,10 +12,19 @@ namespace goakt {
 
 namespace internal {
 
+// Where the pre_start hooks of several actors run.
+enum class Starts : std::uint8_t {
+  // On the calling thread.
+  in_order,
+  // On as many threads as it takes so that none waits for a slow one.
+  independently,
+};
+
 // `make(i, options)` sets the options of the actor names[i] and creates it.
 GOAKT_API std::vector<Result<Pid>> spawn_recipes(
     ActorSystem& system, const std::vector<std::string>& names,
-    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make);
+    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
+    Starts starts = Starts::in_order);
 
 }  // namespace internal
 

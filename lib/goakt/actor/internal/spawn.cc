@@ -14,9 +14,14 @@
 #include "goakt/base/names.h"
 
 #include <algorithm>
+#include <atomic>
+#include <functional>
+#include <system_error>
+#include <thread>
 
-// How actors start. Everything here, including pre_start, runs on the thread that spawns. Until the
-// end of the spawn, the new actor counts as active in a turn of that thread.
+// How actors start. Everything here, including pre_start, runs on the thread that spawns, or on
+// threads that it waits for. Until the end of the spawn, the new actor counts as active in a turn
+// of that thread.
 
 namespace goakt::internal {
 
@@ -337,6 +342,33 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   return pid;
 }
 
+// Calls `start` for each number below `count`, and returns when all calls have. One thread is the
+// fastest for starts that do not block, so the number of threads doubles only while starts remain
+// after `await_claims` has returned. The blocking pool is not used, because starts that hang would
+// exhaust it.
+void start_independently(std::size_t count, const std::function<void(std::size_t)>& start,
+                         const std::function<void()>& await_claims) {
+  constexpr auto kMaxWait = std::chrono::milliseconds(20);
+  std::atomic<std::size_t> next{0};
+  Completion all_begun;
+  const auto work = [&] {
+    for (std::size_t i = next++; i < count; i = next++) {
+      if (i + 1 == count) all_begun.finish({});
+      start(i);
+    }
+  };
+  std::vector<std::jthread> threads;
+  try {
+    threads.emplace_back(work);
+    await_claims();
+    while (!all_begun.wait(kMaxWait))
+      for (const auto wanted = std::min(2 * threads.size(), count); threads.size() < wanted;)
+        threads.emplace_back(work);
+  } catch (const std::system_error&) {
+    work();  // The process cannot have more threads.
+  }
+}
+
 }  // namespace
 
 Result<Pid> spawn_actor(System& system, SpawnRequest request) {
@@ -344,13 +376,25 @@ Result<Pid> spawn_actor(System& system, SpawnRequest request) {
   return start_reserved(system, *request.parent, reserved);
 }
 
-std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests) {
+std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests,
+                                      Starts starts) {
   std::vector<Result<Reserved>> reserved;
-  for (SpawnRequest& request : requests) reserved.push_back(reserve(system, request));
-  std::vector<Result<Pid>> spawned;
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    spawned.push_back(reserved[i] ? start_reserved(system, *requests[i].parent, *reserved[i])
-                                  : unexpected(std::move(reserved[i]).error()));
+  CompletionPtr last_claim;
+  for (SpawnRequest& request : requests) {
+    reserved.push_back(reserve(system, request));
+    if (reserved.back() && reserved.back()->claim) last_claim = reserved.back()->claim;
+  }
+  std::vector<Result<Pid>> spawned(requests.size());
+  const auto start = [&](std::size_t i) {
+    spawned[i] = reserved[i] ? start_reserved(system, *requests[i].parent, *reserved[i])
+                             : unexpected(std::move(reserved[i]).error());
+  };
+  if (starts == Starts::in_order || requests.size() <= 1 || system.dispatcher.seeded()) {
+    for (std::size_t i = 0; i < requests.size(); ++i) start(i);
+  } else {
+    start_independently(requests.size(), start, [&] {
+      if (last_claim) static_cast<void>(last_claim->wait(system.options.ask_timeout));
+    });
   }
   return spawned;
 }

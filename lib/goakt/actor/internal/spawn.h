@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/cell.h"
+#include "goakt/actor/spawn_all.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/result.h"
@@ -26,6 +27,7 @@ struct SpawnRequest {
 Result<Pid> spawn_actor(System& system, SpawnRequest request);
 // Creates several actors, whose names must differ, and claims their names in the cluster at the
 // same time. Returns the results in the order of the requests.
-std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests);
+std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests,
+                                      Starts starts);
 
 }  // namespace goakt::internal

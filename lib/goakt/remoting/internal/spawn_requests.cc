@@ -177,6 +177,9 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
     const auto address = Address::parse(record.address());
     if (!record.relocatable() || !address || !check_user_name(address->name())) return;
     std::string name(address->name());
+    // A spawn would wait for the end of that start, and the whole batch with it.
+    if (node.runtime.find_starting(name))
+      return refuse(std::move(name), false, "an actor of that name is still starting");
     auto actor = prepare_relocated(node, record);
     if (!actor) return refuse(std::move(name), false, actor.error().message);
     actor->recipe.arrival = std::move(arrival);
@@ -193,11 +196,12 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
     if (moving.has_snapshot()) arrival.snapshot = moving.snapshot();
     add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
+  const auto make = [&](std::size_t number, SpawnOptions& options) {
+    options = std::move(prepared[number].options);
+    return std::move(prepared[number].recipe);
+  };
   const auto spawned =
-      internal::spawn_recipes(node.system, names, [&](std::size_t number, SpawnOptions& options) {
-        options = std::move(prepared[number].options);
-        return std::move(prepared[number].recipe);
-      });
+      internal::spawn_recipes(node.system, names, make, internal::Starts::independently);
   for (std::size_t i = 0; i < spawned.size(); ++i) {
     const bool is_moving = i >= first_moving;
     if (spawned[i] && is_moving) response.add_moved(names[i]);
