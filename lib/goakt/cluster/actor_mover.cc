@@ -187,12 +187,8 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
     std::vector<remoting::Peer::Moving> moving;
     for (const auto& [index, actor, snapshot, name] : actors)
       moving.push_back({names_[index], {snapshot, name.record.encode(), name.store, name.version}});
-    auto started =
-        peer(target_, options_.start_timeout).take_over(actors[0].name.record.owner.node, moving);
-    if (started) return *std::move(started);
-    std::vector<Status> failures(actors.size());
-    for (Status& failure : failures) failure = unexpected(started.error().clone());
-    return failures;
+    return peer(target_, options_.start_timeout)
+        .take_over(actors[0].name.record.owner.node, moving);
   }
 
   // GoAkt refuses a name that has a record, and may write its own after it has responded.

@@ -46,6 +46,23 @@ std::vector<std::string> find_records(Store& store, const std::string& node,
   return records;
 }
 
+// GoAkt accepts a single request from a node, so the largest records may have to be left out.
+std::vector<std::string> fit_into(std::size_t bytes, std::vector<std::string> records,
+                                  const Logger& log) {
+  std::ranges::stable_sort(records, {}, [](const std::string& record) { return record.size(); });
+  std::vector<std::string> kept;
+  for (std::string& record : records) {
+    if (record.size() <= bytes) {
+      bytes -= record.size();
+      kept.push_back(std::move(record));
+    } else {
+      log.warn("an actor is not relocated, because the records exceed remoting.max-frame-size",
+               {{"actor", std::string(ActorRecord::decode(record)->address.name())}});
+    }
+  }
+  return kept;
+}
+
 }  // namespace
 
 void hand_over_to_go_members(const Membership& membership, remoting::Client& client, Store& store,
@@ -70,7 +87,8 @@ void hand_over_to_go_members(const Membership& membership, remoting::Client& cli
       .host = self->host,
       .remoting_port = self->remoting_port,
       .peers_port = self->peers_port,
-      .records = find_records(store, self->remoting_address(), *kinds)};
+      .records = fit_into(client.max_batch_bytes(),
+                          find_records(store, self->remoting_address(), *kinds), log)};
   if (leaving.records.empty()) return;
   for (const NodeMeta* successor : successors)
     if (const Status told = peer_of(client, *successor).announce_leave(leaving); !told)

@@ -93,6 +93,10 @@ class GOAKT_API Client {
             const google::protobuf::MessageLite& request, wire::Header header, Duration timeout,
             std::function<void(Result<std::string>)> done, Connection connection = Connection::own);
 
+  // Returns how many bytes the items of one request may have together. The rest of a frame is left
+  // for their encoding and the other fields.
+  std::size_t max_batch_bytes() const { return options_.max_frame_size / 2; }
+
   // Counts how often the connection of tells to that node has ended. That happens as soon as the
   // node's process ends, if its machine and the network still work.
   std::uint64_t lost_connections(const std::string& host, std::uint16_t port);

@@ -10,11 +10,12 @@
 
 #include <google/protobuf/message_lite.h>
 
-#include <algorithm>
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
+#include <string_view>
+#include <unordered_map>
 #include <utility>
 
 namespace goakt::remoting {
@@ -57,6 +58,29 @@ auto convert_later(std::future<Received> received, F convert) {
         GOAKT_CHECK(read_response(received.get(), response));
         return convert(response);
       });
+}
+
+// Appends whether each of the actors of one request has started.
+void read_moves(const Result<std::string>& received, const std::vector<std::string_view>& names,
+                std::vector<Status>& outcomes) {
+  RelocateBatchResponse response;
+  const Status read = read_response(received, response);
+  // Null for an actor that has started.
+  std::unordered_map<std::string_view, const RelocationFailure*> answers;
+  for (const std::string& name : response.moved()) answers.emplace(name, nullptr);
+  for (const RelocationFailure& failure : response.failures())
+    answers.emplace(failure.id(), &failure);
+  for (const std::string_view name : names) {
+    Status& outcome = outcomes.emplace_back();
+    const auto answer = answers.find(name);
+    if (!read)
+      outcome = unexpected(read.error().clone());
+    else if (answer == answers.end())
+      outcome =
+          fail(ErrorCode::invalid_response, "the version of that node cannot take over actors");
+    else if (answer->second != nullptr)
+      outcome = fail(ErrorCode::init_failure, answer->second->message());
+  }
 }
 
 }  // namespace
@@ -158,27 +182,32 @@ std::future<Result<std::vector<Peer::NotRelocated>>> Peer::relocate(
       });
 }
 
-Result<std::vector<Status>> Peer::take_over(const std::string& source,
-                                            const std::vector<Moving>& actors) const {
-  RelocateBatchRequest request;
-  request.set_departed_node(source);
+std::vector<Status> Peer::take_over(const std::string& source,
+                                    const std::vector<Moving>& actors) const {
+  struct Part {
+    RelocateBatchRequest request;
+    std::vector<std::string_view> names;
+    std::size_t bytes = 0;
+    std::future<Result<std::string>> received;
+  };
+
+  std::vector<Part> parts;
   for (const Moving& actor : actors) {
-    MovingActor& moving = *request.add_moving();
+    MovingActor moving;
     moving.mutable_record()->ParseFromString(actor.arrival.record);
     moving.set_store(actor.arrival.store);
     moving.set_version(actor.arrival.version);
     if (actor.arrival.snapshot) moving.set_snapshot(*actor.arrival.snapshot);
+    const std::size_t bytes = moving.ByteSizeLong();
+    if (parts.empty() || parts.back().bytes + bytes > client_.max_batch_bytes())
+      parts.emplace_back().request.set_departed_node(source);
+    *parts.back().request.add_moving() = std::move(moving);
+    parts.back().names.push_back(actor.name);
+    parts.back().bytes += bytes;
   }
-  RelocateBatchResponse response;
-  GOAKT_CHECK(call(request, response));
-  const auto outcome_of = [&](const std::string& name) -> Status {
-    if (std::count(response.moved().begin(), response.moved().end(), name) != 0) return {};
-    for (const RelocationFailure& failure : response.failures())
-      if (failure.id() == name) return fail(ErrorCode::init_failure, failure.message());
-    return fail(ErrorCode::invalid_response, "the version of that node cannot take over actors");
-  };
+  for (Part& part : parts) part.received = client_.send(host_, port_, part.request, timeout_);
   std::vector<Status> outcomes;
-  for (const Moving& actor : actors) outcomes.push_back(outcome_of(actor.name));
+  for (Part& part : parts) read_moves(part.received.get(), part.names, outcomes);
   return outcomes;
 }
 

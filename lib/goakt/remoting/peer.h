@@ -110,9 +110,9 @@ class GOAKT_API Peer {
   };
 
   // Lets a goaktd member take over actors of `source`, HOST:PORT. Returns for each of them whether
-  // it has started there.
-  [[nodiscard]] Result<std::vector<Status>> take_over(const std::string& source,
-                                                      const std::vector<Moving>& actors) const;
+  // it has started there. Sends as many requests as their size requires, at the same time.
+  [[nodiscard]] std::vector<Status> take_over(const std::string& source,
+                                              const std::vector<Moving>& actors) const;
   // Gets RemoteAccess::has_actor of the node. For GoAkt (Go), an actor that is suspended counts as
   // paused. Takes the connection of tells. Does not block: calls `done` once, on any thread.
   void has_actor(std::string_view name, std::function<void(Result<bool>)> done) const;
