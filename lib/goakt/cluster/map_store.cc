@@ -2,6 +2,7 @@
 
 #include "goakt/dmap/entry.h"
 #include "goakt/dmap/io/map_service.h"
+#include "goakt/dmap/member.h"
 
 #include <algorithm>
 #include <utility>
@@ -89,20 +90,28 @@ class MapStore::Listing : public std::enable_shared_from_this<Listing> {
       if (!done_ || next_ == store_.options_.partitions) return;
       partition = std::to_string(next_++);
     }
-    store_.call({"goaktd.list", kMapName, partition, prefix_}, store_.options_.read_timeout,
-                [self = shared_from_this()](Result<dmap::Reply> reply) {
-                  self->on_reply(std::move(reply));
+    ask(partition, {});
+  }
+
+  void ask(const std::string& partition, const std::string& after) {
+    store_.call({"goaktd.list", kMapName, partition, prefix_, after}, store_.options_.read_timeout,
+                [self = shared_from_this(), partition](Result<dmap::Reply> reply) {
+                  self->on_reply(partition, std::move(reply));
                 });
   }
 
-  void on_reply(Result<dmap::Reply> reply) {
+  void on_reply(const std::string& partition, Result<dmap::Reply> reply) {
     Callback<std::vector<StoreEntry>> done;
     Result<std::vector<StoreEntry>> result;
     {
       MutexLock lock(mutex_);
       if (!done_) return;
-      if (const Status added = add(std::move(reply)); !added) {
-        result = unexpected(added.error().clone());
+      if (const auto bytes = add(std::move(reply)); !bytes) {
+        result = unexpected(bytes.error().clone());
+      } else if (*bytes >= dmap::kListPageBytes) {
+        const std::string last = entries_.back().key;
+        lock.unlock();
+        return ask(partition, last);
       } else if (++answered_ == store_.options_.partitions) {
         std::sort(entries_.begin(), entries_.end(),
                   [](const StoreEntry& a, const StoreEntry& b) { return a.key < b.key; });
@@ -116,14 +125,17 @@ class MapStore::Listing : public std::enable_shared_from_this<Listing> {
     done(std::move(result));
   }
 
-  Status add(Result<dmap::Reply> reply) GOAKT_REQUIRES(mutex_) {
+  // Returns the size of the page.
+  Result<std::size_t> add(Result<dmap::Reply> reply) GOAKT_REQUIRES(mutex_) {
     if (!reply) return unexpected(std::move(reply).error());
+    std::size_t bytes = 0;
     for (const dmap::Reply& item : reply->items) {
       auto entry = decode_entry(item.text);
       if (!entry) return unexpected(invalid_reply());
       entries_.push_back(*std::move(entry));
+      bytes += item.text.size();
     }
-    return {};
+    return bytes;
   }
 
   MapStore& store_;

@@ -19,6 +19,9 @@ namespace goakt::dmap {
 
 class Subscriptions;
 
+// A reply to goaktd.list ends with the entry with which it reaches this size.
+inline constexpr std::size_t kListPageBytes = std::size_t{4} * 1024 * 1024;
+
 // The state of a partition, for tools.
 struct PartitionStatus {
   // The names of the members that have copies; the first is the owner (or the backup) and the
@@ -60,7 +63,9 @@ struct MapStatus {
 //       reply of both: [1 if the condition was met, else 0; the encoded entry after that, or null]
 //   goaktd.renew MAP KEY PX milliseconds                   sets the expiry and keeps the version
 //       reply: 1, or 0 if there is no entry
-//   goaktd.list MAP PARTITION PREFIX [OWNER]               reply: an array of encoded entries
+//   goaktd.list MAP PARTITION PREFIX [AFTER [OWNER]]       only keys that are greater than AFTER
+//       reply: an array of encoded entries, ordered by key; if they have kListPageBytes or more,
+//       further ones may follow
 //
 // Members written in C++ also use these among each other:
 //

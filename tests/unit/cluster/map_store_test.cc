@@ -1,10 +1,12 @@
 #include "goakt/cluster/map_store.h"
 
+#include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"
 #include "tests/unit/cluster_core/store_contract.h"
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -182,6 +184,24 @@ TEST_CASE("the store in the distributed map satisfies the contract with three me
   Cluster cluster(3);
   AlternatingStore store(cluster);
   store_contract::check(store, cluster[1], pass, 3s);
+}
+
+TEST_CASE("a partition that is larger than a reply is listed in pages") {
+  Cluster cluster(2);
+  const std::string value(dmap::kListPageBytes * 3 / 4, 'x');
+  std::set<std::string> keys;
+  for (int i = 0; keys.size() * value.size() <= dmap::kMaxRequest; ++i) {
+    const std::string key = "key-" + std::to_string(i);
+    if (dmap::hash_key(kMapName, key) % kPartitions != 0) continue;
+    REQUIRE(wait<StoreWrite>([&](auto done) { cluster[0].create(key, value, {}, done); }));
+    keys.insert(key);
+  }
+  for (std::size_t member = 0; member < cluster.size(); ++member) {
+    const auto entries =
+        wait<std::vector<StoreEntry>>([&](auto done) { cluster[member].list("key-", done); });
+    REQUIRE(entries);
+    CHECK(std::ranges::equal(*entries, keys, {}, &StoreEntry::key));
+  }
 }
 
 TEST_CASE("entries survive the crash of a member, and keep their versions") {

@@ -4,6 +4,7 @@
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/internal/member_stats.h"
 #include "goakt/dmap/internal/replies.h"
+#include "goakt/dmap/member.h"
 
 #include <algorithm>
 #include <chrono>
@@ -21,6 +22,38 @@ constexpr std::string_view kKeyNotFound = "KEYNOTFOUND key not found";
 constexpr std::string_view kNotCoordinator =
     "NOTCOORDINATOR not coordinator (expected during coordinator transitions, will retry)";
 constexpr std::size_t kMaxPage = 10'000;
+
+// The argument AFTER of goaktd.list.
+std::string_view list_cursor(const Arguments& arguments) {
+  return arguments.size() > 4 ? arguments[4] : std::string_view();
+}
+
+bool is_listed(std::string_view key, const Arguments& arguments) {
+  return key.starts_with(arguments[3]) && key > list_cursor(arguments);
+}
+
+// The reply to goaktd.list.
+class ListPage {
+ public:
+  // Returns false if the page is full now.
+  bool add(std::string_view entry) {
+    append_bulk(entries_, entry);
+    ++count_;
+    bytes_ += entry.size();
+    return bytes_ < kListPageBytes;
+  }
+
+  std::string reply() const {
+    std::string header;
+    append_array(header, count_);
+    return header + entries_;
+  }
+
+ private:
+  std::string entries_;
+  std::size_t count_ = 0;
+  std::size_t bytes_ = 0;
+};
 
 CopyKind copy_kind(bool is_backup) {
   return is_backup ? CopyKind::backup : CopyKind::primary;
@@ -403,31 +436,26 @@ Task<Result<std::string>> MemberCommands::list_of_go_member(std::string address,
                                                             std::size_t partition,
                                                             const Arguments& arguments) {
   const std::string map(arguments[1]);
-  const auto keys = co_await collector_.keys(address, partition, CopyKind::primary, map);
+  auto keys = co_await collector_.keys(address, partition, CopyKind::primary, map);
   if (!keys) co_return reply_error("OPERATIONTIMEOUT operation timeout");
+  std::ranges::sort(*keys);
   std::vector<Pending<Result<Reply>>> calls;
   for (const std::string& key : *keys)
-    if (key.starts_with(arguments[3]))
-      calls.push_back(core_.ask(address, "dm.get", map, key, "RW"));
-  std::string entries;
-  std::size_t count = 0;
+    if (is_listed(key, arguments)) calls.push_back(core_.ask(address, "dm.get", map, key, "RW"));
+  ListPage page;
   for (auto& call : calls) {
     const auto entry = co_await call;
     if (!entry) co_return reply_error("OPERATIONTIMEOUT operation timeout");
     // It may have been removed meanwhile.
-    if (entry->kind != Reply::Kind::bulk) continue;
-    append_bulk(entries, entry->text);
-    ++count;
+    if (entry->kind == Reply::Kind::bulk && !page.add(entry->text)) break;
   }
-  std::string reply;
-  append_array(reply, count);
-  co_return reply + entries;
+  co_return page.reply();
 }
 
 Task<Result<std::string>> MemberCommands::list(const Arguments& arguments) {
   const auto partition = parse_partition(arguments[2]);
   if (!partition) co_return unexpected(partition.error().clone());
-  const auto is_for_owner = parse_flag(arguments, 4, "OWNER");
+  const auto is_for_owner = parse_flag(arguments, 5, "OWNER");
   if (!is_for_owner) co_return unexpected(is_for_owner.error().clone());
   const TimePoint limit = core_.clock.now() + core_.config.bootstrap_timeout;
   do {
@@ -449,7 +477,7 @@ Task<Result<std::string>> MemberCommands::list_of_owner(std::size_t partition,
   if (!co_await collector_.is_native(owner))
     co_return co_await list_of_go_member(owner.name, partition, arguments);
   const auto reply = co_await core_.ask(owner.name, "goaktd.list", arguments[1], arguments[2],
-                                        arguments[3], "OWNER");
+                                        arguments[3], list_cursor(arguments), "OWNER");
   if (!reply) co_return reply_error("OPERATIONTIMEOUT operation timeout");
   std::string bytes;
   if (!reply->is_error(kNotOwner)) append_reply(bytes, *reply);
@@ -465,20 +493,19 @@ Task<Result<std::string>> MemberCommands::list_as_owner(std::size_t partition,
     if (!is_collected && core_.table == table)
       co_return reply_error("READQUORUM read quorum cannot be reached");
   }
-  std::string entries;
-  std::size_t count = 0;
+  std::vector<Entry> entries;
   const auto& maps = core_.partitions[partition].primary;
   if (const auto map = maps.find(arguments[1]); map != maps.end()) {
     const WallTime now = core_.map_clock.wall();
     map->second.scan(0, map->second.size(), [&](std::uint64_t, const Entry& entry) {
-      if (!entry.key.starts_with(arguments[3]) || entry.is_expired(now)) return;
-      append_bulk(entries, entry.encode());
-      ++count;
+      if (is_listed(entry.key, arguments) && !entry.is_expired(now)) entries.push_back(entry);
     });
   }
-  std::string reply;
-  append_array(reply, count);
-  co_return reply + entries;
+  std::ranges::sort(entries, {}, &Entry::key);
+  ListPage page;
+  for (const Entry& entry : entries)
+    if (!page.add(entry.encode())) break;
+  co_return page.reply();
 }
 
 }  // namespace goakt::dmap::internal
