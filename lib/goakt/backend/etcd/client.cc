@@ -4,6 +4,7 @@
 #include "goakt/backend/etcd/internal/messages.h"
 #include "goakt/backend/etcd/internal/watcher.h"
 
+#include <algorithm>
 #include <unordered_map>
 #include <utility>
 
@@ -15,7 +16,11 @@ namespace {
 constexpr std::size_t kMaxBatch = 100;
 // etcd accepts requests of 1.5 MiB.
 constexpr std::size_t kMaxBatchBytes = 1'000'000;
-constexpr int kPageSize = 1'000;
+// etcd limits a page by its number of entries only, so that number follows from the size of the
+// entries in the previous page.
+constexpr std::size_t kFirstPageSize = 32;
+constexpr std::size_t kMaxPageSize = 1'000;
+constexpr std::size_t kPageBytes = 2'000'000;
 
 struct GetCall {
   TimePoint limit;
@@ -165,21 +170,35 @@ bool is_compacted(const Error& error) {
   return error.message().find("required revision has been compacted") != std::string::npos;
 }
 
+std::size_t next_page_size(const std::vector<KeyValue>& page, std::size_t max_size) {
+  std::size_t bytes = 1;
+  for (const KeyValue& entry : page) bytes += entry.key.size() + entry.value.size();
+  return std::clamp<std::size_t>(kPageBytes * page.size() / bytes, 1, max_size);
+}
+
 Result<std::vector<KeyValue>> read_all(Gateway& gateway, const std::string& prefix,
                                        TimePoint limit) {
   std::vector<KeyValue> entries;
   Revision revision = 0;
+  std::size_t size = kFirstPageSize;
+  std::size_t max_size = kMaxPageSize;
   for (std::string start;;) {
-    const auto body =
-        gateway.post("/v3/kv/range", encode_page(prefix, start, revision, kPageSize), limit);
+    const auto body = gateway.post(
+        "/v3/kv/range", encode_page(prefix, start, revision, static_cast<int>(size)), limit);
     if (!body && is_compacted(body.error()) && SystemClock::instance().now() < limit) {
       entries.clear();
       revision = 0;
       start.clear();
       continue;
     }
+    // Large entries may follow small ones, so that the page cannot be read in time.
+    if (!body && body.error().is(ErrorCode::request_timeout) && size > kFirstPageSize) {
+      size = max_size = size / 8;
+      continue;
+    }
     if (!body) return unexpected(body.error().clone());
     GOAKT_TRY(Page page, decode_page(*body));
+    size = next_page_size(page.entries, max_size);
     std::move(page.entries.begin(), page.entries.end(), std::back_inserter(entries));
     if (!page.more || entries.empty()) return entries;
     if (revision == 0) revision = page.revision;
