@@ -85,6 +85,12 @@ Status discard_record_copy(Store& store, const std::string& record) {
   return remove_if_equal(store, copy_key(record), record);
 }
 
+Status restore_record_copy(Store& store, const std::string& name, const std::string& record) {
+  GOAKT_CHECK(write_changes(
+      store, {{.key = std::string(kActorPrefix) + name, .value = record, .version = 0}}));
+  return discard_record_copy(store, record);
+}
+
 Result<std::size_t> restore_record_copies(Store& store) {
   auto listed = begin_call<std::vector<StoreEntry>>(
       [&](auto done) { store.list(std::string(kCopyPrefix), std::move(done)); });

@@ -32,6 +32,9 @@ GOAKT_API Status release_go_records(Store& store, const std::string& departed,
 GOAKT_API Status set_record_aside(Store& store, const std::string& name, const std::string& record);
 // Removes the copy, once the actor runs.
 GOAKT_API Status discard_record_copy(Store& store, const std::string& record);
+// Turns the copy into the record again, unless the name is taken, after the spawn has failed.
+GOAKT_API Status restore_record_copy(Store& store, const std::string& name,
+                                     const std::string& record);
 // Turns all copies into records again, unless their names are taken. They remain of spawns that
 // have failed, and of leaders that have. Returns the number of copies.
 GOAKT_API Result<std::size_t> restore_record_copies(Store& store);

@@ -33,13 +33,14 @@ using std::chrono::seconds;
 // How often the sessions are read, while actors are missing and otherwise.
 constexpr Duration kBusyInterval = std::chrono::milliseconds(250);
 constexpr Duration kIdleInterval = seconds(5);
-// How often the records are read although no session has ended. Requests that were sent by a node
-// that has failed may have written some late.
-constexpr Duration kFullInterval = seconds(60);
-// The same for some time after a change of the members, while a distributed map moves its entries:
-// a list may lack some of them.
-constexpr Duration kMoveInterval = seconds(1);
-constexpr Duration kMoveTime = seconds(10);
+// The records are read after each change of the sessions or members, and then at intervals that
+// double. This is the back-off of failed starts. It also finds the entries that a distributed map
+// was moving during a list, and those that requests of a failed node have written late.
+constexpr Duration kMinReadInterval = std::chrono::milliseconds(500);
+// The longest interval during a grace period, while actors are missing, and otherwise.
+constexpr Duration kGraceReadInterval = seconds(1);
+constexpr Duration kRetryReadInterval = seconds(10);
+constexpr Duration kIdleReadInterval = seconds(60);
 // How often the split-brain resolver is asked while it holds up the relocation.
 constexpr Duration kResolverInterval = std::chrono::milliseconds(50);
 constexpr Duration kQuestionTimeout = seconds(1);
@@ -81,7 +82,10 @@ Result<T> wait_for(const Start& start) {
 }  // namespace
 
 Relocator::Relocator(ActorSystem& system, RelocatorOptions options)
-    : system_(system), options_(std::move(options)), thread_([this] { run(); }) {}
+    : system_(system),
+      options_(std::move(options)),
+      relocation_(options_.client->max_batch_bytes()),
+      thread_([this] { run(); }) {}
 
 Relocator::~Relocator() {
   close();
@@ -108,22 +112,30 @@ void Relocator::close() {
   if (thread_.joinable()) thread_.join();
 }
 
-bool Relocator::is_stopping() const {
-  MutexLock lock(mutex_);
-  return is_stopping_;
-}
-
 bool Relocator::wait(Duration interval) {
   const auto until = std::chrono::steady_clock::now() + interval;
   MutexLock lock(mutex_);
-  while (!is_stopping_ && !is_woken_ && std::chrono::steady_clock::now() < until)
+  while (!is_stopping_ && !is_woken_ && responses_.empty() &&
+         std::chrono::steady_clock::now() < until)
     changed_.wait_until(lock, until);
-  if (std::exchange(is_woken_, false)) {
-    // A session may have begun and ended since the last look.
-    next_full_look_ = {};
-    changed_at_ = SystemClock::instance().now();
-  }
+  // A session may have begun and ended since the last look.
+  if (std::exchange(is_woken_, false)) note_change();
   return !is_stopping_;
+}
+
+void Relocator::note_change() {
+  changed_at_ = SystemClock::instance().now();
+  read_at_.reset();
+}
+
+TimePoint Relocator::next_read() const {
+  if (!read_at_) return changed_at_;
+  // A list of many records would keep the members waiting for their next requests.
+  if (relocation_.has_backlog()) return TimePoint::max();
+  Duration longest = relocation_.has_missing() ? kRetryReadInterval : kIdleReadInterval;
+  if (relocation_.is_in_grace_period() || options_.departed_go_nodes->is_waiting())
+    longest = kGraceReadInterval;
+  return *read_at_ + std::clamp<Duration>(*read_at_ - changed_at_, kMinReadInterval, longest);
 }
 
 bool Relocator::is_responsible(const std::vector<MemberInfo>& members) const {
@@ -135,24 +147,33 @@ bool Relocator::is_responsible(const std::vector<MemberInfo>& members) const {
 }
 
 void Relocator::run() {
+  Clock& clock = SystemClock::instance();
   Duration interval = kBusyInterval;
   while (wait(interval)) {
     const std::vector<MemberInfo> members = options_.membership->members();
+    take_responses(members);
     const SplitBrainResolver* const resolver = options_.membership->resolver();
     if (resolver != nullptr && !resolver->is_settled()) {
-      next_full_look_ = {};
-      changed_at_ = SystemClock::instance().now();
+      note_change();
       interval = kResolverInterval;
-    } else if (is_responsible(members)) {
-      interval = look(members);
-    } else {
+    } else if (!is_responsible(members)) {
       options_.departed_go_nodes->forget_departed(present_nodes(members));
-      relocation_ = {};
-      sessions_.clear();
-      next_full_look_ = {};
+      relocation_.clear();
+      note_change();
       interval = kIdleInterval;
+    } else if (!look(members)) {
+      interval = kBusyInterval;
+    } else {
+      start_missing(members);
+      report_failures(members);
+      for (const auto& summary : relocation_.take_summaries()) report(members, summary);
+      const bool is_busy =
+          relocation_.is_busy() || relocation_.is_due() || relocation_.has_backlog();
+      const TimePoint now = clock.now();
+      interval = std::min(now + (is_busy ? kBusyInterval : kIdleInterval), next_read()) - now;
     }
   }
+  requests_.clear();
 }
 
 std::optional<std::vector<StoreEntry>> Relocator::list(std::string_view prefix) const {
@@ -203,45 +224,54 @@ bool Relocator::adopt_go_actors(std::vector<StoreEntry>& records,
   return true;
 }
 
-Duration Relocator::look(const std::vector<MemberInfo>& members) {
-  const TimePoint now = SystemClock::instance().now();
-  const std::vector<std::string> present = present_nodes(members);
+bool Relocator::look(const std::vector<MemberInfo>& members) {
+  Clock& clock = SystemClock::instance();
+  // Responses end the wait more often than the sessions need to be read.
+  if (clock.now() < std::min(looked_at_ + kBusyInterval, next_read())) return true;
+  looked_at_ = clock.now();
+  std::vector<std::string> present = present_nodes(members);
   auto sessions = list(kSessionPrefix);
-  if (!sessions) return kBusyInterval;
-  if (options_.trusts_gossip && end_sessions(*sessions, members))
-    next_full_look_ = {};  // Their actors are missing.
-  if (*sessions == sessions_ && present == present_ && now < next_full_look_ &&
-      !options_.departed_go_nodes->is_waiting() && !relocation_.is_busy() &&
-      !relocation_.is_due(now))
-    return std::min(kIdleInterval, next_full_look_ - now);
+  if (!sessions) return false;
+  const bool has_ended = options_.trusts_gossip && end_sessions(*sessions, members);
+  if (has_ended || *sessions != sessions_ || present != present_) note_change();
+  present_ = std::move(present);
+  return clock.now() < next_read() || read_records(members);
+}
+
+bool Relocator::read_records(const std::vector<MemberInfo>& members) {
+  Clock& clock = SystemClock::instance();
+  // The copies that belong to open requests must remain. The first read after a change omits this
+  // rare case, so that the usual relocation does not wait for it.
+  if (read_at_ && requests_.empty() && !restore_record_copies(*options_.store)) return false;
   auto records = list(kActorPrefix);
-  if (!records || !adopt_go_actors(*records, members)) return kBusyInterval;
+  if (!records || !adopt_go_actors(*records, members)) return false;
   // Again, because an owner's session may have begun after the first list.
-  sessions = list(kSessionPrefix);
-  if (!sessions) return kBusyInterval;
-  for (const auto& [node, count] : relocation_.update(*records, *sessions, present, now)) {
+  auto sessions = list(kSessionPrefix);
+  if (!sessions) return false;
+  for (const auto& [node, count] : relocation_.update(*records, *sessions, present_, clock.now())) {
     options_.log.info("the actors of a node that has left are being started on other nodes",
                       {{"node", member_id(members, node)}, {"actors", count}});
-    publish(system_, RelocationStarted{member_id(members, node), SystemClock::instance().wall(),
-                                       count, 0, false});
+    publish(system_, RelocationStarted{member_id(members, node), clock.wall(), count, 0, false});
   }
   sessions_ = *std::move(sessions);
-  present_ = present;
-  next_full_look_ = now + (now - changed_at_ < kMoveTime ? kMoveInterval : kFullInterval);
-  while (relocation_.is_due(SystemClock::instance().now()) && !is_stopping())
-    if (!start_missing(members)) return kBusyInterval;
-  for (const Relocation::Summary& summary : relocation_.take_summaries()) report(members, summary);
-  // Last, so that the usual relocation does not wait for this rare case.
-  if (const auto restored = restore_record_copies(*options_.store); !restored || *restored != 0) {
-    next_full_look_ = {};
-    return kBusyInterval;
-  }
-  if (relocation_.is_busy()) return kBusyInterval;
-  return std::min(kIdleInterval, next_full_look_ - now);
+  read_at_ = clock.now();
+  return true;
 }
 
 std::vector<Host> Relocator::find_targets(const std::vector<MemberInfo>& members) const {
   return survey_hosts(members, *options_.states, *options_.client, kQuestionTimeout);
+}
+
+std::vector<Relocation::Failure> Relocator::start_on_goaktd(const Relocation::Batch& batch) const {
+  std::vector<Relocation::Failure> failures;
+  const auto peer = peer_of(*options_.client, batch.target, kStartTimeout);
+  if (const auto answer = peer.relocate(batch.departed, batch.records).get()) {
+    for (const auto& failure : *answer) failures.push_back({failure.name, failure.reason});
+  } else {
+    for (const std::string& name : batch.names)
+      failures.push_back({name, answer.error().message()});
+  }
+  return failures;
 }
 
 std::vector<Relocation::Failure> Relocator::start_on_go_node(const Relocation::Batch& batch) const {
@@ -255,64 +285,69 @@ std::vector<Relocation::Failure> Relocator::start_on_go_node(const Relocation::B
     else
       failures.push_back({batch.names[i], removed.error().message()});
   }
+  // After an error of the store the copy remains, and read_records() restores it.
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
     if (!answers[i].valid()) continue;
     const auto address = answers[i].get();
-    if (address || address.error().is(ErrorCode::actor_already_exists))
+    if (address || address.error().is(ErrorCode::actor_already_exists)) {
       static_cast<void>(discard_record_copy(store, batch.records[i]));
-    else
+    } else {
+      static_cast<void>(restore_record_copy(store, batch.names[i], batch.records[i]));
       failures.push_back({batch.names[i], address.error().message()});
+    }
   }
-  // After an error, look() tries it again.
-  if (!failures.empty()) static_cast<void>(restore_record_copies(store));
   return failures;
 }
 
-bool Relocator::start_missing(const std::vector<MemberInfo>& members) {
-  using Failures = std::vector<remoting::Peer::NotRelocated>;
-  auto targets = find_targets(members);
-  if (targets.empty()) return false;
-  const auto batches = relocation_.next(std::move(targets), *options_.rules->cached(),
-                                        SystemClock::instance().now());
-  // Empty for the nodes of GoAkt.
-  std::vector<std::future<Result<Failures>>> answers(batches.size());
-  for (std::size_t i = 0; i < batches.size(); ++i)
-    if (is_goaktd(members, batches[i].target))
-      answers[i] = peer_of(*options_.client, batches[i].target, kStartTimeout)
-                       .relocate(batches[i].departed, batches[i].records);
-  for (std::size_t i = 0; i < batches.size(); ++i) {
-    const Relocation::Batch& batch = batches[i];
-    std::vector<Relocation::Failure> failures;
-    if (!answers[i].valid()) {
-      failures = start_on_go_node(batch);
-    } else if (const auto answer = answers[i].get()) {
-      for (const auto& failure : *answer) failures.push_back({failure.name, failure.reason});
-    } else {
-      for (const std::string& name : batch.names)
-        failures.push_back({name, answer.error().message()});
-    }
-    relocation_.finish(batch, failures, SystemClock::instance().now());
-    const std::string target = member_id(members, batch.target);
-    for (const std::string& name : batch.names) {
-      const bool has_failed =
-          std::any_of(failures.begin(), failures.end(),
-                      [&](const auto& failure) { return failure.name == name; });
-      if (!has_failed) options_.on_event("actor.relocated", name, "to " + target);
-    }
+void Relocator::start_missing(const std::vector<MemberInfo>& members) {
+  std::vector<Host> targets;
+  if (relocation_.is_due()) targets = find_targets(members);
+  const TimePoint now = SystemClock::instance().now();
+  // Without targets, the actors remain due.
+  auto batches = targets.empty()
+                     ? relocation_.next(now)
+                     : relocation_.next(std::move(targets), *options_.rules->cached(), now);
+  for (Relocation::Batch& batch : batches) {
+    const auto request = [this, is_go = !is_goaktd(members, batch.target)](Relocation::Batch sent) {
+      auto failures = is_go ? start_on_go_node(sent) : start_on_goaktd(sent);
+      MutexLock lock(mutex_);
+      responses_.push_back({std::move(sent), std::move(failures)});
+      changed_.notify_all();
+    };
+    std::future<void>& thread = requests_[batch.id];
+    thread = std::async(std::launch::async, request, std::move(batch));
   }
-  return true;
+}
+
+void Relocator::take_responses(const std::vector<MemberInfo>& members) {
+  MutexLock lock(mutex_);
+  const std::vector<Response> responses = std::exchange(responses_, {});
+  lock.unlock();
+  for (const auto& [batch, failures] : responses) {
+    requests_.erase(batch.id);
+    const std::string text = "to " + member_id(members, batch.target);
+    for (std::string& name : relocation_.finish(batch, failures, SystemClock::instance().now()))
+      options_.on_event("actor.relocated", std::move(name), text);
+  }
+}
+
+void Relocator::report_failures(const std::vector<MemberInfo>& members) {
+  for (const auto& [departed, failures] : relocation_.take_failures()) {
+    const std::string node = member_id(members, departed);
+    failed_ += failures.size();
+    for (const auto& [name, reason] : failures)
+      options_.log.warn("an actor of a node that has left could not be started",
+                        {{"node", node}, {"actor", name}, {"reason", reason}});
+  }
 }
 
 void Relocator::report(const std::vector<MemberInfo>& members, const Relocation::Summary& summary) {
   const std::string node = member_id(members, summary.departed);
   relocated_ += summary.relocated;
-  failed_ += summary.failures.size();
   std::string named;
-  for (std::size_t i = 0; i < summary.failures.size(); ++i) {
+  for (std::size_t i = 0; i < std::min(summary.failures.size(), kMaxNamed); ++i) {
     const auto& [name, reason] = summary.failures[i];
-    options_.log.warn("an actor of a node that has left could not be started",
-                      {{"node", node}, {"actor", name}, {"reason", reason}});
-    if (i < kMaxNamed) named += (i == 0 ? "" : "; ") + name + ": " + reason;
+    named += (i == 0 ? "" : "; ") + name + ": " + reason;
   }
   if (!summary.failures.empty())
     publish(system_, RelocationFailed{node, SystemClock::instance().wall(), summary.failures.size(),
@@ -336,11 +371,15 @@ void Relocator::hand_over_singletons() {
   std::vector<Host> targets = find_targets(members);
   std::erase_if(targets,
                 [&](const auto& target) { return target.id() == self || !target.is_goaktd; });
+  // At the same time, so that a slow start delays no other. The destructor waits for all.
+  std::vector<std::future<void>> transfers;
   for (const Pid& actor : singletons) {
     const auto host = std::find_if(targets.begin(), targets.end(), [&](const auto& target) {
       return target.can_run(actor.kind(), RemoteAccess::role_of(actor));
     });
-    if (host != targets.end()) hand_over(actor, host->status.remoting, host->id());
+    if (host == targets.end()) continue;
+    transfers.push_back(std::async(std::launch::async, &Relocator::hand_over, this, actor,
+                                   host->status.remoting, host->id()));
   }
 }
 

@@ -11,6 +11,8 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <future>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -58,8 +60,8 @@ struct RelocatorOptions {
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
 // failed on other members (Relocation), while this node is the oldest goaktd and the quorum is
 // present. The leader of the cluster can be a GoAkt (Go) node, which then does this for the other
-// nodes of GoAkt; what it has left after a minute is done here. Has a thread of its own.
-// Thread-safe.
+// nodes of GoAkt; what it has left after a minute is done here. Has a thread of its own, and one
+// for each open request, so that a slow start delays no other. Thread-safe.
 class GOAKT_API Relocator {
  public:
   // `system` must outlive it.
@@ -85,28 +87,41 @@ class GOAKT_API Relocator {
   std::uint64_t failed() const { return failed_; }
 
  private:
+  // The outcome of a request to start actors.
+  struct Response {
+    Relocation::Batch batch;
+    std::vector<Relocation::Failure> failures;
+  };
+
   void run();
-  // Returns false if the relocator is stopping.
+  // Also returns at wake() and at a response. Returns false if the relocator is stopping.
   bool wait(Duration interval);
-  bool is_stopping() const;
+  // Lets the records be read at once, and at short intervals again.
+  void note_change();
 
   // Returns true if this node is the oldest goaktd and the quorum is present.
   bool is_responsible(const std::vector<MemberInfo>& members) const;
   // Lets the actors of GoAkt nodes that have left be relocated like all others. Returns false if
   // the store has failed.
   bool adopt_go_actors(std::vector<StoreEntry>& records, const std::vector<MemberInfo>& members);
-  // Reads the store, and starts what is missing. Returns when to do that again.
-  Duration look(const std::vector<MemberInfo>& members);
+  // Reads the sessions and, if that is due, the records. Returns false if the store has failed.
+  bool look(const std::vector<MemberInfo>& members);
+  bool read_records(const std::vector<MemberInfo>& members);
+  // Returns when the records must be read again although the sessions and members are the same.
+  TimePoint next_read() const;
   std::optional<std::vector<StoreEntry>> list(std::string_view prefix) const;
   // Removes the sessions that have ended according to gossip. Returns true if there were any.
   bool end_sessions(const std::vector<StoreEntry>& sessions,
                     const std::vector<MemberInfo>& members) const;
-  // Returns false if no member can start actors now.
-  bool start_missing(const std::vector<MemberInfo>& members);
+  // Sends the requests that are due. Does not wait for their responses.
+  void start_missing(const std::vector<MemberInfo>& members);
+  void take_responses(const std::vector<MemberInfo>& members);
   std::vector<Host> find_targets(const std::vector<MemberInfo>& members) const;
   void hand_over(const Pid& actor, const std::string& target, const std::string& id);
-  // Lets a GoAkt node start the actors. Returns those that it could not start.
+  // These let the target start the actors, and return those that it could not start. They block.
+  std::vector<Relocation::Failure> start_on_goaktd(const Relocation::Batch& batch) const;
   std::vector<Relocation::Failure> start_on_go_node(const Relocation::Batch& batch) const;
+  void report_failures(const std::vector<MemberInfo>& members);
   void report(const std::vector<MemberInfo>& members, const Relocation::Summary& summary);
 
   ActorSystem& system_;
@@ -118,15 +133,20 @@ class GOAKT_API Relocator {
   CondVar changed_;
   bool is_woken_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::vector<Response> responses_ GOAKT_GUARDED_BY(mutex_);
 
   // Used by the thread only.
   Relocation relocation_;
+  // The threads of the open requests, by the id of their batch.
+  std::map<std::uint64_t, std::future<void>> requests_;
+  // The sessions and the remoting addresses of the members at the last look, and when that was.
   std::vector<StoreEntry> sessions_;
-  // The remoting addresses of the members when the records were last read.
   std::vector<std::string> present_;
-  TimePoint next_full_look_{};
-  // When the members have changed last.
+  TimePoint looked_at_{};
+  // When these have changed last.
   TimePoint changed_at_{};
+  // When the records were read. Empty if that was before the last change.
+  std::optional<TimePoint> read_at_;
   std::thread thread_;  // last: uses everything above
 };
 

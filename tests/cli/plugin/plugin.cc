@@ -7,6 +7,7 @@
 #include <clocale>
 #include <cstdlib>
 #include <fcntl.h>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -68,6 +69,41 @@ class Lingerer final : public goakt::Actor {
     const char* const path = std::getenv("PING_STOPPING");
     ::close(::open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     while (::access(path, F_OK) == 0) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    return {};
+  }
+};
+
+// Counts its messages, and connects to a database when it starts. That fails while the folder
+// $PING_DATABASE has a file NAME.down, and hangs while it has NAME.hangs.
+class DatabaseClient final : public goakt::Actor {
+  cliping::Pong count(const cliping::Ping&) {
+    cliping::Pong pong;
+    pong.set_text(marks_ += 'x');
+    return pong;
+  }
+
+  std::string marks_;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&DatabaseClient::count);
+
+  goakt::Status pre_start(goakt::Context& context) override {
+    const std::string path =
+        std::getenv("PING_DATABASE") + ("/" + std::string(context.actor_name()));
+    const auto exists = [&](const char* suffix) {
+      return ::access((path + suffix).c_str(), F_OK) == 0;
+    };
+    if (exists(".hangs")) context.log().info("the database hangs");
+    while (exists(".hangs")) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    if (!exists(".down")) return {};
+    context.log().info("the database is down");
+    return goakt::fail("ping.Down", "the database is down");
+  }
+
+  std::optional<std::string> save_snapshot() const override { return marks_; }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    marks_ = snapshot;
     return {};
   }
 };
@@ -163,5 +199,6 @@ GOAKT_PLUGIN("ping", plugin) {
   plugin.actor<Late>("ping.late");
   plugin.actor<Ender>("ping.ender");
   if (std::getenv("PING_STOPPING") != nullptr) plugin.actor<Lingerer>("ping.lingerer");
+  if (std::getenv("PING_DATABASE") != nullptr) plugin.actor<DatabaseClient>("ping.client");
   if (std::getenv("PING_START") != nullptr) plugin.on_start(start);
 }

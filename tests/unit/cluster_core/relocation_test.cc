@@ -37,6 +37,15 @@ struct Cluster {
     records.push_back({std::string(kActorPrefix) + name, record.encode(), ++version});
   }
 
+  // A member has claimed the name, and has given the record back.
+  void give_back(std::size_t index) { records.at(index).version = ++version; }
+
+  // The only batch has failed.
+  void fail_batch(const std::string& reason) {
+    REQUIRE(batches.size() == 1);
+    CHECK(relocation.finish(batches[0], {{batches[0].names.at(0), reason}}, now).empty());
+  }
+
   std::map<std::string, std::size_t> update() {
     std::vector<StoreEntry> entries;
     for (const NodeSession& session : sessions) entries.push_back({session_key(session), "", 1});
@@ -58,7 +67,7 @@ struct Cluster {
   TimePoint now = TimePoint(1h);
   std::vector<StoreEntry> records;
   std::vector<NodeSession> sessions = {kHere};
-  std::vector<std::string> present = {kHere.node};
+  std::vector<std::string> present = {kHere.node, "a", "b", "c"};
   PlacementRules rules;
   std::vector<Host> targets = {{{"A", "a"}, {}, {"order"}, 0}, {{"B", "b"}, {"gpu"}, {"order"}, 0}};
   std::vector<Relocation::Batch> batches;
@@ -89,10 +98,10 @@ TEST_CASE("the session of a node that has failed is awaited") {
   cluster.sessions.push_back(kGone);
   CHECK(cluster.update().empty());
   CHECK(cluster.relocation.is_busy());
-  CHECK_FALSE(cluster.relocation.is_due(cluster.now));
+  CHECK_FALSE(cluster.relocation.is_due());
   cluster.sessions.pop_back();
   CHECK(cluster.update().size() == 1);
-  CHECK(cluster.relocation.is_due(cluster.now));
+  CHECK(cluster.relocation.is_due());
 }
 
 TEST_CASE("a member that has lost its session for a moment keeps its actors") {
@@ -143,14 +152,90 @@ TEST_CASE("an actor that a member has refused goes to another one") {
   cluster.add("x");
   cluster.update();
   CHECK(cluster.next() == Chosen{{"a", {"x"}}});
-  cluster.relocation.finish(cluster.batches[0], {{"x", "full"}}, cluster.now);
-  CHECK_FALSE(cluster.relocation.is_due(cluster.now));
-  cluster.now += 1s;
+  cluster.fail_batch("full");
+  CHECK_FALSE(cluster.relocation.is_due());
   cluster.update();
   CHECK(cluster.next() == Chosen{{"b", {"x"}}});
-  cluster.relocation.finish(cluster.batches[0], {{"x", "full"}}, cluster.now);
-  cluster.now += 1s;
+  cluster.fail_batch("full");
+  cluster.update();
   CHECK(cluster.next() == Chosen{{"a", {"x"}}});
+}
+
+TEST_CASE("the failures of an actor are remembered although its record is claimed and given back") {
+  Cluster cluster;
+  cluster.add("x");
+  cluster.update();
+  CHECK(cluster.next() == Chosen{{"a", {"x"}}});
+  cluster.fail_batch("down");
+  // The response has overtaken the write that gives the record back.
+  cluster.records.clear();
+  cluster.add("x", kHere);
+  cluster.update();
+  CHECK_FALSE(cluster.relocation.is_due());
+  CHECK(cluster.relocation.take_summaries().empty());
+  cluster.records.clear();
+  cluster.add("x");
+  cluster.now += Relocation::kReportDelay;
+  CHECK(cluster.update().empty());
+  CHECK(cluster.next() == Chosen{{"b", {"x"}}});
+  cluster.fail_batch("down");
+  const auto summaries = cluster.relocation.take_summaries();
+  REQUIRE(summaries.size() == 1);
+  CHECK(summaries[0].relocated == 0);
+  REQUIRE(summaries[0].failures.size() == 1);
+  CHECK(summaries[0].failures[0].reason == "down");
+}
+
+TEST_CASE("an actor that has failed does not return after its name was used and released") {
+  Cluster cluster;
+  cluster.add("x");
+  cluster.update();
+  cluster.next();
+  cluster.fail_batch("down");
+  cluster.records.clear();
+  cluster.update();
+  CHECK(cluster.next().empty());
+  cluster.update();
+  CHECK_FALSE(cluster.relocation.has_missing());
+}
+
+TEST_CASE("an open request holds back no other start") {
+  Cluster cluster;
+  cluster.targets[1].actors = 10;
+  cluster.add("fails");
+  cluster.add("hangs");
+  cluster.update();
+  REQUIRE(cluster.next() == Chosen{{"a", {"fails", "hangs"}}});
+  const Relocation::Batch open = cluster.batches[0];
+  cluster.update();
+  CHECK_FALSE(cluster.relocation.is_due());
+
+  SUBCASE("one of its actors has failed") {
+    cluster.give_back(0);
+    cluster.update();
+    CHECK(cluster.next() == Chosen{{"b", {"fails"}}});
+    CHECK(cluster.relocation.finish(open, {{"fails", "down"}}, cluster.now) ==
+          std::vector<std::string>{"hangs"});
+    CHECK(cluster.relocation.finish(cluster.batches[0], {}, cluster.now) ==
+          std::vector<std::string>{"fails"});
+  }
+  SUBCASE("another actor is missing") {
+    cluster.add("later");
+    cluster.update();
+    CHECK(cluster.next() == Chosen{{"a", {"later"}}});
+  }
+  SUBCASE("its target has left") {
+    std::erase(cluster.present, "a");
+    cluster.targets.erase(cluster.targets.begin());
+    cluster.update();
+    CHECK(cluster.next() == Chosen{{"b", {"fails", "hangs"}}});
+  }
+  SUBCASE("another member was responsible meanwhile") {
+    cluster.relocation.clear();
+    cluster.update();
+    CHECK(cluster.next() == Chosen{{"a", {"fails", "hangs"}}});
+    CHECK(cluster.relocation.finish(open, {}, cluster.now).empty());
+  }
 }
 
 TEST_CASE("a failure is reported by name, and tried again later") {
@@ -161,9 +246,9 @@ TEST_CASE("a failure is reported by name, and tried again later") {
   CHECK(cluster.next() == Chosen{{"a", {"fine"}}});
   cluster.relocation.finish(cluster.batches[0], {}, cluster.now);
   cluster.records.erase(cluster.records.begin());
-  for (int attempt = 1; attempt < Relocation::kAttempts; ++attempt) {
+  for (int attempt = 0; attempt < 2; ++attempt) {
     CHECK(cluster.relocation.take_summaries().empty());
-    cluster.now += 5s;
+    cluster.now += Relocation::kReportDelay / 2;
     cluster.update();
     CHECK(cluster.next().empty());
   }
@@ -177,10 +262,10 @@ TEST_CASE("a failure is reported by name, and tried again later") {
   CHECK_FALSE(cluster.relocation.is_busy());
 
   // A node with the kind joins.
-  cluster.targets.push_back({{"C", "c"}, {}, {"unknown"}});
   CHECK(cluster.next().empty());
-  cluster.now += 1min;
-  CHECK(cluster.relocation.is_due(cluster.now));
+  cluster.targets.push_back({{"C", "c"}, {}, {"unknown"}});
+  CHECK(cluster.relocation.has_missing());
+  cluster.update();
   CHECK(cluster.next() == Chosen{{"c", {"odd"}}});
   cluster.relocation.finish(cluster.batches[0], {}, cluster.now);
   summaries = cluster.relocation.take_summaries();
@@ -196,9 +281,31 @@ TEST_CASE("a member gets a limited number of actors at a time") {
   cluster.update();
   for (const auto& [target, names] : cluster.next()) CHECK(names.size() == limit);
   for (const auto& batch : cluster.batches) CHECK(batch.names.size() == Relocation::kMaxBatch);
-  for (const auto& batch : cluster.batches) cluster.relocation.finish(batch, {}, cluster.now);
-  CHECK(cluster.relocation.is_due(cluster.now));
-  CHECK(cluster.next().size() == 1);
+  CHECK(cluster.relocation.has_backlog());
+  CHECK(cluster.relocation.next(cluster.now).empty());
+  SUBCASE("a request ends") {
+    cluster.relocation.finish(cluster.batches[0], {}, cluster.now);
+  }
+  SUBCASE("the requests are slow") {
+    cluster.now += Relocation::kSlowRequest;
+  }
+  CHECK(cluster.relocation.next(cluster.now).size() == 1);
+  CHECK_FALSE(cluster.relocation.has_backlog());
+}
+
+TEST_CASE("requests are limited by bytes, and a record that is too large has its own") {
+  Cluster cluster;
+  cluster.targets.pop_back();
+  for (const char* name : {"1", "2", "3"}) cluster.add(name);
+  const std::size_t size = cluster.records[0].value.size();
+  cluster.add("4" + std::string(size + 1, 'x'));
+  cluster.add("5");
+  cluster.relocation = Relocation(2 * size);
+  cluster.update();
+  cluster.next();
+  std::vector<std::size_t> sizes;
+  for (const auto& batch : cluster.batches) sizes.push_back(batch.names.size());
+  CHECK(sizes == std::vector<std::size_t>{2, 1, 1, 1});
 }
 
 TEST_CASE("what another leader has started is done") {
@@ -244,8 +351,8 @@ TEST_CASE("an actor is relocated against the rules if no other member starts it"
   cluster.add("x");
   cluster.update();
   REQUIRE(cluster.next() == Chosen{{"b", {"x"}}});
-  cluster.relocation.finish(cluster.batches[0], {{"x", "no room"}}, cluster.now);
-  cluster.now += 1s;
+  cluster.fail_batch("no room");
+  cluster.update();
   CHECK(cluster.next() == Chosen{{"a", {"x"}}});
 }
 

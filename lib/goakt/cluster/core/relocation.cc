@@ -3,20 +3,12 @@
 #include "goakt/cluster/core/keys.h"
 
 #include <algorithm>
-#include <chrono>
-#include <tuple>
+#include <string_view>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
-
-using std::chrono::milliseconds;
-using std::chrono::seconds;
-
-constexpr Duration kRetryInterval = milliseconds(500);
-// After the failure was reported.
-constexpr Duration kLateRetryInterval = seconds(10);
 
 // The sessions that have not ended.
 class Sessions {
@@ -64,8 +56,12 @@ std::map<std::string, std::size_t> Relocation::update(
   const Sessions sessions(session_entries);
   const std::unordered_set<std::string> members(present.begin(), present.end());
   std::map<std::string, std::size_t> departed;
-  std::map<std::string, Missing> missing;
+  std::unordered_map<std::string, Missing> missing;
   std::unordered_map<std::string, TimePoint> ended;
+  // What has not been sent is planned again, and so is what a member that has left was to start.
+  due_.clear();
+  backlog_.clear();
+  std::erase_if(requests_, [&](const auto& item) { return !members.contains(item.second.target); });
   for (const StoreEntry& entry : records) {
     auto record = ActorRecord::decode(entry.value);
     // The nodes of GoAkt have no sessions.
@@ -80,114 +76,172 @@ std::map<std::string, std::size_t> Relocation::update(
       ended.emplace(session, since);
       if (now - since < kGracePeriod) continue;
     }
-    std::string name(record->address.name());
-    if (const auto known = missing_.find(name);
-        known != missing_.end() && known->second.version == entry.version) {
+    const std::string name(record->address.name());
+    if (const auto known = missing_.find(name); known != missing_.end()) {
       missing.insert(missing_.extract(known));
-      continue;
+    } else {
+      ++departed[owner.node];
+      ++progress_[owner.node].pending;
+      missing.emplace(name, Missing{.departed = owner.node});
     }
-    ++departed[owner.node];
-    summary_of(owner.node);
-    missing.emplace(
-        std::move(name),
-        Missing{.record = *std::move(record), .value = entry.value, .version = entry.version});
+    Missing& actor = missing.at(name);
+    if (const auto request = requests_.find(actor.batch); request != requests_.end()) {
+      if (actor.version == entry.version) continue;
+      // The target has given the record back, but another start delays its response.
+      actor.refused_by.insert(request->second.target);
+      fail(name, actor, "its start has failed on " + request->second.target, now);
+    }
+    actor.kind = std::move(record->kind);
+    actor.role = record->role.value_or("");
+    actor.is_singleton = record->is_singleton;
+    actor.value = entry.value;
+    actor.version = entry.version;
+    due_.push_back(name);
+  }
+  for (auto& [name, actor] : missing_) {
+    // A name is claimed before pre_start, so only the response tells whether the actor runs.
+    if (requests_.contains(actor.batch) || actor.has_just_failed)
+      missing.emplace(name, std::move(actor));
+    else  // A request that has timed out may have started it.
+      count_out(actor, /*is_relocated=*/!actor.refused_by.empty());
   }
   missing_ = std::move(missing);
+  for (auto& [name, actor] : missing_) actor.has_just_failed = false;
   ended_ = std::move(ended);
-  is_busy_ = !ended_.empty() || std::any_of(missing_.begin(), missing_.end(), [](const auto& item) {
-    return !item.second.is_reported;
-  }) || std::any_of(sessions.nodes().begin(), sessions.nodes().end(), [&](const std::string& node) {
-    return !members.contains(node);
-  });
+  const auto is_pending = [](const auto& item) { return item.second.pending != 0; };
+  const auto is_absent = [&](const std::string& node) { return !members.contains(node); };
+  is_busy_ = !ended_.empty() || std::ranges::any_of(progress_, is_pending) ||
+             std::ranges::any_of(sessions.nodes(), is_absent);
   return departed;
 }
 
-Relocation::Summary& Relocation::summary_of(const std::string& departed) {
-  Summary& summary = open_[departed];
-  summary.departed = departed;
-  return summary;
-}
-
-bool Relocation::is_due(TimePoint now) const {
-  return std::any_of(missing_.begin(), missing_.end(),
-                     [&](const auto& item) { return item.second.next <= now; });
+Host* Relocation::choose(const std::string& name, Missing& actor, std::vector<Host>& targets,
+                         const PlacementRules& rules) {
+  std::vector<Host*> able;
+  for (Host& target : targets)
+    if (target.can_run(actor.kind, actor.role)) able.push_back(&target);
+  if (able.empty()) return nullptr;
+  const auto has_refused = [&](const Host* host) {
+    return actor.refused_by.contains(host->status.remoting);
+  };
+  if (std::ranges::all_of(able, has_refused)) actor.refused_by.clear();
+  std::erase_if(able, has_refused);
+  if (actor.is_singleton) return able.front();
+  keep_preferred(able, rules.pin_of(name), rules.policy_of(actor.kind));
+  return std::ranges::min(able, {},
+                          [](const Host* host) { return host->load_with(host->actors + 1); });
 }
 
 std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
                                                 const PlacementRules& rules, TimePoint now) {
-  std::map<std::tuple<std::string, std::string, std::size_t>, Batch> batches;
-  std::map<std::string, std::size_t> sizes;
-  std::vector<Failure> impossible;
-  for (auto& [name, actor] : missing_) {
-    if (actor.next > now) continue;
-    std::vector<Host*> able;
-    for (Host& target : targets)
-      if (target.can_run(actor.record.kind, actor.record.role.value_or("")))
-        able.push_back(&target);
-    if (able.empty()) {
-      const std::string role = actor.record.role.value_or("");
-      impossible.push_back({name, "no other node has the kind " + actor.record.kind +
-                                      (role.empty() ? "" : " and the role " + role)});
+  struct Filling {
+    Batch* batch = nullptr;
+    std::size_t bytes = 0;
+  };
+
+  // By target and node that has left.
+  std::map<std::pair<const Host*, std::string_view>, Filling> filling;
+  for (const std::string& name : std::exchange(due_, {})) {
+    Missing& actor = missing_.at(name);
+    Host* const target = choose(name, actor, targets, rules);
+    if (target == nullptr) {
+      const std::string role = actor.role.empty() ? "" : " and the role " + actor.role;
+      fail(name, actor, "no other node has the kind " + actor.kind + role, now);
       continue;
     }
-    const auto has_refused = [&](const Host* t) {
-      return actor.refused_by.contains(t->status.remoting);
-    };
-    if (std::all_of(able.begin(), able.end(), has_refused)) actor.refused_by.clear();
-    std::erase_if(able, has_refused);
-    if (!actor.record.is_singleton)
-      keep_preferred(able, rules.pin_of(name), rules.policy_of(actor.record.kind));
-    std::erase_if(able, [&](const Host* t) {
-      return sizes[t->status.remoting] == kParallelBatches * kMaxBatch;
-    });
-    if (able.empty()) continue;  // in the next round
-    const auto load = [](const Host* host) { return host->load_with(host->actors + 1); };
-    Host& target = *(actor.record.is_singleton ? able.front() : std::ranges::min(able, {}, load));
-    ++target.actors;
-    const std::size_t number = sizes[target.status.remoting]++ / kMaxBatch;
-    Batch& batch = batches[{target.status.remoting, actor.record.owner.node, number}];
-    batch.target = target.status.remoting;
-    batch.departed = actor.record.owner.node;
-    batch.names.push_back(name);
-    batch.records.push_back(actor.value);
+    ++target->actors;
+    auto& [batch, bytes] = filling[{target, actor.departed}];
+    bytes += actor.value.size();
+    if (batch == nullptr || batch->names.size() == kMaxBatch || bytes > max_bytes_) {
+      const std::string& node = target->status.remoting;
+      batch = &backlog_[node].emplace_back(Batch{++last_batch_, node, actor.departed, {}, {}});
+      bytes = actor.value.size();
+    }
+    actor.batch = batch->id;
+    batch->names.push_back(name);
+    batch->records.push_back(actor.value);
   }
-  for (Failure& failure : impossible) fail(failure.name, std::move(failure.reason), now);
-  std::vector<Batch> result;
-  for (auto& [key, batch] : batches) result.push_back(std::move(batch));
-  return result;
+  return next(now);
 }
 
-void Relocation::finish(const Batch& batch, const std::vector<Failure>& failures, TimePoint now) {
-  std::unordered_set<std::string_view> failed;
+std::vector<Relocation::Batch> Relocation::next(TimePoint now) {
+  std::unordered_map<std::string, std::size_t> open;
+  for (const auto& [id, request] : requests_)
+    if (now - request.sent_at < kSlowRequest) ++open[request.target];
+  std::vector<Batch> batches;
+  for (auto& [target, queue] : backlog_) {
+    for (; !queue.empty() && open[target]++ < kParallelBatches; queue.pop_front()) {
+      requests_.emplace(queue.front().id, Request{target, now});
+      batches.push_back(std::move(queue.front()));
+    }
+  }
+  std::erase_if(backlog_, [](const auto& item) { return item.second.empty(); });
+  return batches;
+}
+
+std::vector<std::string> Relocation::finish(const Batch& batch,
+                                            const std::vector<Failure>& failures, TimePoint now) {
+  std::vector<std::string> relocated;
+  if (requests_.erase(batch.id) == 0) return relocated;
+  const auto find_in_batch = [&](const std::string& name) {
+    const auto found = missing_.find(name);
+    return found != missing_.end() && found->second.batch == batch.id ? found : missing_.end();
+  };
   for (const Failure& failure : failures) {
-    const auto actor = missing_.find(failure.name);
+    const auto actor = find_in_batch(failure.name);
     if (actor == missing_.end()) continue;
-    failed.insert(failure.name);
     actor->second.refused_by.insert(batch.target);
-    fail(failure.name, failure.reason, now);
+    actor->second.has_just_failed = true;
+    fail(failure.name, actor->second, failure.reason, now);
   }
-  for (const std::string& name : batch.names)
-    if (!failed.contains(name) && missing_.erase(name) != 0) ++summary_of(batch.departed).relocated;
+  for (const std::string& name : batch.names) {
+    const auto actor = find_in_batch(name);
+    if (actor == missing_.end()) continue;
+    count_out(actor->second, /*is_relocated=*/true);
+    missing_.erase(actor);
+    relocated.push_back(name);
+  }
+  return relocated;
 }
 
-void Relocation::fail(const std::string& name, std::string reason, TimePoint now) {
-  Missing& actor = missing_.at(name);
-  ++actor.attempts;
-  actor.next = now + (actor.is_reported ? kLateRetryInterval : actor.attempts * kRetryInterval);
-  if (actor.attempts < kAttempts || std::exchange(actor.is_reported, true)) return;
-  actor.next = now + kLateRetryInterval;
-  summary_of(actor.record.owner.node).failures.push_back({name, std::move(reason)});
+void Relocation::fail(const std::string& name, Missing& actor, std::string reason, TimePoint now) {
+  actor.batch = 0;
+  if (!actor.failing_since) actor.failing_since = now;
+  if (now - *actor.failing_since < kReportDelay || std::exchange(actor.is_reported, true)) return;
+  Progress& progress = progress_.at(actor.departed);
+  --progress.pending;
+  progress.new_failures.push_back({name, reason});
+  progress.summary.failures.push_back({name, std::move(reason)});
+}
+
+void Relocation::count_out(const Missing& actor, bool is_relocated) {
+  if (!actor.is_reported) --progress_.at(actor.departed).pending;
+  if (is_relocated) ++progress_[actor.departed].summary.relocated;
+}
+
+std::map<std::string, std::vector<Relocation::Failure>> Relocation::take_failures() {
+  std::map<std::string, std::vector<Failure>> failures;
+  for (auto& [node, progress] : progress_)
+    if (!progress.new_failures.empty()) failures[node] = std::exchange(progress.new_failures, {});
+  return failures;
 }
 
 std::vector<Relocation::Summary> Relocation::take_summaries() {
-  std::unordered_set<std::string> unfinished;
-  for (const auto& [name, actor] : missing_)
-    if (!actor.is_reported) unfinished.insert(actor.record.owner.node);
   std::vector<Summary> finished;
-  for (auto& [node, summary] : open_)
-    if (!unfinished.contains(node)) finished.push_back(std::move(summary));
-  std::erase_if(open_, [&](const auto& item) { return !unfinished.contains(item.first); });
+  for (auto& [node, progress] : progress_) {
+    if (progress.pending != 0) continue;
+    progress.summary.departed = node;
+    finished.push_back(std::move(progress.summary));
+  }
+  std::erase_if(progress_, [](const auto& item) { return item.second.pending == 0; });
   return finished;
+}
+
+void Relocation::clear() {
+  const std::uint64_t last_batch = last_batch_;
+  *this = Relocation(max_bytes_);
+  // The response to an open request must not be taken for that to a later one.
+  last_batch_ = last_batch;
 }
 
 }  // namespace goakt::cluster
