@@ -5,6 +5,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/actor_mover.h"
+#include "goakt/cluster/go_records.h"
 #include "goakt/cluster/membership.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/shared_rules.h"
@@ -79,6 +80,10 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   auto started = target.spawn_again(entries[0].value).get();
   if (started) return {};
   if (source.spawn_again(entries[0].value).get()) return unexpected(std::move(started).error());
+  // With a session that has ended, the record lets the leader try again.
+  if (record->relocatable)
+    GOAKT_CHECK(write_changes(cluster.store,
+                              {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})}));
   return unexpected(std::move(started).error().while_doing(
       "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
 }
