@@ -186,7 +186,7 @@ class ActorMover::Batch : public std::enable_shared_from_this<Batch> {
   std::vector<Status> start_on_goaktd(const std::vector<Stopped>& actors) const {
     std::vector<remoting::Peer::Moving> moving;
     for (const auto& [index, actor, snapshot, name] : actors)
-      moving.push_back({names_[index], {snapshot, name.record.encode(), name.store, name.version}});
+      moving.push_back({names_[index], {snapshot, name.encoded, name.store, name.version}});
     return peer(target_, options_.start_timeout)
         .take_over(actors[0].name.record.owner.node, moving);
   }
