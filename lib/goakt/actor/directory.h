@@ -35,7 +35,8 @@ class Directory {
   // Releases the name of an actor that has stopped, or that could not start.
   virtual void release(std::string_view name) = 0;
 
-  // Finds the actor of that name on any node. Errors: actor_not_found, and those of the store.
+  // Finds the actor of that name on any node. A cached address is confirmed by its node first.
+  // Errors: actor_not_found, and those of the store.
   virtual void resolve(std::string_view name, std::function<void(Result<Pid>)> done) = 0;
 
   // Like resolve(), but searches the other datacenters if this cluster has no actor of that name.
@@ -44,15 +45,25 @@ class Directory {
     resolve(name, std::move(done));
   }
 
-  // Returns a handle for the name. Its messages go to the actor that has the name when they are
-  // sent, in order; they wait while the name is being resolved. If there is no such actor, they
-  // become dead letters, and asks fail with actor_not_found. Error: invalid_argument if no actor
-  // can have that name, or if there are too many handles.
+  // Returns the actor if its address is cached, without a confirmation; else an empty handle.
+  virtual Pid cached(std::string_view /*name*/) { return {}; }
+
+  // Returns a handle for the name, which is evicted soon after its last use. Its messages go to the
+  // actor that has the name when they are sent, in order; they wait while the name is being
+  // resolved. If there is no such actor, they become dead letters, and asks fail with
+  // actor_not_found. Error: invalid_argument if no actor can have that name.
   [[nodiscard]] virtual Result<Pid> handle_of(std::string_view name) = 0;
+
+  // Sends a message as through handle_of(), but needs no handle. After an error, `message` is
+  // unchanged. Errors: as above, and mailbox_full.
+  [[nodiscard]] virtual Status tell(std::string_view /*name*/, Message& /*message*/) {
+    return fail(ErrorCode::actor_not_found);
+  }
+
   // Forgets where the actors of a node were, HOST:PORT, because it has left the cluster.
   virtual void forget_node(std::string_view node) = 0;
 
-  // Forgets where the actor of that name was, because it has moved.
+  // Forgets where the actor of that name was, because it has moved or stopped.
   virtual void forget_name(std::string_view /*name*/) {}
 
   // Returns the route for the messages of an actor that was to move here from `source`, but has not

@@ -34,8 +34,11 @@ std::string_view Pid::name() const {
 
 std::string Pid::path() const {
   if (cell_ == nullptr) return {};
-  if (const auto* remote = internal::remote_actor(*this)) return remote->address().text();
-  if (is_local() && cell_->is(generation_)) return internal::path_of(*cell_);
+  if (!is_local()) {
+    const auto remote = internal::remote_actor(*this);
+    return remote ? remote->address.text() : std::string();
+  }
+  if (cell_->is(generation_)) return internal::path_of(*cell_);
   const std::string_view kept = name();
   return kept.empty() ? std::string() : internal::path_of(*cell_);
 }
@@ -229,12 +232,12 @@ Status request(const Pid& pid, internal::StopMode mode, std::chrono::nanoseconds
                const internal::CompletionPtr& completion) {
   Cell* cell = internal::PidAccess::cell(pid);
   if (cell == nullptr || cell == cell->system->no_sender) return fail(ErrorCode::undefined_actor);
-  if (const auto* remote = internal::remote_actor(pid)) {
+  if (const auto remote = internal::remote_actor(pid)) {
     std::function<void(Status)> done;
     if (completion) done = [completion](Status outcome) { completion->finish(std::move(outcome)); };
     const bool restarts = mode == internal::StopMode::restart;
-    remote->command(restarts ? RemoteCommand::restart : RemoteCommand::stop, timeout,
-                    std::move(done));
+    remote->route->command(remote->address, restarts ? RemoteCommand::restart : RemoteCommand::stop,
+                           timeout, std::move(done));
     return {};
   }
   if (cell->has(internal::kSystemActor) && cell->is(internal::PidAccess::generation(pid)))
@@ -279,8 +282,8 @@ Status Pid::restart_blocking(std::chrono::nanoseconds timeout) const {
 
 Status Pid::reinstate() const {
   if (cell_ == nullptr) return fail(ErrorCode::undefined_actor);
-  if (const auto* remote = internal::remote_actor(*this)) {
-    remote->command(RemoteCommand::reinstate, kCommandTimeout, {});
+  if (const auto remote = internal::remote_actor(*this)) {
+    remote->route->command(remote->address, RemoteCommand::reinstate, kCommandTimeout, {});
     return {};
   }
   if (!internal::post(*this, [](Cell& cell) { internal::reinstate(cell); }))

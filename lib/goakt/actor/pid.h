@@ -106,6 +106,10 @@ Result<R> reply_as(Result<Message> reply) {
 //
 // The name of a stopped actor stays readable until at least 16,384 further actors have stopped;
 // then name() may be empty.
+//
+// A node keeps handles to 262,144 remote actors. Beyond that, it evicts those that have not been
+// used for the longest time, unless they belong to a death watch or a schedule. An evicted handle
+// behaves as if its actor had stopped. To reach one of that many actors later, keep its name.
 class GOAKT_API Pid {
  public:
   constexpr Pid() = default;

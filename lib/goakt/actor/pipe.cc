@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 
@@ -26,6 +27,7 @@ struct Pipe {
   System& system;
   const Pid from;
   const Pid to;
+  const std::shared_ptr<const RemoteActor> pinned_to = remote_actor(to);
   PipeTask task;
   const PipeOptions options;
   std::optional<CircuitBreaker::Permit> permit;  // for the thread that has set `ended`

@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/own_timers.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/remote.h"
+#include "goakt/actor/internal/remote_watches.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/request_record.h"
 #include "goakt/actor/internal/system.h"
@@ -158,14 +159,23 @@ Task<Status> ReceiveContext::send_when_room(Pid to, Message message) {
   }
 }
 
+namespace {
+
+// Returns true if messages by name go through the directory, given the result of the local search.
+// Around a move, the directory keeps messages from overtaking those to the other node.
+bool needs_directory(const Result<Pid>& local) {
+  if (!local) return local.error().is(ErrorCode::actor_not_found);
+  return internal::PidAccess::cell(*local)->has(internal::kDeparting | internal::kArrived);
+}
+
+}  // namespace
+
 Result<Pid> ReceiveContext::resolve(std::string_view name) const {
   Directory* const directory = cell_of(*this).system->ports.directory.get();
   if (directory == nullptr) return system().actor_of(name);
   auto local = find_actor(system(), name, NameMatch::exact, ActorScope::user);
-  // Around a move, the handle of the name keeps messages from overtaking those to the other node.
-  if (local && internal::PidAccess::cell(*local)->has(internal::kDeparting | internal::kArrived))
-    return directory->handle_of(local->name()).value_or(*local);
-  if (local || !local.error().is(ErrorCode::actor_not_found)) return local;
+  if (!needs_directory(local)) return local;
+  if (local) return directory->handle_of(local->name()).value_or(*local);
   return directory->handle_of(name);
 }
 
@@ -173,12 +183,23 @@ Pid ReceiveContext::find(std::string_view name) const {
   return resolve(name).value_or(Pid());
 }
 
-void ReceiveContext::tell_name(std::string_view name, Envelope* message) {
-  const auto to = resolve(name);
-  if (to || message == nullptr) return send_or_bury(to ? *to : Pid(), message);
+void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
+  if (envelope == nullptr) return send_or_bury(find(name), envelope);
   internal::System& runtime = *cell_of(*this).system;
-  address(*message);
-  internal::dead_letter(runtime, runtime.address_prefix().append(name), message,
+  Directory* const directory = runtime.ports.directory.get();
+  auto to = directory == nullptr ? system().actor_of(name)
+                                 : find_actor(system(), name, NameMatch::exact, ActorScope::user);
+  address(*envelope);
+  Message message(envelope);
+  if (directory != nullptr && needs_directory(to)) {
+    Status sent = directory->tell(to ? to->name() : name, message);
+    if (sent) return;
+    // A local actor does not depend on the cluster.
+    if (!to || !sent.error().is(ErrorCode::cluster_quorum))
+      to = unexpected(std::move(sent).error());
+  }
+  if (to) return internal::deliver_or_dead_letter(runtime, *to, message.release());
+  internal::dead_letter(runtime, runtime.address_prefix().append(name), message.release(),
                         to.error().message());
 }
 
@@ -349,60 +370,20 @@ void ReceiveContext::shutdown() {
   check(self_.stop());
 }
 
-namespace internal {
-
-namespace {
-
-// A control task that registers a watcher. If the target has stopped, the task is destroyed without
-// running; its destructor then notifies the watcher.
-class WatchRequest {
- public:
-  WatchRequest(const Pid& watcher, const Pid& target) : watcher_(watcher), target_(target) {}
-
-  WatchRequest(WatchRequest&& other) noexcept
-      : watcher_(std::exchange(other.watcher_, Pid())), target_(other.target_) {}
-
-  WatchRequest& operator=(WatchRequest&&) = delete;
-
-  ~WatchRequest() {
-    if (!watcher_) return;
-    const System& system = *PidAccess::cell(watcher_)->system;
-    if (!system.options.notify_watch_of_dead) return;
-    Message notice = Message::make<Terminated>(target_.path(), system.clock.wall());
-    notice.get()->origin = origin_of_actor(target_);
-    post_control(*PidAccess::cell(watcher_), PidAccess::generation(watcher_), notice.release(),
-                 nullptr);
-  }
-
-  void operator()(Cell& target) { add_watcher(target, std::exchange(watcher_, Pid())); }
-
- private:
-  Pid watcher_;
-  Pid target_;
-};
-
-}  // namespace
-
-}  // namespace internal
-
 void ReceiveContext::watch(const Pid& pid) {
   if (!pid || pid == self_) return;
   CellExtension& x = extension_of(cell_of(*this));
   if (!x.watched.insert(pid)) return;
-  if (const auto* remote = internal::remote_actor(pid)) {
-    cell_of(*this).system->remote_watches.add(self_);
-    return remote->watch(self_);
-  }
-  internal::post(pid, internal::WatchRequest(self_, pid));
+  internal::count_watch(pid);
+  if (!pid.is_local()) cell_of(*this).system->remote_watches.add(self_);
+  internal::send_watch(pid, self_);
 }
 
 void ReceiveContext::unwatch(const Pid& pid) {
   CellExtension* x = extension_or_null(cell_of(*this));
   if (x == nullptr || !x->watched.erase(pid)) return;
-  if (const auto* remote = internal::remote_actor(pid)) return remote->unwatch(self_);
-  internal::post(pid, [watcher = self_](Cell& target) {
-    if (CellExtension* t = extension_or_null(target)) t->watchers.erase(watcher);
-  });
+  internal::send_unwatch(pid, self_);
+  internal::uncount_watch(pid);
 }
 
 void ReceiveContext::reinstate(const Pid& pid) {

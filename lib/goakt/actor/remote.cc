@@ -11,11 +11,14 @@
 #include "goakt/actor/internal/non_blocking_scope.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
+#include "goakt/actor/internal/remote_watches.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/names.h"
 
 #include <algorithm>
+#include <memory>
+#include <utility>
 
 namespace goakt {
 
@@ -23,11 +26,75 @@ using internal::Cell;
 
 namespace internal {
 
-const RemoteActor* remote_actor(const Pid& pid) {
-  const Cell* cell = PidAccess::cell(pid);
-  if (cell == nullptr || !cell->has(kRemote) || !cell->is(PidAccess::generation(pid)))
-    return nullptr;
-  return static_cast<const RemoteActor*>(cell->actor);
+namespace {
+
+// The actor object of a cell with the flag kRemote. The cell has no children, so its
+// System::children_lock guards this object and the end of the cell.
+struct RemoteHandle final : Actor {
+  explicit RemoteHandle(RemoteActor target)
+      : actor(std::make_shared<const RemoteActor>(std::move(target))) {}
+
+  const std::shared_ptr<const RemoteActor> actor;
+  std::size_t watches = 0;
+  bool is_used = false;
+};
+
+// Calls `visit` under the lock, unless the handle is not remote or has been evicted.
+template <class Visit>
+void visit_handle(const Pid& pid, Visit visit) {
+  Cell* const cell = PidAccess::cell(pid);
+  if (cell == nullptr || !cell->has(kRemote)) return;
+  SpinLockGuard lock(cell->system->children_lock(*cell));
+  if (cell->is(PidAccess::generation(pid))) visit(*static_cast<RemoteHandle*>(cell->actor));
+}
+
+}  // namespace
+
+std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid) {
+  std::shared_ptr<const RemoteActor> actor;
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    handle.is_used = true;
+    actor = handle.actor;
+  });
+  return actor;
+}
+
+Status deliver_to_remote(const Pid& pid, Envelope* message) {
+  const auto remote = remote_actor(pid);
+  if (GOAKT_UNLIKELY(!remote)) {
+    delete_envelope(message);
+    return fail(ErrorCode::dead);
+  }
+  // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
+  __builtin_prefetch(remote->address.text().data());
+  return remote->route->deliver(remote->address, message);
+}
+
+void mark_used(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) { handle.is_used = true; });
+}
+
+void count_watch(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) { ++handle.watches; });
+}
+
+void uncount_watch(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) {
+    --handle.watches;
+    handle.is_used = true;  // Terminated is about to be sent or handled
+  });
+}
+
+bool release_if_unused(const Pid& pid) {
+  std::unique_ptr<Actor> released;  // destroyed without the lock
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.actor.use_count() > 1)
+      return;
+    Cell& cell = *PidAccess::cell(pid);
+    released.reset(std::exchange(cell.actor, nullptr));
+    cell.system->cells.release(cell);
+  });
+  return released != nullptr;
 }
 
 }  // namespace internal
@@ -91,12 +158,16 @@ Result<Pid> RemoteAccess::make_pid(Address address, std::shared_ptr<RemoteRoute>
     return fail(ErrorCode::invalid_argument, "no actor can be called " + address.text());
   Cell& cell = system_.cells.allocate(name);
   cell.system = &system_;
-  cell.actor = new internal::RemoteActor(std::move(address), std::move(route));
+  cell.actor = new internal::RemoteHandle({std::move(address), std::move(route)});
   // A remote actor has no turns: its control queue drops all tasks.
   cell.control.store(nullptr, std::memory_order_relaxed);
   internal::close_control(cell);
   cell.flags.store(internal::kRunning | internal::kRemote, std::memory_order_release);
   return internal::pid_of(cell);
+}
+
+std::shared_ptr<const RemoteActor> RemoteAccess::pin(const Pid& pid) {
+  return internal::remote_actor(pid);
 }
 
 namespace {
@@ -170,22 +241,20 @@ void RemoteAccess::forward(const Pid& to, Message message) const {
   if (to.is_local()) system_.dispatcher.normal().flush_lane();
 }
 
-void RemoteAccess::forward_held(const Pid& to, Message message) const {
-  const auto* remote = internal::remote_actor(to);
-  if (remote == nullptr) return forward(to, std::move(message));
-  static_cast<void>(internal::route_or_dead_letter(system_, remote->route(), remote->address(),
-                                                   message.release(), true));
+void RemoteAccess::forward(const RemoteActor& to, Message message, bool was_held) const {
+  static_cast<void>(
+      internal::route_or_dead_letter(system_, *to.route, to.address, message.release(), was_held));
 }
 
-void RemoteAccess::reject(const Pid& to, Message message, const Error& error) const {
+void RemoteAccess::reject(std::string to, Message message, const Error& error) const {
   internal::fail_ask(*message.get(), error.clone());
-  internal::dead_letter(system_, to.path(), message.release(), error.message());
+  internal::dead_letter(system_, std::move(to), message.release(), error.message());
 }
 
 void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration timeout,
                            std::function<void(Status)> done) const {
-  if (const auto* remote = internal::remote_actor(actor))
-    return remote->command(command, timeout, std::move(done));
+  if (const auto remote = internal::remote_actor(actor))
+    return remote->route->command(remote->address, command, timeout, std::move(done));
   if (command == RemoteCommand::flush)
     return internal::flush_local(actor, timeout, std::move(done));
   run_blocking([actor, command, timeout, done = std::move(done)] {
@@ -261,8 +330,7 @@ Status RemoteAccess::deliver_published(std::string_view topic, Message message) 
 }
 
 void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
-  if (const auto* remote = internal::remote_actor(actor)) return remote->watch(watcher);
-  internal::post(actor, [watcher](Cell& cell) { internal::add_watcher(cell, watcher); });
+  internal::send_watch(actor, watcher);
 }
 
 void RemoteAccess::node_left(const std::string& node) const {
@@ -271,10 +339,7 @@ void RemoteAccess::node_left(const std::string& node) const {
 }
 
 void RemoteAccess::unwatch(const Pid& actor, const Pid& watcher) const {
-  if (const auto* remote = internal::remote_actor(actor)) return remote->unwatch(watcher);
-  internal::post(actor, [watcher](Cell& cell) {
-    if (auto* x = internal::extension_or_null(cell)) x->watchers.erase(watcher);
-  });
+  internal::send_unwatch(actor, watcher);
 }
 
 Pid RemoteAccess::sender_of(const Envelope& message) const {

@@ -56,16 +56,31 @@ class RemoteRoute {
   // cannot react to back-pressure any more, so limits of queues do not apply.
   virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
 
+  // As deliver(), for an ask that may have another receiver. If the node has no actor at `to`, the
+  // ask stays open and goes to `on_missing`, on any thread. After an error, `ask` is unchanged.
+  virtual Status deliver_or_return(const Address&, Message& /*ask*/,
+                                   std::function<void(Message)> /*on_missing*/) {
+    return fail(ErrorCode::remoting_disabled);
+  }
+
   // Makes dead letters of the messages that wait for a receiver, and lets their asks fail.
   virtual void reject_waiting(const Error&) {}
 
-  // Begin and end the death watch of a local actor for a remote one.
-  virtual void watch(const Address& actor, const Pid& watcher) = 0;
+  // Begin and end the death watch of a local actor for a remote one. watch() calls `done` once, on
+  // any thread, possibly before it returns.
+  virtual void watch(const Address& actor, const Pid& watcher,
+                     std::function<void(Status)> done) = 0;
   virtual void unwatch(const Address& actor, const Pid& watcher) = 0;
   // Sends a command. Calls `done` once, on any thread, possibly before it returns. Without `done`,
   // errors are logged.
   virtual void command(const Address& actor, RemoteCommand command, Duration timeout,
                        std::function<void(Status)> done) = 0;
+};
+
+// An actor on another node, and the route of its messages.
+struct RemoteActor {
+  Address address;
+  std::shared_ptr<RemoteRoute> route;
 };
 
 // Receives the reply to an ask that another node has sent. Handles one ask at a time.
@@ -127,10 +142,12 @@ class GOAKT_API RemoteAccess {
   // handle a message here.
   [[nodiscard]] Result<bool> has_actor(std::string_view name) const;
 
-  // Creates a handle to an actor on another node. Its messages go to `route`. The handle is not
-  // released before the end of the system, so keep one per address. Error: invalid_argument if no
-  // actor can have that name.
+  // Creates a handle to an actor on another node. Its messages go to `route`. Only a
+  // HandleTable releases handles before the end of the system. Error: invalid_argument if no actor
+  // can have that name.
   [[nodiscard]] Result<Pid> make_pid(Address address, std::shared_ptr<RemoteRoute> route) const;
+  // Keeps a handle from being evicted while the result exists. Returns null for a local actor.
+  static std::shared_ptr<const RemoteActor> pin(const Pid& pid);
 
   // As Pid::tell_from, for threads that must not block. Returns false if the target has a full
   // mailbox that blocks its senders; the message is then unchanged.
@@ -145,10 +162,11 @@ class GOAKT_API RemoteAccess {
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails.
   void forward(const Pid& to, Message message) const;
-  // The same with RemoteRoute::deliver_held.
-  void forward_held(const Pid& to, Message message) const;
-  // Makes a dead letter of a message that a RemoteRoute got for `to`, and lets its ask fail.
-  void reject(const Pid& to, Message message, const Error& error) const;
+  // The same for a remote actor, which needs no handle. `was_held`: see RemoteRoute::deliver_held.
+  void forward(const RemoteActor& to, Message message, bool was_held) const;
+  // Makes a dead letter of a message that a RemoteRoute got for the address `to`, and lets its ask
+  // fail.
+  void reject(std::string to, Message message, const Error& error) const;
   // Sends a command to an actor on any node. Calls `done` as RemoteRoute::command does.
   void command(const Pid& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) const;
@@ -178,7 +196,7 @@ class GOAKT_API RemoteAccess {
   Status deliver_published(std::string_view topic, Message message) const;
 
   // Begin and end the death watch of `watcher` for an actor. One of them may be on another node.
-  // Idempotent.
+  // Idempotent. If the watch cannot begin, the watcher gets Terminated.
   void watch(const Pid& actor, const Pid& watcher) const;
   void unwatch(const Pid& actor, const Pid& watcher) const;
   // Call it when a node has left the cluster, or has failed. Actors that watch an actor of that

@@ -168,6 +168,22 @@ Result<Pid> ActorSystem::actor_of(std::string_view name) const {
   return resolved->pid;
 }
 
+Result<Pid> ActorSystem::receiver_of_tell(std::string_view name) const {
+  Directory* const directory = system_->ports.directory.get();
+  if (directory == nullptr) return actor_of(name);
+  auto local = find_actor(*this, name, NameMatch::exact, ActorScope::user);
+  if (local || !local.error().is(ErrorCode::actor_not_found)) return local;
+  if (const Pid cached = directory->cached(name)) return cached;
+  return actor_of(name);
+}
+
+Result<Pid> ActorSystem::receiver_of_ask(std::string_view name) const {
+  GOAKT_TRY(const Pid actor, receiver_of_tell(name));
+  if (actor.is_local()) return actor;
+  // The handle of the name resolves it again if the address is outdated.
+  return system_->ports.directory->handle_of(name);
+}
+
 bool ActorSystem::actor_exists(std::string_view name) const {
   const auto found = find_actor(*this, name, NameMatch::unambiguous);
   return found || found.error().is(ErrorCode::ambiguous_name);

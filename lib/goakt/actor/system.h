@@ -184,14 +184,14 @@ class GOAKT_API ActorSystem {
   // Sends a message by name. Errors: those of actor_of and of Pid::tell.
   template <class M>
   Status tell(std::string_view name, M&& message) const {
-    GOAKT_TRY(Pid to, actor_of(name));
+    GOAKT_TRY(Pid to, receiver_of_tell(name));
     return to.tell(std::forward<M>(message));
   }
 
   // Asks by name and blocks until the reply. Errors: those of actor_of and of Pid::ask.
   template <class R = Message, class M>
   Result<R> ask(std::string_view name, M&& message, std::chrono::nanoseconds timeout) const {
-    GOAKT_TRY(Pid to, actor_of(name));
+    GOAKT_TRY(Pid to, receiver_of_ask(name));
     return to.template ask<R>(std::forward<M>(message), timeout);
   }
 
@@ -330,6 +330,9 @@ class GOAKT_API ActorSystem {
   explicit ActorSystem(std::unique_ptr<internal::System> system);
 
   Status publish_message(std::string_view topic, Message message, const PublishOptions& options);
+  // As actor_of(), but these send no request while the name is cached.
+  Result<Pid> receiver_of_tell(std::string_view name) const;
+  Result<Pid> receiver_of_ask(std::string_view name) const;
 
   std::unique_ptr<internal::System> system_;
 };

@@ -9,6 +9,7 @@
 #include "goakt/cluster/core/cluster_name.h"
 #include "goakt/cluster/core/run_claim.h"
 #include "goakt/cluster/named_route.h"
+#include "goakt/cluster/routes.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -21,9 +22,6 @@ namespace {
 
 constexpr Duration kRunRetryInterval = std::chrono::milliseconds(500);
 constexpr Duration kRunTimeout = std::chrono::seconds(10);
-
-// Handles are kept until the system stops, so their number is limited.
-constexpr std::size_t kMaxHandles = 262'144;
 
 Error not_joined() {
   return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
@@ -58,6 +56,8 @@ class ActorDirectory::Names {
 
   NameResolver& resolver() const { return *resolver_; }
 
+  Routes& routes() const { return *routes_; }
+
   const std::shared_ptr<const ActorLocator::Environment>& locator_environment() const {
     return locator_environment_;
   }
@@ -77,25 +77,18 @@ class ActorDirectory::Names {
     if (const auto offered = take_offer(name)) offered(std::nullopt);
   }
 
-  Result<Pid> handle_of(std::string_view name) {
-    MutexLock lock(mutex_);
-    if (const auto known = handles_.find(name); known != handles_.end())
-      return known->second->handle();
-    if (handles_.size() >= kMaxHandles)
-      return fail(ErrorCode::invalid_argument,
-                  "the limit of " + std::to_string(kMaxHandles) + " handles to names is reached");
-    GOAKT_TRY(const auto route, NamedRoute::create(resolver_, name));
-    handles_.emplace(name, route);
-    return route->handle();
+  // Converts a callback for a handle into one for the resolver.
+  NameResolver::Found with_handle(std::function<void(Result<Pid>)> done) const {
+    return [resolver = resolver_, done = std::move(done)](Result<Receiver> actor) {
+      if (!actor) return done(unexpected(std::move(actor).error()));
+      done(resolver->pid_of(*actor));
+    };
   }
 
   std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
-    resolver_->registry().end_move(std::string(address.name()));
-    {
-      MutexLock lock(mutex_);
-      if (const auto known = handles_.find(address.name()); known != handles_.end())
-        known->second->follow(actor);
-    }
+    const std::string name(address.name());
+    resolver_->registry().end_move(name);
+    if (const auto route = routes_->route_of(name)) (*route)->follow(actor);
     return forwarder_route(actor, address);
   }
 
@@ -122,8 +115,8 @@ class ActorDirectory::Names {
 
   const std::shared_ptr<NameResolver> resolver_;
   const std::shared_ptr<const ActorLocator::Environment> locator_environment_;
+  const std::shared_ptr<Routes> routes_ = std::make_shared<Routes>(resolver_);
   Mutex mutex_;
-  std::map<std::string, std::shared_ptr<NamedRoute>, std::less<>> handles_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
 };
 
@@ -248,19 +241,31 @@ void ActorDirectory::release(std::string_view name) {
 void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pid>)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
-  names->resolver().resolve(std::string(name), std::move(done));
+  names->resolver().resolve(std::string(name), names->with_handle(std::move(done)));
 }
 
 void ActorDirectory::discover(std::string_view name, std::function<void(Result<Pid>)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
-  names->resolver().discover(std::string(name), std::move(done));
+  names->resolver().discover(std::string(name), names->with_handle(std::move(done)));
+}
+
+Pid ActorDirectory::cached(std::string_view name) {
+  const auto names = this->names();
+  return names ? names->resolver().cached_pid(std::string(name)) : Pid();
 }
 
 Result<Pid> ActorDirectory::handle_of(std::string_view name) {
   const auto names = this->names();
   if (!names) return unexpected(not_joined());
-  return names->handle_of(name);
+  return names->routes().handle_of(std::string(name));
+}
+
+Status ActorDirectory::tell(std::string_view name, Message& message) {
+  const auto names = this->names();
+  if (!names) return unexpected(not_joined());
+  GOAKT_TRY(const auto route, names->routes().route_of(std::string(name)));
+  return route->send(message, false);
 }
 
 void ActorDirectory::forget_node(std::string_view node) {

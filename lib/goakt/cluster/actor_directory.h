@@ -60,7 +60,9 @@ class GOAKT_API ActorDirectory final : public Directory {
   void release(std::string_view name) override;
   void resolve(std::string_view name, std::function<void(Result<Pid>)> done) override;
   void discover(std::string_view name, std::function<void(Result<Pid>)> done) override;
+  Pid cached(std::string_view name) override;
   [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
+  [[nodiscard]] Status tell(std::string_view name, Message& message) override;
   void forget_node(std::string_view node) override;
   void forget_name(std::string_view name) override;
   std::shared_ptr<RemoteRoute> route_to_source(const Pid& actor, const Address& source) override;

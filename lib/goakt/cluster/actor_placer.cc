@@ -210,7 +210,7 @@ Result<Pid> find_singleton(const ActorPlacer::Cluster& cluster, const std::strin
       [&](auto done) { cluster.store->get(std::string(kActorPrefix) + name, std::move(done)); });
   GOAKT_TRY(const auto entry, found.get());
   const auto record = entry ? ActorRecord::decode(entry->value) : std::nullopt;
-  if (!record) return fail(ErrorCode::address_not_found);  // it has just stopped
+  if (!record) return unexpected(errors::actor_not_found(name));  // it has just stopped
   GOAKT_TRY(const Address address, accept_singleton(*record, kind, role));
   return cluster.client->pid_of(address);
 }

@@ -13,6 +13,10 @@
 #include <string_view>
 #include <vector>
 
+namespace goakt {
+struct RemoteActor;
+}
+
 namespace goakt::remoting {
 class Client;
 }
@@ -43,6 +47,7 @@ class GOAKT_API RemoteTopics final : public TopicRelay {
   struct Peer {
     Pid topic_actor;
     bool drops_duplicates = false;  // GoAkt (Go) does not
+    std::shared_ptr<const RemoteActor> pinned = {};
   };
 
   using Peers = std::vector<Peer>;

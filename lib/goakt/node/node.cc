@@ -11,6 +11,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/log_output.h"
 #include "goakt/base/names.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/actor_directory.h"
@@ -40,6 +41,7 @@
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
+#include <thread>
 
 namespace goakt::node {
 
@@ -54,6 +56,8 @@ constexpr std::chrono::seconds kForwardingTimeout{6};
 constexpr std::chrono::seconds kLeaveTimeout{5};
 // For a question to another node about one of its actors.
 constexpr std::chrono::seconds kPeerTimeout{5};
+// How long a spawn waits for the name of an actor that has just stopped.
+constexpr std::chrono::milliseconds kNameReleaseTimeout{1'000};
 
 // Returns true if another node has not responded, instead of responding with an error.
 bool is_no_response(const Error& error) {
@@ -455,10 +459,12 @@ Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
   if (!request.parent.empty()) GOAKT_CHECK(find(request.parent));
-  const auto existing = find_existing(request);
+  auto existing = find_existing(request);
   if (existing) {
-    GOAKT_TRY(const Pid pid, accept_existing(request, *existing));
-    return std::optional<Pid>(pid);
+    existing = accept_existing(request, *existing);
+    if (existing) return std::optional<Pid>(*existing);
+    if (!existing.error().is(ErrorCode::actor_not_found))
+      return unexpected(existing.error().clone());
   }
   GOAKT_CHECK(std::move(has_place));
   if (existing.error().is(ErrorCode::actor_not_found)) return std::optional<Pid>();
@@ -479,17 +485,25 @@ Result<Pid> Node::spawn_here(const SpawnRequest& request) {
 }
 
 Result<Pid> Node::spawn(const SpawnRequest& request) {
-  auto pid = is_bound_here(request)
-                 ? spawn_here(request)
-                 : system_->spawn_on(request.name, request.kind, choice_of(request));
-  // Another member may have the kind. If this one does not either, it says which one is similar.
-  if (!pid && pid.error().is(ErrorCode::type_not_registered))
-    GOAKT_CHECK(find_kind(kinds_, request.kind));
-  // Checked after the attempt, because another request may spawn the same name at the same time.
-  if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
-  const auto existing = find_existing(request);
-  if (!existing) return pid;
-  return accept_existing(request, *existing);
+  // An actor releases its name in the cluster shortly after it has stopped.
+  const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
+  for (;; std::this_thread::sleep_for(kNameReleaseTimeout / 100)) {
+    auto pid = is_bound_here(request)
+                   ? spawn_here(request)
+                   : system_->spawn_on(request.name, request.kind, choice_of(request));
+    // Another member may have the kind. If this one does not either, it says which one is similar.
+    if (!pid && pid.error().is(ErrorCode::type_not_registered))
+      GOAKT_CHECK(find_kind(kinds_, request.kind));
+    // Checked after the attempt, because another request may spawn the same name at the same time.
+    if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
+    auto existing = find_existing(request);
+    if (!existing && !existing.error().is(ErrorCode::actor_not_found)) return pid;
+    if (existing) existing = accept_existing(request, *existing);
+    if (existing || !existing.error().is(ErrorCode::actor_not_found)) return existing;
+    if (!names_ || !pid.error().is(ErrorCode::actor_already_exists) ||
+        SystemClock::instance().now() >= deadline)
+      return pid;
+  }
 }
 
 Result<Pid> Node::find_existing(const SpawnRequest& request) {
@@ -524,6 +538,9 @@ Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existi
                 text + ", which does not respond: " + known.error().message())
               .with_hint("try again: if that node has failed, the name becomes free 10 s after its "
                          "last contact with the store of names"));
+    const auto ask_node = [&](auto done) { peer.has_actor(request.name, std::move(done)); };
+    if (!known && !begin_call<bool>(ask_node).get().value_or(true))
+      return unexpected(errors::actor_not_found(request.name));
     kind = std::move(known).value_or("");  // not known while the actor starts
     is_singleton = request.options.singleton &&
                    peer.is(request.name, remoting::RemoteState::singleton).value_or(false);

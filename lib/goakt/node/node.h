@@ -283,7 +283,8 @@ class GOAKT_API Node {
   // Finds the actor that has the name of the request, on any node if the cluster has common names.
   // Error: actor_not_found.
   Result<Pid> find_existing(const SpawnRequest& request);
-  // Returns the existing actor if the request is fulfilled by it. Error: actor_already_exists.
+  // Returns the existing actor if the request is fulfilled by it. Errors: actor_already_exists;
+  // actor_not_found if its node no longer has it.
   Result<Pid> accept_existing(const SpawnRequest& request, const Pid& existing) const;
 
   Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorSystem> system,

@@ -18,9 +18,6 @@ namespace goakt::remoting {
 
 namespace {
 
-// Handles are kept until the system stops, so their number is limited.
-constexpr std::size_t kMaxHandles = 262'144;
-
 ClientOptions complete(ClientOptions options) {
   if (!options.serializers) options.serializers = std::make_shared<wire::Serializers>();
   return options;
@@ -83,20 +80,16 @@ Client::~Client() {
 Result<Pid> Client::pid_of(const Address& address) {
   if (address.text().starts_with(runtime_.prefix())) {
     if (const Pid local = runtime_.find(address.parent_name(), address.name())) return local;
-    return unexpected(errors::address_not_found(address.text()));
+    return unexpected(errors::actor_not_found(address.text()));
   }
+  return handles_.find_or_add(address.text(), [&] { return remote_actor(address); });
+}
+
+Result<RemoteActor> Client::remote_actor(const Address& address) {
   if (address.port() <= 0 || address.port() > std::numeric_limits<std::uint16_t>::max())
     return fail(ErrorCode::invalid_argument, address.text() + " has no valid port");
-  const auto endpoint =
-      endpoint_of(std::string(address.host()), static_cast<std::uint16_t>(address.port()));
-  MutexLock lock(mutex_);
-  if (const auto known = pids_.find(address.text()); known != pids_.end()) return known->second;
-  if (pids_.size() >= kMaxHandles)
-    return fail(ErrorCode::invalid_argument, "the limit of " + std::to_string(kMaxHandles) +
-                                                 " handles to remote actors is reached");
-  GOAKT_TRY(const Pid pid, runtime_.make_pid(address, endpoint));
-  pids_.emplace(address.text(), pid);
-  return pid;
+  return RemoteActor{address, endpoint_of(std::string(address.host()),
+                                          static_cast<std::uint16_t>(address.port()))};
 }
 
 std::shared_ptr<RemoteEndpoint> Client::endpoint_of(const std::string& host, std::uint16_t port) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/handle_table.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/address.h"
@@ -22,7 +23,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 namespace google::protobuf {
 class MessageLite;
@@ -52,6 +52,9 @@ struct ClientOptions {
 // valid but their sends fail.
 class GOAKT_API Client {
  public:
+  // Beyond this number, unused handles are evicted (HandleTable).
+  static constexpr std::size_t kKeptHandles = 262'144;
+
   // The connection that a request takes.
   enum class Connection : std::uint8_t {
     own,
@@ -65,10 +68,11 @@ class GOAKT_API Client {
   Client& operator=(const Client&) = delete;
 
   // Returns the handle for an address, without checking that a remote actor exists. Does not block.
-  // Errors: address_not_found if the address belongs to this node and no such actor exists;
-  // invalid_argument if the address has no valid port, or if 262,144 handles exist, because handles
-  // are kept until the system stops.
+  // Errors: actor_not_found if the address belongs to this node and no such actor exists;
+  // invalid_argument if the address has no valid port.
   [[nodiscard]] Result<Pid> pid_of(const Address& address);
+  // The same without a handle, for an address of another node.
+  [[nodiscard]] Result<RemoteActor> remote_actor(const Address& address);
 
   // Asks a node for the actor of that name (PARENT/NAME for a child). Returns an empty Pid if the
   // actor does not exist. Blocks, so do not call it in an actor. Errors: those of the node,
@@ -117,7 +121,7 @@ class GOAKT_API Client {
   // By host:port.
   std::map<std::string, std::shared_ptr<RemoteEndpoint>> endpoints_ GOAKT_GUARDED_BY(mutex_);
   // By address.
-  std::unordered_map<std::string, Pid> pids_ GOAKT_GUARDED_BY(mutex_);
+  HandleTable handles_{runtime_, kKeptHandles};
 };
 
 }  // namespace goakt::remoting

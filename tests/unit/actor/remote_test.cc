@@ -1,7 +1,14 @@
 #include "goakt/actor/remote.h"
 
+#include "goakt/actor/handle_table.h"
 #include "goakt/actor/messages.h"
 #include "tests/unit/actor/seeded_system.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
 
 namespace remote_test {
 
@@ -25,8 +32,9 @@ class Kept final : public RemoteRoute {
     return {};
   }
 
-  void watch(const Address& actor, const Pid& watcher) override {
+  void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override {
     lines.push_back("watch " + actor.text() + " " + watcher.path());
+    done(is_down ? Status(fail(ErrorCode::unreachable)) : Status());
   }
 
   void unwatch(const Address& actor, const Pid& watcher) override {
@@ -54,7 +62,23 @@ struct Fixture {
     pid = *made;
   }
 
-  SeededSystem seeded;
+  Pid add(HandleTable& table, const std::string& name) {
+    const auto make = [&] { return RemoteActor{*Address::parse(kFar + name), route}; };
+    return table.find_or_add(name, make).value_or(Pid());
+  }
+
+  // Gives the table the time and the new keys to evict all handles that it may evict.
+  void flood(
+      HandleTable& table, const std::function<void()>& meanwhile = [] {}) {
+    for (int i = 0; i < 20; ++i) {
+      seeded.advance(HandleTable::kMinIdleTime);
+      meanwhile();
+      REQUIRE(add(table, std::to_string(floods++)));
+    }
+  }
+
+  int floods = 0;
+  SeededSystem seeded{SystemOptions{.port = 1}};
   RemoteAccess access{*seeded.system};
   std::shared_ptr<Kept> route = std::make_shared<Kept>();
   Pid pid;
@@ -149,6 +173,72 @@ TEST_CASE("watch and unwatch of an actor on another node are sent to that node")
   CHECK(actor->stop_blocking());
   CHECK(f.route->lines == std::vector<std::string>{"watch " + pair, "unwatch " + pair,
                                                    "watch " + pair, "unwatch " + pair});
+}
+
+TEST_CASE("an actor whose watch cannot begin gets Terminated") {
+  Fixture f;
+  f.route->is_down = true;
+  std::vector<std::string> ended;
+  REQUIRE(f.seeded.system
+              ->spawn_function("watcher",
+                               [&](ReceiveContext& ctx) -> Status {
+                                 if (ctx.message<Text>() != nullptr) ctx.watch(f.pid);
+                                 if (const auto* end = ctx.message<Terminated>())
+                                   ended.push_back(end->path);
+                                 return {};
+                               })
+              ->tell(Text{"watch"}));
+  f.seeded.run();
+  CHECK(ended == std::vector<std::string>{kFar});
+}
+
+TEST_CASE("a full table evicts unused handles, and gives their keys new ones") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  const Pid unused = f.add(table, "unused");
+  const Pid used = f.add(table, "used");
+  CHECK(f.add(table, "unused") == unused);
+  f.flood(table, [&] { CHECK(used.tell(Text{"hi"})); });
+  CHECK(f.add(table, "used") == used);
+  CHECK_FALSE(unused.is_running());
+  const Status told = unused.tell(Text{"lost"});
+  CHECK((!told && told.error().is(ErrorCode::dead)));
+  CHECK(f.add(table, "unused").tell(Text{"again"}));
+}
+
+TEST_CASE("a table evicts no handle that is new, and shrinks after a flood") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  std::vector<Pid> burst;
+  for (int i = 0; i < 40; ++i) burst.push_back(f.add(table, "burst" + std::to_string(i)));
+  CHECK(std::ranges::all_of(burst, &Pid::is_running));
+  f.flood(table);
+  CHECK(std::ranges::none_of(burst, &Pid::is_running));
+}
+
+TEST_CASE("handles are not evicted while they belong to a watch or a schedule") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  const Pid watched = f.add(table, "watched");
+  const Pid watcher = f.add(table, "watcher");
+  const Pid scheduled = f.add(table, "scheduled");
+  const auto actor = f.seeded.system->spawn_function("actor", [&](ReceiveContext& ctx) -> Status {
+    ctx.watch(watched);
+    return {};
+  });
+  REQUIRE(actor->tell(Text{"watch"}));
+  f.access.watch(*actor, watcher);
+  const auto schedule =
+      f.seeded.system->schedule_once(scheduled, Message::of(Text{"hi"}), std::chrono::hours(1));
+  REQUIRE(schedule);
+  f.seeded.run();
+  const std::vector<Pid> all{watched, watcher, scheduled};
+  f.flood(table);
+  CHECK(std::ranges::all_of(all, &Pid::is_running));
+  REQUIRE(actor->stop_blocking());
+  REQUIRE(f.seeded.system->cancel_schedule(*schedule));
+  f.flood(table);
+  CHECK(std::ranges::none_of(all, &Pid::is_running));
 }
 
 TEST_CASE("a remote watcher is notified once when the actor stops") {

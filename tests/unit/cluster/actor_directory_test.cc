@@ -1,11 +1,14 @@
 #include "goakt/cluster/actor_directory.h"
 
+#include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/named_route.h"
+#include "goakt/cluster/routes.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
+#include "tests/unit/remoting/support.h"
 
 #include <doctest/doctest.h>
 
@@ -26,6 +29,8 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::uint16_t kPort = 4100;
+
+struct Watch {};
 
 // The directory of a node that is a member.
 struct Member {
@@ -96,6 +101,41 @@ TEST_CASE("a name that does not exist fails without waiting for actors that are 
     has_failed = !found && found.error().is(ErrorCode::actor_not_found);
   });
   CHECK(has_failed);
+}
+
+TEST_CASE("an actor that watches a name without an actor gets Terminated") {
+  Member member;
+  const auto handle = member.directory.handle_of("never");
+  REQUIRE(handle);
+  const auto ended = std::make_shared<std::promise<std::string>>();
+  const auto watcher =
+      member.system->spawn_function("watcher", [ended, &handle](ReceiveContext& ctx) -> Status {
+        if (ctx.message<Watch>() != nullptr) ctx.watch(*handle);
+        if (const auto* notice = ctx.message<Terminated>()) ended->set_value(notice->path);
+        return {};
+      });
+  REQUIRE(watcher->tell(Watch()));
+  auto path = ended->get_future();
+  REQUIRE(path.wait_for(60s) == std::future_status::ready);
+  CHECK(path.get() == handle->path());
+}
+
+TEST_CASE("a route is evicted unless it has messages in transit") {
+  Member member;
+  const ActorRecord far{.address = *Address::parse("goakt://sys@10.0.0.9:1/far"), .kind = "kind"};
+  member.store.create("actors::far", far.encode(), {}, [](const auto&) {});
+  const auto routes = std::make_shared<Routes>(
+      std::make_shared<NameResolver>(*member.system, member.client, member.registry));
+  const auto send = [&](const std::string& name) {
+    const std::shared_ptr<NamedRoute> route = *routes->route_of(name);
+    Message message = Message::make<PoisonPill>();
+    REQUIRE(route->send(message, false));
+    return std::weak_ptr(route);
+  };
+  const auto busy = send("far");
+  const auto idle = send("never");
+  CHECK(remoting::eventually([&] { return idle.expired(); }));
+  CHECK_FALSE(busy.expired());
 }
 
 TEST_CASE("other datacenters are searched only for names that are not found") {

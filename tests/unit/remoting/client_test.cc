@@ -232,7 +232,7 @@ TEST_CASE("a remote actor replies to asks") {
   CHECK(refused.error().message() == "remote send failed\nnot enough");
   const auto gone = f.a.pid(9002, "ghost").ask<StringValue>(words("x"), kTimeout);
   REQUIRE(!gone);
-  CHECK(gone.error().is(ErrorCode::address_not_found));
+  CHECK(gone.error().is(ErrorCode::actor_not_found));
   CHECK(f.cable->dialled() == 1);  // one connection served all three
 }
 

@@ -164,7 +164,7 @@ TEST_CASE("tells are delivered in order, or become dead letters") {
   const auto letters = f.system->dead_letters();
   REQUIRE(letters.size() == 1);
   CHECK(letters[0].receiver == f.at("ghost"));
-  CHECK(letters[0].reason == "address not found");
+  CHECK(letters[0].reason == "actor not found");
 }
 
 TEST_CASE("an actor that is asked never runs on the thread of the connection") {

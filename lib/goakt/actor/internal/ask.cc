@@ -49,7 +49,7 @@ class BlockedActor {
 // Takes ownership.
 Status send_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
   if (GOAKT_UNLIKELY(cell.has(kRemote)))
-    return static_cast<RemoteActor*>(cell.actor)->deliver(message);
+    return deliver_to_remote(PidAccess::make(&cell, generation), message);
   Status sent = enqueue(cell, generation, message);
   if (GOAKT_UNLIKELY(!sent)) delete_envelope(message);
   return sent;

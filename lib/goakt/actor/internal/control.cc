@@ -24,7 +24,7 @@ void drop_control(Envelope* message) {
 
 bool post_control(Cell& cell, std::uint32_t generation, Envelope* envelope, ControlFn run) {
   if (GOAKT_UNLIKELY(cell.has(kRemote)) && run == nullptr)
-    return static_cast<RemoteActor*>(cell.actor)->deliver(envelope).has_value();
+    return deliver_to_remote(PidAccess::make(&cell, generation), envelope).has_value();
   if (run != nullptr) {
     envelope->origin = kTaskOrigin;
     envelope->context = reinterpret_cast<const MessageContext*>(run);

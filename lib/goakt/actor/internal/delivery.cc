@@ -30,17 +30,19 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
 }
 
 // Sends a message to another node, which destroys it in any case.
-Status deliver_remotely(const Cell& cell, Envelope* message, Refused then) {
-  const auto& remote = *static_cast<const RemoteActor*>(cell.actor);
-  if (then == Refused::destroyed) return remote.deliver(message);
-  return route_or_dead_letter(*cell.system, remote.route(), remote.address(), message, false);
+Status deliver_remotely(const Pid& to, Envelope* message, Refused then) {
+  if (then == Refused::destroyed) return deliver_to_remote(to, message);
+  const auto remote = remote_actor(to);
+  if (!remote) return refuse(to, message, Error(ErrorCode::dead), then);
+  return route_or_dead_letter(*PidAccess::cell(to)->system, *remote->route, remote->address,
+                              message, false);
 }
 
 // Delivers control messages, and messages for remote actors.
 Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, Refused then) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
-  if ((flags & kRemote) != 0 && cell.is(generation)) return deliver_remotely(cell, message, then);
+  if ((flags & kRemote) != 0 && cell.is(generation)) return deliver_remotely(to, message, then);
   if (!message->type->is_control)
     return refuse(to, message, Error(refusal_of(cell, generation)), then);
   // A suspended actor takes control messages; that is how it comes back.
@@ -100,7 +102,7 @@ Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& t
   const Pid sender = sender_of(message->origin);
   const std::uint64_t origin = message->origin;
   const MessageType& type = *message->type;
-  __builtin_prefetch(to.text().data());  // as RemoteActor::deliver does
+  __builtin_prefetch(to.text().data());  // as deliver_to_remote() does
   Status sent = was_held ? route.deliver_held(to, message) : route.deliver(to, message);
   if (sent) return sent;
   if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());

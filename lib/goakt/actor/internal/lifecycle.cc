@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
+#include "goakt/actor/internal/remote_watches.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
@@ -86,7 +87,9 @@ std::vector<Pid> take_watchers(Cell& cell) {
       (flags & (kSystemActor | kStopping | kRestarting | kStoppedForMove | kRunning)) == kRunning;
   if (x == nullptr) return tells_parent ? std::vector<Pid>{parent_pid} : std::vector<Pid>();
   if (tells_parent) x->watchers.insert(parent_pid);
-  return x->watchers.take();
+  std::vector<Pid> watchers = x->watchers.take();
+  for (const Pid& watcher : watchers) uncount_watch(watcher);
+  return watchers;
 }
 
 // Releases what the extension of a stopped actor owns. Threads that found the actor a moment ago
@@ -217,14 +220,9 @@ void end_life(Cell& cell) {
   if (x == nullptr) return;
   if (x->timers) x->timers->cancel_all(cell);
   for (const Pid& target : x->watched.take()) {
-    if (const RemoteActor* remote = remote_actor(target)) {
-      cell.system->remote_watches.remove(pid_of(cell));
-      remote->unwatch(pid_of(cell));
-      continue;
-    }
-    post(target, [self = pid_of(cell)](Cell& watched) {
-      if (CellExtension* w = extension_or_null(watched)) w->watchers.erase(self);
-    });
+    if (!target.is_local()) cell.system->remote_watches.remove(pid_of(cell));
+    send_unwatch(target, pid_of(cell));
+    uncount_watch(target);
   }
 }
 
@@ -242,8 +240,8 @@ void add_watcher(Cell& cell, const Pid& watcher) {
   if (cell.has(kMoved))
     notify_terminated({watcher}, pid_of(cell), path_of(cell), cell.system->clock.wall(),
                       new_address_of(cell));
-  else
-    extension_of(cell).watchers.insert(watcher);
+  else if (extension_of(cell).watchers.insert(watcher))
+    count_watch(watcher);
 }
 
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {

@@ -1,47 +1,31 @@
 #pragma once
 
-#include "goakt/actor/actor.h"
+#include "goakt/actor/pid.h"
 #include "goakt/actor/remote.h"
-#include "goakt/base/address.h"
 
-#include <functional>
 #include <memory>
-#include <utility>
 
 // Handles to actors on other nodes are cells with the flag kRemote. Their actor object handles no
-// messages but forwards them to a RemoteRoute. Senders check the flag together with those of actors
-// that accept no messages, so local sends pay nothing for it.
+// messages but refers to a RemoteActor. Senders check the flag together with those of actors that
+// accept no messages, so local sends pay nothing for it. All functions are thread-safe.
 namespace goakt::internal {
 
-class RemoteActor final : public Actor {
- public:
-  RemoteActor(Address address, std::shared_ptr<RemoteRoute> route)
-      : address_(std::move(address)), route_(std::move(route)) {}
+// Returns null if the handle is empty, refers to a local actor, or has been evicted. Counts as a
+// use. The handle is not evicted while the result exists.
+std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid);
 
-  const Address& address() const { return address_; }
+// Sends a message through a handle with the flag kRemote. Takes ownership. Errors: those of the
+// route; dead if the handle has been evicted.
+Status deliver_to_remote(const Pid& pid, Envelope* message);
 
-  RemoteRoute& route() const { return *route_; }
+// These do nothing unless the handle refers to a remote actor.
+void mark_used(const Pid& pid);
+// A handle is not evicted while it is one end of a death watch. Call them when it enters and leaves
+// CellExtension::watchers or CellExtension::watched.
+void count_watch(const Pid& pid);
+void uncount_watch(const Pid& pid);
 
-  Status deliver(Envelope* message) const {
-    // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
-    __builtin_prefetch(address_.text().data());
-    return route_->deliver(address_, message);
-  }
-
-  void watch(const Pid& watcher) const { route_->watch(address_, watcher); }
-
-  void unwatch(const Pid& watcher) const { route_->unwatch(address_, watcher); }
-
-  void command(RemoteCommand command, Duration timeout, std::function<void(Status)> done) const {
-    route_->command(address_, command, timeout, std::move(done));
-  }
-
- private:
-  const Address address_;
-  const std::shared_ptr<RemoteRoute> route_;
-};
-
-// Returns null if the handle refers to a local actor.
-const RemoteActor* remote_actor(const Pid& pid);
+// Ends a remote handle and returns true, unless it is pinned or has been used since the last call.
+bool release_if_unused(const Pid& pid);
 
 }  // namespace goakt::internal

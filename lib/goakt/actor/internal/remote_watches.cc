@@ -4,10 +4,54 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/remote.h"
+#include "goakt/actor/internal/system.h"
 
+#include <utility>
 #include <vector>
 
 namespace goakt::internal {
+
+namespace {
+
+// Answers a watch of an actor that does not exist.
+void notify_missing(const Pid& actor, const Pid& watcher) {
+  const System& system = *PidAccess::cell(watcher)->system;
+  if (system.options.notify_watch_of_dead)
+    notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
+}
+
+// A control task that registers a watcher. If the target has stopped, the task is destroyed without
+// running; its destructor then notifies the watcher.
+class WatchRequest {
+ public:
+  WatchRequest(const Pid& watcher, const Pid& target) : watcher_(watcher), target_(target) {}
+
+  WatchRequest(WatchRequest&& other) noexcept
+      : watcher_(std::exchange(other.watcher_, Pid())), target_(other.target_) {}
+
+  WatchRequest& operator=(WatchRequest&&) = delete;
+
+  ~WatchRequest() {
+    if (watcher_) notify_missing(target_, watcher_);
+  }
+
+  void operator()(Cell& target) { add_watcher(target, std::exchange(watcher_, Pid())); }
+
+ private:
+  Pid watcher_;
+  Pid target_;
+};
+
+// Nothing would report the end of the actor, so it counts as ended, as when its node has failed.
+void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
+  if (error.is(ErrorCode::actor_not_found)) return notify_missing(actor, watcher);
+  const System& system = *PidAccess::cell(watcher)->system;
+  system.options.logger.warn("cannot watch a remote actor",
+                             {{"actor", actor.path()}, {"reason", error.message()}});
+  notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
+}
+
+}  // namespace
 
 void RemoteWatches::add(const Pid& watcher) {
   MutexLock lock(mutex_);
@@ -29,16 +73,36 @@ void RemoteWatches::end(const std::string& node, WallTime at) const {
       const CellExtension* x = extension_or_null(cell);
       if (x == nullptr) return;
       for (const Pid& target : x->watched.list())
-        if (const RemoteActor* remote = remote_actor(target);
-            remote != nullptr && remote->address().host_port() == node)
+        if (const auto remote = remote_actor(target); remote && remote->address.host_port() == node)
           notify_terminated({pid_of(cell)}, target, target.path(), at);
     });
   }
 }
 
+void send_watch(const Pid& actor, const Pid& watcher) {
+  const auto remote = remote_actor(actor);
+  if (!remote) {
+    post(actor, WatchRequest(watcher, actor));
+    return;
+  }
+  remote->route->watch(remote->address, watcher, [actor, watcher](const Status& watched) {
+    if (!watched) on_watch_failed(actor, watcher, watched.error());
+  });
+}
+
+void send_unwatch(const Pid& actor, const Pid& watcher) {
+  if (const auto remote = remote_actor(actor))
+    return remote->route->unwatch(remote->address, watcher);
+  post(actor, [watcher](Cell& cell) {
+    CellExtension* x = extension_or_null(cell);
+    if (x != nullptr && x->watchers.erase(watcher)) uncount_watch(watcher);
+  });
+}
+
 bool end_watch(Cell& cell, const Pid& ended) {
   CellExtension* x = extension_or_null(cell);
   const bool was_watched = x != nullptr && x->watched.erase(ended);
+  if (was_watched) uncount_watch(ended);
   return was_watched || remote_actor(ended) == nullptr;
 }
 

@@ -27,6 +27,11 @@ class RemoteWatches {
   PidSet watchers_ GOAKT_GUARDED_BY(mutex_);
 };
 
+// Register and deregister `watcher` with an actor on any node. If the watch cannot begin, the
+// watcher gets Terminated.
+void send_watch(const Pid& actor, const Pid& watcher);
+void send_unwatch(const Pid& actor, const Pid& watcher);
+
 // Ends the watch of `cell` for an actor whose end was reported. Returns false if the actor belongs
 // to another node and is not watched (any longer), so that the report must be ignored.
 bool end_watch(Cell& cell, const Pid& ended);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/uuid.h"
@@ -85,6 +86,8 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
   if (job->kind != Kind::once)
     if (auto copy = job->message.copy(); !copy) return unexpected(std::move(copy).error());
   job->sender = options.sender;
+  job->pinned_target = remote_actor(job->target);
+  job->pinned_sender = remote_actor(job->sender);
   job->reference = options.reference ? *std::move(options.reference) : Uuid::random().to_string();
   {
     MutexLock lock(mutex_);

@@ -22,6 +22,10 @@
 #include <utility>
 #include <vector>
 
+namespace goakt {
+struct RemoteActor;
+}
+
 namespace goakt::internal {
 
 // Sends messages later: once, at an interval, or at the times of a cron expression. Each schedule
@@ -67,6 +71,9 @@ class Scheduler {
     std::string reference;
     Pid target;
     Pid sender;
+    // Keep remote handles from being evicted between two runs.
+    std::shared_ptr<const RemoteActor> pinned_target;
+    std::shared_ptr<const RemoteActor> pinned_sender;
     Message message;
     Kind kind = Kind::once;
     Duration interval{};

@@ -15,6 +15,8 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <string>
+#include <unordered_map>
 
 namespace goakt::admin {
 
@@ -260,13 +262,21 @@ class Batch {
     for (FieldError& error : errors)
       if (error.pointer == "/ask") error.detail += ": the timeout of the ask in milliseconds";
     if (!errors.empty()) return problem(ProblemDetails::invalid(std::move(errors)));
-    const auto pid = node_.find_on_any_node(to);
+    const auto pid = find(to);
     if (!pid) return problem(pid.error());
     auto message = to_message(std::move(parts), *pid, node_);
     if (!message) return problem(message.error());
     Outgoing outgoing{*pid, *std::move(message), std::nullopt};
     if (timeout) outgoing.timeout = std::chrono::milliseconds(*timeout);
     return outgoing;
+  }
+
+  // Finding an actor on another node takes a round trip, so it is done once per batch.
+  Result<Pid> find(const std::string& name) {
+    if (const auto known = remote_.find(name); known != remote_.end()) return known->second;
+    GOAKT_TRY(const Pid pid, node_.find_on_any_node(name));
+    if (!pid.is_local()) remote_.emplace(name, pid);
+    return pid;
   }
 
   // Returns nothing for a tell.
@@ -285,6 +295,7 @@ class Batch {
 
   node::Node& node_;
   std::int64_t line_;
+  std::unordered_map<std::string, Pid> remote_;
   std::string out_;
   std::deque<Entry> entries_;  // the first one waits for a reply
   std::size_t asks_in_flight_ = 0;

@@ -10,17 +10,13 @@ namespace goakt::cluster {
 
 bool is_worth_retrying(const Error& error) {
   // The same as in GoAkt, and the answers of a member that is starting or stopping.
-  constexpr ErrorCode kTemporary[] = {ErrorCode::cluster_quorum,
-                                      ErrorCode::write_quorum,
-                                      ErrorCode::read_quorum,
-                                      ErrorCode::leader_not_found,
-                                      ErrorCode::remote_send_failure,
-                                      ErrorCode::request_timeout,
-                                      ErrorCode::address_not_found,
-                                      ErrorCode::invalid_response,
-                                      ErrorCode::unreachable,
-                                      ErrorCode::connection_lost,
-                                      ErrorCode::actor_system_not_started};
+  constexpr ErrorCode kTemporary[] = {
+      ErrorCode::cluster_quorum,      ErrorCode::write_quorum,
+      ErrorCode::read_quorum,         ErrorCode::leader_not_found,
+      ErrorCode::remote_send_failure, ErrorCode::request_timeout,
+      ErrorCode::actor_not_found,     ErrorCode::address_not_found,
+      ErrorCode::invalid_response,    ErrorCode::unreachable,
+      ErrorCode::connection_lost,     ErrorCode::actor_system_not_started};
   return std::any_of(std::begin(kTemporary), std::end(kTemporary),
                      [&](ErrorCode code) { return error.is(code); });
 }

@@ -262,7 +262,10 @@ void add_watches(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(ok.error());
         if (auto address = Address::parse(q.watcher_address()); !address)
           return reject(RemoteCode::invalid_argument, address.error());
-        GOAKT_REQUEST_TRY(const Pid pid, find_named(node, q.name(), kNothing));
+        // An actor that is starting can be found by its name, so it must not seem to have ended.
+        const std::string path = node.address_of(q.name());
+        const Pid pid = node.find_receiver(path).pid;
+        if (!pid) return reject(RemoteCode::not_found, errors::address_not_found(path));
         if (const Pid watcher = node.sender(q.watcher_address())) node.runtime.watch(pid, watcher);
         return RemoteWatchResponse();
       });
@@ -274,9 +277,9 @@ void add_watches(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(ok.error());
         if (auto address = Address::parse(q.watcher_address()); !address)
           return reject(RemoteCode::invalid_argument, address.error());
-        const auto pid = find_named(node, q.name(), kNothing);
+        const Pid pid = node.find_receiver(node.address_of(q.name())).pid;
         if (const Pid watcher = node.sender(q.watcher_address()); pid && watcher)
-          node.runtime.unwatch(*pid, watcher);
+          node.runtime.unwatch(pid, watcher);
         return RemoteUnWatchResponse();
       });
 }

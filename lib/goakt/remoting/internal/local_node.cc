@@ -25,7 +25,9 @@ class NoRoute final : public RemoteRoute {
     return fail(ErrorCode::remoting_disabled);
   }
 
-  void watch(const Address&, const Pid&) override {}
+  void watch(const Address&, const Pid&, std::function<void(Status)> done) override {
+    done(fail(ErrorCode::remoting_disabled));
+  }
 
   void unwatch(const Address&, const Pid&) override {}
 
@@ -76,19 +78,13 @@ LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
 Pid LocalNode::sender(std::string_view address) {
   if (address.empty()) return {};
   if (const Pid local = find_receiver(address).pid) return local;
-  if (options.client) {
-    const auto parsed = Address::parse(address);
-    if (!parsed) return {};
-    return options.client->pid_of(*parsed).value_or(Pid());
-  }
-  std::string key(address);
-  MutexLock lock(mutex_);
-  if (const auto known = senders_.find(key); known != senders_.end()) return known->second;
-  auto parsed = Address::parse(address);
-  if (!parsed || senders_.size() >= kMaxSenders) return {};
-  auto pid = runtime.make_pid(*std::move(parsed), std::make_shared<NoRoute>(runtime));
-  if (!pid) return {};
-  return senders_.emplace(std::move(key), *pid).first->second;
+  const auto parsed = Address::parse(address);
+  if (!parsed) return {};
+  if (options.client) return options.client->pid_of(*parsed).value_or(Pid());
+  const auto without_route = [&] {
+    return RemoteActor{*parsed, std::make_shared<NoRoute>(runtime)};
+  };
+  return senders_.find_or_add(parsed->text(), without_route).value_or(Pid());
 }
 
 void LocalNode::ask_opened(const RemoteAskHandler& asker, std::uint64_t origin) {

@@ -1,9 +1,11 @@
 #pragma once
 
+#include "goakt/actor/handle_table.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/mutex.h"
+#include "goakt/remoting/client.h"
 #include "goakt/remoting/request.h"
 #include "goakt/remoting/service.h"
 #include "goakt/wire/remote_error.h"
@@ -79,15 +81,11 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   void close();
 
  private:
-  // The limit of handles to remote senders, which are kept until the system stops. Messages of
-  // further senders arrive without a sender.
-  static constexpr std::size_t kMaxSenders = 262'144;
-
   const std::string prefix_;
   const std::string host_port_;
   std::atomic<bool> closed_{false};
-  Mutex mutex_;
-  std::unordered_map<std::string, Pid> senders_ GOAKT_GUARDED_BY(mutex_);
+  // The handles of remote senders, if there is no client.
+  HandleTable senders_{runtime, Client::kKeptHandles};
   Mutex asks_mutex_;
   std::unordered_map<const RemoteAskHandler*, std::uint64_t> asks_ GOAKT_GUARDED_BY(asks_mutex_);
 };

@@ -9,6 +9,7 @@
 #include "goakt/wire/durations.h"
 
 #include <chrono>
+#include <internal/remoting.pb.h>
 #include <memory>
 #include <span>
 #include <string>
@@ -21,14 +22,24 @@ namespace goakt::remoting {
 
 namespace {
 
-// The frame of an empty RemoteTellResponse, which acknowledges every RemoteTellRequest.
+// The frame of an empty RemoteTellResponse, which acknowledges almost every RemoteTellRequest.
 constexpr std::string_view kTellResponse("\0\0\0\x25\0\0\0\x1dinternalpb.RemoteTellResponse", 37);
+
+// The sending node drops `missing` from its cache of names.
+void acknowledge_tells(Responder& responder, const std::vector<std::string>& missing) {
+  if (missing.empty()) return responder.send(net::Bytes::constant(kTellResponse));
+  internalpb::RemoteTellResponse response;
+  for (const std::string& name : missing) response.add_missing_actors(name);
+  responder.send(response);
+}
 
 // Delivers the messages of one request in their order. Messages that cannot be delivered become
 // dead letters.
 class TellBatchDelivery {
  public:
-  TellBatchDelivery(LocalNode& node, const ContextRef& context) : node_(node), context_(context) {}
+  // Adds the names of the cluster that this node does not have to `missing`.
+  TellBatchDelivery(LocalNode& node, const ContextRef& context, std::vector<std::string>& missing)
+      : node_(node), context_(context), missing_(missing) {}
 
   // Delivers the messages from index `next` on. Returns the index of the first message that must
   // wait for space in a blocking mailbox, or the number of messages.
@@ -60,6 +71,7 @@ class TellBatchDelivery {
     if (remote.receiver != receiver_name_) {
       receiver_ = node_.find_receiver(remote.receiver);
       receiver_name_ = remote.receiver;
+      if (!receiver_.pid) note_missing(remote.receiver);
     }
     if (auto* request = message->as<wire::AsyncRequest>())
       return answer_async_request(node_, receiver_.pid, std::move(*request), std::move(context)) ||
@@ -76,15 +88,20 @@ class TellBatchDelivery {
       sender_name_ = remote.sender;
     }
     if (!receiver_.accepts_messages())
-      return dead_letter(
-          remote, *message,
-          error_text(receiver_.pid ? ErrorCode::dead : ErrorCode::address_not_found));
+      return dead_letter(remote, *message,
+                         error_text(receiver_.pid ? ErrorCode::dead : ErrorCode::actor_not_found));
     const MessageType& type = message->type();
     const auto sent = node_.runtime.tell_if_room(receiver_.pid, *message, sender_);
     if (sent) return *sent;
     node_.runtime.record_dead_letter(remote.sender, remote.receiver, type.name,
                                      sent.error().message());
     return true;
+  }
+
+  void note_missing(std::string_view receiver) {
+    if (!node_.runtime.ports().directory) return;
+    if (const auto address = Address::parse(receiver); address && !address->has_parent())
+      missing_.emplace_back(address->name());
   }
 
   // Returns true, because the message is done with.
@@ -101,6 +118,7 @@ class TellBatchDelivery {
 
   LocalNode& node_;
   const ContextRef& context_;
+  std::vector<std::string>& missing_;
   std::string_view receiver_name_;
   std::string_view sender_name_;
   LocalNode::Receiver receiver_;
@@ -114,6 +132,7 @@ struct PendingTells {
   wire::Batch batch;
   ContextRef context;
   std::size_t next = 0;
+  std::vector<std::string> missing;
   Responder responder;
 };
 
@@ -123,10 +142,10 @@ void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
   node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
     if (auto enabled = node.check_enabled(); !enabled)
       return pending->responder.fail(enabled.error());
-    pending->next =
-        TellBatchDelivery(node, pending->context).deliver(pending->batch, pending->next);
+    pending->next = TellBatchDelivery(node, pending->context, pending->missing)
+                        .deliver(pending->batch, pending->next);
     if (pending->next == pending->batch.messages.size())
-      return pending->responder.send(net::Bytes::constant(kTellResponse));
+      return acknowledge_tells(pending->responder, pending->missing);
     deliver_later(node, pending);
   });
 }
@@ -138,12 +157,14 @@ void tell(LocalNode& node, const Request& request, Responder responder) {
   if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
   auto context = node.context_of(request.metadata.headers);
   if (!context) return responder.fail(context.error());
-  const std::size_t next = TellBatchDelivery(node, *context).deliver(batch, 0);
-  if (next == batch.messages.size()) return responder.send(net::Bytes::constant(kTellResponse));
+  std::vector<std::string> missing;
+  const std::size_t next = TellBatchDelivery(node, *context, missing).deliver(batch, 0);
+  if (next == batch.messages.size()) return acknowledge_tells(responder, missing);
   auto pending = std::make_shared<PendingTells>(PendingTells{.body = std::string(request.body),
                                                              .batch = {},
                                                              .context = *std::move(context),
                                                              .next = next,
+                                                             .missing = std::move(missing),
                                                              .responder = std::move(responder)});
   // Cannot fail, because the same bytes have been parsed above.
   static_cast<void>(wire::parse_tell(pending->body, pending->batch));

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/remote_endpoint.h"
 
+#include "goakt/actor/directory.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
@@ -59,6 +60,31 @@ Status check_response(Result<std::string_view> response, std::string_view type) 
   return {};
 }
 
+// Also drops the receivers that the peer does not have from the cache of names.
+Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> response) {
+  GOAKT_TRY(const std::string_view bytes, std::move(response));
+  GOAKT_TRY(const wire::Frame frame, parse_response(bytes, "internalpb.RemoteTellResponse"));
+  const auto& directory = runtime.ports().directory;
+  if (frame.body.empty() || !directory) return {};
+  internalpb::RemoteTellResponse parsed;
+  if (parsed.ParseFromArray(frame.body.data(), static_cast<int>(frame.body.size())))
+    for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
+  return {};
+}
+
+// Returns true if the peer has no such actor. Errors that an actor returns have other codes.
+template <class T>
+bool is_actor_missing(const Result<T>& response) {
+  return !response && response.error().code() == ErrorCode::address_not_found;
+}
+
+// Drops an actor that its node does not have from the cache of names. Returns the error for users.
+Error note_missing_actor(const RemoteAccess& runtime, const Address& actor) {
+  if (const auto& directory = runtime.ports().directory; directory && !actor.has_parent())
+    directory->forget_name(actor.name());
+  return errors::actor_not_found(actor.text());
+}
+
 Result<Message> first_reply(const wire::Serializers& serializers, std::string_view bytes) {
   GOAKT_TRY(const wire::Frame frame, parse_response(bytes, wire::kAskResponseType));
   std::vector<std::string_view> payloads;
@@ -100,7 +126,8 @@ RemoteEndpoint::RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dial
 
 Status RemoteEndpoint::deliver(const Address& to, Envelope* envelope) {
   Message message(envelope);
-  return RemoteAccess::is_ask(*envelope) ? ask(to, std::move(message)) : tell(to, message, true);
+  return RemoteAccess::is_ask(*envelope) ? deliver_or_return(to, message, {})
+                                         : tell(to, message, true);
 }
 
 Status RemoteEndpoint::deliver_held(const Address& to, Envelope* envelope) {
@@ -221,7 +248,7 @@ void RemoteEndpoint::flush(ClientConnection& connection) {
 void RemoteEndpoint::on_tell_acknowledged(const ClientConnection& connection,
                                           std::shared_ptr<TellFrame> frame,
                                           Result<std::string_view> response) {
-  const Status accepted = check_response(std::move(response), "internalpb.RemoteTellResponse");
+  const Status accepted = read_tell_response(runtime_, std::move(response));
   if (!accepted) dead_letter_frame(*frame, accepted.error());
   finish_tells(frame->messages);
   ConnectionPtr next;
@@ -290,7 +317,8 @@ void RemoteEndpoint::dead_letter_frame(const TellFrame& frame, const Error& why)
 
 // -- requests
 
-Status RemoteEndpoint::ask(const Address& to, Message message) {
+Status RemoteEndpoint::deliver_or_return(const Address& to, Message& message,
+                                         std::function<void(Message)> on_missing) {
   GOAKT_TRY(const wire::OutgoingPayload payload, encode(*options_.serializers, message));
   const TimePoint now = runtime_.clock().now();
   const TimePoint deadline = runtime_.ask_limit(*message.get()).value_or(now + kMaxAskTime);
@@ -302,14 +330,20 @@ Status RemoteEndpoint::ask(const Address& to, Message message) {
   wire::BatchWriter writer(frame, open, options_.max_frame_size);
   GOAKT_CHECK(writer.add(runtime_.sender_of(*message.get()).path(), to.text(), payload));
   GOAKT_CHECK(writer.finish(deadline - now));
+  // Without `on_missing`, the message is not needed while the ask is in flight.
   const std::uint64_t origin = message.get()->origin;
+  Message kept = on_missing ? std::move(message) : Message();
   call(net::Bytes::own(std::move(frame)), deadline + kGracePeriod,
-       [origin, serializers = options_.serializers](Result<std::string_view> response) {
-         if (response)
-           RemoteAccess::answer(origin, first_reply(*serializers, *response));
-         else
-           RemoteAccess::answer(
+       [runtime = runtime_, serializers = options_.serializers, to, origin, kept = std::move(kept),
+        on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
+         if (!response)
+           return RemoteAccess::answer(
                origin, unexpected(errors::remote_send_failure(std::move(response).error())));
+         Result<Message> reply = first_reply(*serializers, *response);
+         if (!is_actor_missing(reply)) return RemoteAccess::answer(origin, std::move(reply));
+         Error missing = note_missing_actor(runtime, to);
+         if (on_missing) return on_missing(std::move(kept));
+         RemoteAccess::answer(origin, unexpected(std::move(missing)));
        });
   return {};
 }
@@ -367,16 +401,16 @@ void RemoteEndpoint::request(const google::protobuf::MessageLite& request,
        });
 }
 
-void RemoteEndpoint::watch(const Address& actor, const Pid& watcher) {
+void RemoteEndpoint::watch(const Address& actor, const Pid& watcher,
+                           std::function<void(Status)> done) {
   auto query = request_about<internalpb::RemoteWatchRequest>(actor, host_, port_);
   query.set_watcher_address(watcher.path());
   request(query, nullptr, runtime_.clock().now() + options_.watch_timeout,
           "internalpb.RemoteWatchResponse",
-          [runtime = runtime_, path = actor.text()](const Status& watched) {
-            if (!watched)
-              runtime.options().logger.warn(
-                  "cannot watch a remote actor",
-                  {{"actor", path}, {"reason", watched.error().message()}});
+          [runtime = runtime_, actor, done = std::move(done)](Status watched) {
+            if (is_actor_missing(watched))
+              return done(unexpected(note_missing_actor(runtime, actor)));
+            done(std::move(watched));
           });
 }
 

@@ -45,7 +45,9 @@ class RemoteEndpoint final : public RemoteRoute,
 
   Status deliver(const Address& to, Envelope* message) override;
   Status deliver_held(const Address& to, Envelope* message) override;
-  void watch(const Address& actor, const Pid& watcher) override;
+  Status deliver_or_return(const Address& to, Message& ask,
+                           std::function<void(Message)> on_missing) override;
+  void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) override;
@@ -73,7 +75,6 @@ class RemoteEndpoint final : public RemoteRoute,
   using ConnectionPtr = std::shared_ptr<ClientConnection>;
 
   Status tell(const Address& to, const Message& message, bool is_limited);
-  Status ask(const Address& to, Message message);
   // Sends a request whose response has no content. `metadata` may be null.
   void request(const google::protobuf::MessageLite& request, const wire::Metadata* metadata,
                TimePoint deadline, std::string_view response_type,
