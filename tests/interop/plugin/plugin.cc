@@ -3,7 +3,9 @@
 #include <google/protobuf/empty.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
+#include <chrono>
 #include <string>
+#include <utility>
 
 namespace {
 
@@ -64,9 +66,54 @@ class Watcher final : public goakt::Actor {
       goakt::handlers(&Watcher::order, &Watcher::ended, &Watcher::report);
 };
 
+// Executes commands for a name of the cluster, like "ask NAME". Replies with the result or the
+// error.
+class Caller final : public goakt::Actor {
+  goakt::Task<StringValue> order(const StringValue& message, goakt::ReceiveContext& ctx) {
+    const auto space = message.value().find(' ');
+    const std::string word = message.value().substr(0, space);
+    const std::string name = message.value().substr(space + 1);
+    if (word != "ask") co_return text(run(word, name, ctx));
+    auto pending = ctx.ask<StringValue>(name, text("hi"), kTimeout);
+    const auto reply = co_await std::move(pending);
+    co_return text(outcome(reply));
+  }
+
+  static std::string run(const std::string& word, const std::string& name,
+                         goakt::ReceiveContext& ctx) {
+    if (word == "system-ask")
+      return outcome(ctx.system().ask<StringValue>(name, text("hi"), kTimeout));
+    if (word == "find") {
+      const auto actor = ctx.system().actor_of(name);
+      return actor ? actor->path() : actor.error().message();
+    }
+    if (word == "tell") ctx.tell(name, text("told"));
+    // These take a prefix of names or of addresses.
+    for (int i = 0; word == "tell-many" && i < kMany; ++i)
+      ctx.tell(name + std::to_string(i), Empty());
+    for (int i = 0; word == "address-many" && i < kMany; ++i) {
+      const auto actor =
+          goakt::remoting::RemoteNodes::of(ctx.system())->pid_of(name + std::to_string(i));
+      if (!actor) return actor.error().message();
+    }
+    return word;
+  }
+
+  static std::string outcome(const goakt::Result<StringValue>& reply) {
+    return reply ? reply->value() : reply.error().message();
+  }
+
+  static constexpr std::chrono::seconds kTimeout{60};
+  static constexpr int kMany = 10'000;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Caller::order);
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("interop", plugin) {
   plugin.actor<Echo>("main.echo");  // GoAkt's name for the type Echo of package main
   plugin.actor<Watcher>("interop.watcher");
+  plugin.actor<Caller>("interop.caller");
 }
