@@ -255,7 +255,7 @@ def check_configuration(*flags):
 def test_invalid_settings_are_reported():
     errors = check_configuration("--cluster.store=none", "--datacenter.enabled=true", "--datacenter.name=a/b",
                                  "--datacenter.control-plane=nats", "--datacenter.heartbeat=11s", "--datacenter.labels=goaktd.drain=x")
-    for text in ("requires common names", "only letters", "requires datacenter.nats.url", "reserved prefix",
+    for text in ("requires an actor registry", "only letters", "requires datacenter.nats.url", "reserved prefix",
                  "at least 3 times datacenter.heartbeat"):
         assert text in errors
 

@@ -283,7 +283,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
   if (cluster && cluster->store) GOAKT_CHECK(check_cluster_name(name));
   if (options.actor.singleton) {
     if (!cluster || !cluster->store)
-      return fail(ErrorCode::cluster_disabled, "singletons need a cluster with common names");
+      return fail(ErrorCode::cluster_disabled, "singletons need a cluster with an actor registry");
     return spawn_singleton(*cluster, std::string(name), std::string(kind), options);
   }
   if (!cluster) return spawn_here_(name, kind, options.actor);

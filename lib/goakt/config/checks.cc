@@ -143,7 +143,7 @@ void check_datacenter(const Settings& settings, Checks& checks) {
     if (settings.text(key).empty() && checks.are_valid(key, "datacenter.enabled"))
       checks.report("datacenter.enabled", std::string("requires ") + key);
   if (settings.text("cluster.store") == "none")
-    checks.report("datacenter.enabled", "requires common names: cluster.store = map or etcd");
+    checks.report("datacenter.enabled", "requires an actor registry: cluster.store = map or etcd");
   // They are part of the key of the record, and of NAME@DATACENTER.
   for (const char* key : {"datacenter.name", "datacenter.region", "datacenter.zone"}) {
     const std::string& text = settings.text(key);

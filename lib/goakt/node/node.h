@@ -187,16 +187,16 @@ class GOAKT_API Node {
   // What searches for other members. Null if the node is not a member of a cluster.
   discovery::PeerFinder* peer_finder() const { return peer_finder_.get(); }
 
-  // Starts the actors of nodes that have left again. Null if the cluster has no common names.
+  // Starts the actors of nodes that have left again. Null if the cluster has no actor registry.
   cluster::Relocator* relocator() const { return relocator_.get(); }
 
   // The connection to the clusters of other datacenters. Null unless datacenter.enabled is set.
   datacenter::Datacenters* datacenters() const { return datacenters_.get(); }
 
-  // Moves running actors to other members. Null if the cluster has no common names.
+  // Moves running actors to other members. Null if the cluster has no actor registry.
   cluster::ActorMover* mover() const { return mover_.get(); }
 
-  // Cordons, drains and rebalances. Null if the cluster has no common names.
+  // Cordons, drains and rebalances. Null if the cluster has no actor registry.
   Maintenance* maintenance() const { return maintenance_.get(); }
 
   // This node's part of the distributed map. Null if the cluster has none.
@@ -253,9 +253,9 @@ class GOAKT_API Node {
   [[nodiscard]] Result<Pid> find(std::string_view name, NameMatch match = NameMatch::exact);
   // Returns the remoting address of the node that runs the top-level actor of that name, if it is
   // another one. Returns nothing if this node runs it, if it does not exist, or if the cluster has
-  // no common names. Blocks while the name is being resolved. Errors: those of the store of names.
+  // no actor registry. Blocks while the name is being resolved. Errors: those of the store of names.
   [[nodiscard]] Result<std::optional<std::string>> find_other_node(std::string_view actor);
-  // Finds an actor to which messages can be sent, on any node if the cluster has common names:
+  // Finds an actor to which messages can be sent, on any node if the cluster has an actor registry:
   // NAME, or PARENT/NAME. Blocks as find_other_node() does. Errors: those of find() and
   // find_other_node().
   [[nodiscard]] Result<Pid> find_on_any_node(std::string_view name);
@@ -280,7 +280,7 @@ class GOAKT_API Node {
   void start_relocator();
   Result<PreparedReload> prepare_servers(const config::Settings& fresh);
   Result<Pid> spawn_here(const SpawnRequest& request);
-  // Finds the actor that has the name of the request, on any node if the cluster has common names.
+  // Finds the actor that has the name of the request, on any node if the cluster has an actor registry.
   // Error: actor_not_found.
   Result<Pid> find_existing(const SpawnRequest& request);
   // Returns the existing actor if the request is fulfilled by it. Errors: actor_already_exists;
@@ -301,11 +301,11 @@ class GOAKT_API Node {
   std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;  // set by create()
   const std::shared_ptr<cluster::ActorPlacer> placer_;
-  std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;  // if the cluster has common names
+  std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;  // if the cluster has an actor registry
   std::unique_ptr<SharedStore> store_;                           // set by start() in a cluster
   std::shared_ptr<cluster::Membership> cluster_;                 // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
-  std::unique_ptr<ActorNames> names_;              // set by start() if the cluster has common names
+  std::unique_ptr<ActorNames> names_;              // set by start() if the cluster has an actor registry
   std::shared_ptr<cluster::ActorMover> mover_;     // the same
   std::unique_ptr<cluster::Relocator> relocator_;  // the same
   std::atomic<bool> started_{false};
@@ -317,7 +317,7 @@ class GOAKT_API Node {
   mutable Mutex mutex_;
   Attributes attributes_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::shared_ptr<const LogOutput>> logs_ GOAKT_GUARDED_BY(mutex_);
-  std::shared_ptr<cluster::PlacementService> placement_;  // if the cluster has common names
+  std::shared_ptr<cluster::PlacementService> placement_;  // if the cluster has an actor registry
   std::unique_ptr<Maintenance> maintenance_;              // the same, set by start()
   std::unique_ptr<Operations> operations_;  // last: running operations use everything above
 };

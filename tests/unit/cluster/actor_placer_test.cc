@@ -250,7 +250,7 @@ TEST_CASE("a singleton runs on the oldest member that has its kind and role") {
   CHECK(waiting.get() == "1");
 }
 
-TEST_CASE("without common names, there are no singletons") {
+TEST_CASE("without an actor registry, there are no singletons") {
   ActorPlacer placer([](auto, auto, const auto&) -> Result<Pid> { return Pid(); });
   const auto pid = placer.spawn("one", "kind", {.actor = {.singleton = Singleton()}});
   REQUIRE_FALSE(pid);

@@ -23,7 +23,7 @@ tl::unexpected<ProblemDetails> problem(const node::Refusal& refusal) {
 std::optional<ProblemDetails> check_maintenance(const node::Node& node) {
   if (node.maintenance() != nullptr) return std::nullopt;
   if (node.cluster() == nullptr) return not_clustered();
-  return ProblemDetails(Problem::feature_disabled, "this needs a cluster with common names")
+  return ProblemDetails(Problem::feature_disabled, "this needs a cluster with an actor registry")
       .with_hint("set cluster.store to map or etcd");
 }
 

@@ -239,7 +239,7 @@ tl::expected<node::SpawnRequest, ProblemDetails> read_spawn(const Request& reque
     return problem(unsupported("singletons", node));
   if (spawn.options.singleton && node.relocator() == nullptr)
     return problem(Problem::feature_disabled,
-                   "singletons need common names, which this cluster does not have: cluster.store");
+                   "singletons need an actor registry, which this cluster does not have: cluster.store");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   return spawn;

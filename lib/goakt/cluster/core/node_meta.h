@@ -21,7 +21,7 @@ struct GOAKT_API NodeMeta {
     std::uint16_t admin_port = 0;
     // Identifies the store in which the node registers the names of its actors. Empty while it
     // cannot register any: it is starting, or the store does not respond. Always empty if the
-    // cluster has no common names.
+    // cluster has no actor registry.
     std::string store = {};
 
     bool operator==(const Mark&) const = default;
