@@ -139,8 +139,8 @@ class GOAKT_API ActorSystem {
   // It runs on the oldest member that has its kind and, if it is set, the role: without a role,
   // usually the leader. When that node stops or fails, it starts on the next one. If such a
   // singleton exists already, returns it. Blocks: in handlers, use ctx.spawn_singleton. Errors:
-  // cluster_disabled (the cluster has no actor registry), actor_already_exists (another actor has the
-  // name), and those of spawn_on().
+  // cluster_disabled (the cluster has no actor registry), actor_already_exists (another actor has
+  // the name), and those of spawn_on().
   Result<Pid> spawn_singleton(std::string_view name, std::string_view kind,
                               KindOptions options = {}) const;
 
@@ -152,9 +152,9 @@ class GOAKT_API ActorSystem {
   // below another actor. A child is also found by NAME alone if no other actor has that name.
   // Errors: actor_not_found, ambiguous_name.
   //
-  // In a cluster that has an actor registry, finds top-level actors on all nodes, and children on this
-  // one by PARENT/NAME. The call may then block while the name is being resolved: in handlers, use
-  // ctx.tell and ctx.ask with the name instead. If no actor of this cluster has the name, the
+  // In a cluster that has an actor registry, finds top-level actors on all nodes, and children on
+  // this one by PARENT/NAME. The call may then block while the name is being resolved: in handlers,
+  // use ctx.tell and ctx.ask with the name instead. If no actor of this cluster has the name, the
   // other datacenters are searched; NAME@DATACENTER searches only that one. Further errors: those
   // of the store of names.
   Result<Pid> actor_of(std::string_view name) const;

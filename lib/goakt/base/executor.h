@@ -42,8 +42,8 @@ class [[nodiscard]] Pending {
   std::shared_ptr<State> state_;
 };
 
-// Runs the coroutines of a protocol core, one at a time, on the threads of its callers. Destroys those
-// that have not ended.
+// Runs the coroutines of a protocol core, one at a time, on the threads of its callers. Destroys
+// those that have not ended.
 class Executor : public std::enable_shared_from_this<Executor> {
  public:
   explicit Executor(Clock& clock) : clock_(clock) {}

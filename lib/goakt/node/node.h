@@ -253,7 +253,8 @@ class GOAKT_API Node {
   [[nodiscard]] Result<Pid> find(std::string_view name, NameMatch match = NameMatch::exact);
   // Returns the remoting address of the node that runs the top-level actor of that name, if it is
   // another one. Returns nothing if this node runs it, if it does not exist, or if the cluster has
-  // no actor registry. Blocks while the name is being resolved. Errors: those of the store of names.
+  // no actor registry. Blocks while the name is being resolved. Errors: those of the store of
+  // names.
   [[nodiscard]] Result<std::optional<std::string>> find_other_node(std::string_view actor);
   // Finds an actor to which messages can be sent, on any node if the cluster has an actor registry:
   // NAME, or PARENT/NAME. Blocks as find_other_node() does. Errors: those of find() and
@@ -280,8 +281,8 @@ class GOAKT_API Node {
   void start_relocator();
   Result<PreparedReload> prepare_servers(const config::Settings& fresh);
   Result<Pid> spawn_here(const SpawnRequest& request);
-  // Finds the actor that has the name of the request, on any node if the cluster has an actor registry.
-  // Error: actor_not_found.
+  // Finds the actor that has the name of the request, on any node if the cluster has an actor
+  // registry. Error: actor_not_found.
   Result<Pid> find_existing(const SpawnRequest& request);
   // Returns the existing actor if the request is fulfilled by it. Errors: actor_already_exists;
   // actor_not_found if its node no longer has it.
@@ -301,11 +302,12 @@ class GOAKT_API Node {
   std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;  // set by create()
   const std::shared_ptr<cluster::ActorPlacer> placer_;
-  std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;  // if the cluster has an actor registry
-  std::unique_ptr<SharedStore> store_;                           // set by start() in a cluster
-  std::shared_ptr<cluster::Membership> cluster_;                 // set by start()
+  std::shared_ptr<cluster::DepartedGoNodes>
+      departed_go_nodes_;                               // if the cluster has an actor registry
+  std::unique_ptr<SharedStore> store_;                  // set by start() in a cluster
+  std::shared_ptr<cluster::Membership> cluster_;        // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
-  std::unique_ptr<ActorNames> names_;              // set by start() if the cluster has an actor registry
+  std::unique_ptr<ActorNames> names_;  // set by start() if the cluster has an actor registry
   std::shared_ptr<cluster::ActorMover> mover_;     // the same
   std::unique_ptr<cluster::Relocator> relocator_;  // the same
   std::atomic<bool> started_{false};

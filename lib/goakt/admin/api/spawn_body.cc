@@ -238,8 +238,9 @@ tl::expected<node::SpawnRequest, ProblemDetails> read_spawn(const Request& reque
   if (spawn.options.singleton && node.cluster() == nullptr)
     return problem(unsupported("singletons", node));
   if (spawn.options.singleton && node.relocator() == nullptr)
-    return problem(Problem::feature_disabled,
-                   "singletons need an actor registry, which this cluster does not have: cluster.store");
+    return problem(
+        Problem::feature_disabled,
+        "singletons need an actor registry, which this cluster does not have: cluster.store");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   return spawn;

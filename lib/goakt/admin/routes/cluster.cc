@@ -188,8 +188,8 @@ Json registered_place(std::string_view name, const std::string& host_port, node:
   return json;
 }
 
-// Finds the nodes that run an actor of that name. If the cluster has an actor registry, the registry
-// knows the node of a top-level actor; otherwise all members are asked.
+// Finds the nodes that run an actor of that name. If the cluster has an actor registry, the
+// registry knows the node of a top-level actor; otherwise all members are asked.
 HandlerResult find_node_of_actor(const Request& request, const Router& here, node::Node& node) {
   if (node.cluster() == nullptr) return problem(not_clustered());
   const std::string_view name = request.query_value("actor");
