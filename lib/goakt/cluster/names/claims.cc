@@ -277,10 +277,12 @@ NameUse Claims::use_of(const std::string& name) const {
 
 std::optional<Address> Claims::address_of(const std::string& name) const {
   const auto found = names_.find(name);
-  // An actor that is leaving this node may already run on another one, after a split.
-  if (found == names_.end() || found->second.state == State::acquiring || found->second.is_leaving)
+  if (found == names_.end()) return std::nullopt;
+  const Name& claim = found->second;
+  // Another node may already have a name that is being released or, after a split, offered.
+  if (claim.state == State::acquiring || claim.state == State::releasing || claim.is_leaving)
     return std::nullopt;
-  return ActorRecord::decode(found->second.value)->address;
+  return ActorRecord::decode(claim.value)->address;
 }
 
 bool Claims::is_leaving(const std::string& name) const {
