@@ -79,7 +79,7 @@ class ActorFinder final : public cluster::OtherClusters,
   std::optional<Address> cached(const std::string& name) override {
     MutexLock lock(mutex_);
     const auto* const entry = cache_.find(name);
-    if (entry == nullptr || entry->version != datacenters_->changes() ||
+    if (entry == nullptr || entry->changes != datacenters_->changes() ||
         SystemClock::instance().now() - entry->resolved_at >= kMaxCacheAge)
       return std::nullopt;
     return entry->address;
@@ -139,8 +139,8 @@ class ActorFinder final : public cluster::OtherClusters,
     if (!found) return cache_.erase(name);
     cache_.insert(name, {.address = *found,
                          .owner = {},
-                         .version = changes,
-                         .resolved_at = SystemClock::instance().now()});
+                         .resolved_at = SystemClock::instance().now(),
+                         .changes = changes});
   }
 
   const std::shared_ptr<const Datacenters> datacenters_;

@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -19,6 +20,8 @@ class NameCache {
     // The session of the node that runs the actor, as text.
     std::string owner;
     TimePoint resolved_at{};
+    // For an actor of another datacenter, how often the datacenters had changed.
+    std::uint64_t changes = 0;
   };
 
   explicit NameCache(std::size_t capacity) : half_(capacity / 2 + 1) {}
