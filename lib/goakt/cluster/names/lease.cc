@@ -83,9 +83,8 @@ coro::Task<Status> Lease::check_address() {
     if (other && other->birthdate == session_.birthdate && other->number < session_.number)
       continue;
     co_return fail(ErrorCode::address_in_use,
-                   "a previous session at " + session_.node +
-                       " has not expired yet, or another node of this cluster uses the address (" +
-                       entry.key + ")");
+                   "another node of this cluster uses the address " + session_.node +
+                       ", or a previous session there has not expired yet (" + entry.key + ")");
   }
   co_return Status();
 }
