@@ -278,6 +278,22 @@ TEST_CASE("stopping waits for running requests, whose responses arrive") {
   stopper.join();
 }
 
+TEST_CASE(
+    "a server that stops answers the requests that were sent, and refuses later connections") {
+  HttpServer server = serve();
+  const RawClient client(server);
+  client.send("GET /last HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+  server.stop();
+  CHECK(client.read_until("GET /last").find("GET /last") != std::string::npos);
+  const int late = ::socket(AF_INET, SOCK_STREAM, 0);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(server.listener().port());
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  CHECK(::connect(late, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0);
+  ::close(late);
+}
+
 TEST_CASE("a listener does not remove the socket of its successor") {
   const ScratchFolder folder;
   const std::string path = folder / "admin.sock";

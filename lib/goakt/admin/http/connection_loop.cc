@@ -18,6 +18,8 @@ namespace {
 
 // For a client to read the last response before its connection is closed.
 constexpr std::chrono::seconds kClosingTimeout{2};
+// For a client that is connected when the loop stops to send its request.
+constexpr std::chrono::milliseconds kLastRequestTimeout{200};
 
 }  // namespace
 
@@ -65,26 +67,37 @@ void ConnectionLoop::wake() const {
 }
 
 void ConnectionLoop::run() {
+  while (!stopping_) poll(milliseconds_to_next_timeout());
+  // A client cannot tell whether a request on a reset connection was executed, but it can take a
+  // refused one to another node. The shutdown resets the backlog of TCP and keeps that of a unix
+  // socket.
+  accept_all();
+  ::shutdown(listener_.descriptor(), SHUT_RD);
+  accept_all();
+  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, listener_.descriptor(), nullptr);
+  const auto deadline = Clock::now() + kLastRequestTimeout;
+  while (longest_waiting() != nullptr && Clock::now() < deadline) poll(10);
+}
+
+void ConnectionLoop::poll(int timeout_ms) {
   std::array<epoll_event, 64> events{};
-  while (!stopping_) {
-    const int count = ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()),
-                                   milliseconds_to_next_timeout());
-    bool arrivals = false;
-    for (int i = 0; i < count; ++i) {
-      void* what = events[static_cast<std::size_t>(i)].data.ptr;
-      if (what == this) {
-        arrivals = true;
-      } else if (what == nullptr) {
-        std::uint64_t ignored;
-        [[maybe_unused]] const auto got = ::read(wake_, &ignored, sizeof ignored);
-      } else {
-        continue_receiving(static_cast<Connection*>(what));
-      }
+  const int count =
+      ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), timeout_ms);
+  bool arrivals = false;
+  for (int i = 0; i < count; ++i) {
+    void* what = events[static_cast<std::size_t>(i)].data.ptr;
+    if (what == this) {
+      arrivals = true;
+    } else if (what == nullptr) {
+      std::uint64_t ignored;
+      [[maybe_unused]] const auto got = ::read(wake_, &ignored, sizeof ignored);
+    } else {
+      continue_receiving(static_cast<Connection*>(what));
     }
-    // Done last, because it may close waiting connections that `events` still refers to.
-    if (arrivals) accept_all();
-    close_late();
   }
+  // Done last, because it may close waiting connections that `events` still refers to.
+  if (arrivals) accept_all();
+  close_late();
 }
 
 void ConnectionLoop::accept_all() {

@@ -41,7 +41,8 @@ class ConnectionLoop {
 
   // Starts the thread, which calls `ready`. Call it once.
   void start();
-  // Stops accepting connections and requests. Waiting connections stay open until the destructor.
+  // Refuses new connections, and briefly waits for the requests of the others. Waiting connections
+  // stay open until the destructor.
   void stop();
 
   // Thread-safe. Calls `ready` if the next request has already arrived.
@@ -58,6 +59,8 @@ class ConnectionLoop {
   void watch(int descriptor, std::uint32_t events, void* what) const;
   void wake() const;
   void run();
+  // Waits for events, for ever if the timeout is -1, and handles them.
+  void poll(int timeout_ms);
   void accept_all();
   void enqueue(Connection* connection, Connection::State state);
   // Only the loop's thread calls these two, so a connection that this thread has seen waiting still
