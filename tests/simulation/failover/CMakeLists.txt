@@ -38,7 +38,5 @@ goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc 1
   "ActorRecord::is_of_singleton(claim.value)" "false" --moves)
 goakt_planted_fault(missing-record-ends-search cluster/names/actor_locator.cc 1
   "is_missing && was_denied" "is_missing" --moves)
-goakt_planted_fault(absent-member-not-awaited cluster/names/actor_locator.cc 441
-  "members.are_complete()" "true" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

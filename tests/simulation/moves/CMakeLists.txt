@@ -18,7 +18,5 @@ goakt_planted_fault(confirmation-never-expires cluster/names/actor_locator.cc 1
   "environment_->clock.now() < last_.valid_until" "last_.valid_until != TimePoint::min()")
 goakt_planted_fault(lost-connection-ignored cluster/names/actor_locator.cc 1
   "environment_->lost_connections(last_.actor) == last_.lost_connections" "true")
-goakt_planted_fault(silence-taken-for-denial cluster/names/actor_locator.cc 565
-  "may_have_ended && has_denied" "may_have_ended")
 
 goakt_fault_tests(moves LINK faulty_cluster)

@@ -23,7 +23,7 @@ goakt_planted_fault(restore-ignored cluster/names/claims_repair.cc 1
 goakt_planted_fault(deleted-record-ignored cluster/names/registry.cc 1
   "claims.suspect(name)" "void()")
 goakt_planted_fault(removal-ignored cluster/names/registry.cc 1
-  "lookup.forget_name(name)" "void()")
+  "key.starts_with(kActorPrefix)" "false")
 goakt_planted_fault(cached-for-ever cluster/names/lookup.cc 1
   "!is_fresh(found->resolved_at)" "false")
 goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc 1
