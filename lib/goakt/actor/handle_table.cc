@@ -13,10 +13,14 @@ Result<Pid> HandleTable::find_or_add(const std::string& key,
     internal::mark_used(known->second);
     return known->second;
   }
-  GOAKT_TRY(RemoteActor actor, make());
-  GOAKT_TRY(const Pid handle, runtime_.make_pid(std::move(actor.address), std::move(actor.route)));
   const TimePoint now = runtime_.clock().now();
   evict(now);
+  // Handles that are pinned or in use cannot be evicted, and a peer can ask for any number of them.
+  constexpr std::size_t kMaxExcess = 1'000'000;
+  if (handles_.size() >= capacity_ + kMaxExcess)
+    return fail(ErrorCode::invalid_argument, "too many handles of remote actors are in use");
+  GOAKT_TRY(RemoteActor actor, make());
+  GOAKT_TRY(const Pid handle, runtime_.make_pid(std::move(actor.address), std::move(actor.route)));
   queue_.push_back({&handles_.emplace(key, handle).first->first, now});
   return handle;
 }

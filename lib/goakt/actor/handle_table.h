@@ -32,7 +32,8 @@ class GOAKT_API HandleTable {
       : runtime_(runtime), capacity_(capacity) {}
 
   // Returns the handle for `key`. If there is none, calls `make`, which must not use the table.
-  // Errors: those of `make` and of RemoteAccess::make_pid.
+  // Errors: invalid_argument if the table is far above its capacity, and those of `make` and of
+  // RemoteAccess::make_pid.
   [[nodiscard]] Result<Pid> find_or_add(const std::string& key,
                                         const std::function<Result<RemoteActor>()>& make);
 

@@ -95,12 +95,12 @@ class MapStore::Listing : public std::enable_shared_from_this<Listing> {
 
   void ask(const std::string& partition, const std::string& after) {
     store_.call({"goaktd.list", kMapName, partition, prefix_, after}, store_.options_.read_timeout,
-                [self = shared_from_this(), partition](Result<dmap::Reply> reply) {
-                  self->on_reply(partition, std::move(reply));
+                [self = shared_from_this(), partition, after](Result<dmap::Reply> reply) {
+                  self->on_reply(partition, after, std::move(reply));
                 });
   }
 
-  void on_reply(const std::string& partition, Result<dmap::Reply> reply) {
+  void on_reply(const std::string& partition, const std::string& after, Result<dmap::Reply> reply) {
     Callback<std::vector<StoreEntry>> done;
     Result<std::vector<StoreEntry>> result;
     {
@@ -108,6 +108,8 @@ class MapStore::Listing : public std::enable_shared_from_this<Listing> {
       if (!done_) return;
       if (const auto bytes = add(std::move(reply)); !bytes) {
         result = unexpected(bytes.error().clone());
+      } else if (*bytes >= dmap::kListPageBytes && entries_.back().key <= after) {
+        result = unexpected(invalid_reply());  // The list would never end.
       } else if (*bytes >= dmap::kListPageBytes) {
         const std::string last = entries_.back().key;
         lock.unlock();

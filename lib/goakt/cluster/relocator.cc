@@ -49,6 +49,9 @@ constexpr Duration kStartTimeout = seconds(30);
 // So many failures are named in one event. The log has all.
 constexpr std::size_t kMaxNamed = 20;
 
+// If the process cannot have another thread, the call is deferred instead of throwing.
+constexpr std::launch kThreadIfPossible = std::launch::async | std::launch::deferred;
+
 std::string member_id(const std::vector<MemberInfo>& members, const std::string& remoting) {
   for (const MemberInfo& member : members)
     if (member.node && member.node->remoting_address() == remoting) return member.id;
@@ -280,13 +283,15 @@ std::vector<Relocation::Failure> Relocator::start_on_go_node(const Relocation::B
   Store& store = *options_.store;
   const auto peer = peer_of(*options_.client, batch.target, kStartTimeout);
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
-    if (const Status removed = set_record_aside(store, batch.names[i], batch.records[i]))
+    if (is_stopping())
+      failures.push_back({batch.names[i], "this node is stopping"});
+    else if (const Status removed = set_record_aside(store, batch.names[i], batch.records[i]))
       answers[i] = peer.spawn_again(batch.records[i], /*may_run_elsewhere=*/true);
     else
       failures.push_back({batch.names[i], removed.error().message()});
   }
   // After an error of the store the copy remains, and read_records() restores it.
-  for (std::size_t i = 0; i < batch.names.size(); ++i) {
+  for (std::size_t i = 0; i < batch.names.size() && !is_stopping(); ++i) {
     if (!answers[i].valid()) continue;
     const auto address = answers[i].get();
     if (address || address.error().is(ErrorCode::actor_already_exists)) {
@@ -315,7 +320,8 @@ void Relocator::start_missing(const std::vector<MemberInfo>& members) {
       changed_.notify_all();
     };
     std::future<void>& thread = requests_[batch.id];
-    thread = std::async(std::launch::async, request, std::move(batch));
+    thread = std::async(kThreadIfPossible, request, batch);
+    if (thread.wait_for(Duration::zero()) == std::future_status::deferred) thread.wait();
   }
 }
 
@@ -371,16 +377,17 @@ void Relocator::hand_over_singletons() {
   std::vector<Host> targets = find_targets(members);
   std::erase_if(targets,
                 [&](const auto& target) { return target.id() == self || !target.is_goaktd; });
-  // At the same time, so that a slow start delays no other. The destructor waits for all.
+  // At the same time, so that a slow start delays no other.
   std::vector<std::future<void>> transfers;
   for (const Pid& actor : singletons) {
     const auto host = std::find_if(targets.begin(), targets.end(), [&](const auto& target) {
       return target.can_run(actor.kind(), RemoteAccess::role_of(actor));
     });
     if (host == targets.end()) continue;
-    transfers.push_back(std::async(std::launch::async, &Relocator::hand_over, this, actor,
+    transfers.push_back(std::async(kThreadIfPossible, &Relocator::hand_over, this, actor,
                                    host->status.remoting, host->id()));
   }
+  for (const auto& transfer : transfers) transfer.wait();
 }
 
 void Relocator::hand_over(const Pid& actor, const std::string& target, const std::string& id) {

@@ -349,6 +349,8 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
 void start_independently(std::size_t count, const std::function<void(std::size_t)>& start,
                          const std::function<void()>& await_claims) {
   constexpr auto kMaxWait = std::chrono::milliseconds(20);
+  constexpr std::size_t kMaxThreads = 64;
+  const std::size_t limit = std::min(count, kMaxThreads);
   std::atomic<std::size_t> next{0};
   Completion all_begun;
   const auto work = [&] {
@@ -362,7 +364,7 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
     threads.emplace_back(work);
     await_claims();
     while (!all_begun.wait(kMaxWait))
-      for (const auto wanted = std::min(2 * threads.size(), count); threads.size() < wanted;)
+      for (const auto wanted = std::min(2 * threads.size(), limit); threads.size() < wanted;)
         threads.emplace_back(work);
   } catch (const std::system_error&) {
     work();  // The process cannot have more threads.
