@@ -82,6 +82,8 @@ def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
         names = [f"a{i}" for i in range(8)]
         for name in names:
             go.asks("spawn", name, event="spawned")
+        # A Go member that leaves while partitions move can take our session with it. This node then refuses its share.
+        node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", "60s")
         go.asks("leave", "all")
 
         def places():
