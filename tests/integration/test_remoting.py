@@ -63,7 +63,7 @@ def test_remote_actor_with_zstd_and_mutual_tls(folder):
     issue_certificate(folder, "there")
     with start(folder, "here", "--remoting.compression=zstd", *tls_flags(folder, "here")) as here, \
             start(folder, "there", "--remoting.compression=zstd", *tls_flags(folder, "there")) as there:
-        use_remote_actor(here, address(there))
+        use_remote_actor(here.ready(), address(there))
         for node in (here, there):
             node.stop()
 

@@ -1,5 +1,6 @@
 """Tests messages, lookups and watches by name whose cached address is outdated, and the eviction of routes and handles."""
 import contextlib
+import json
 import pathlib
 
 import pytest
@@ -29,7 +30,8 @@ def spawn(node, name, kind="main.echo"):
 
 
 def call(nodes, number, command):
-    return string(nodes[number], f"caller{number}", command, "--timeout", "60s")
+    reply = nodes[number].ctl("ask", f"caller{number}", "--string", command, "--ask-timeout", "60s", "-o", "json")
+    return json.loads(reply)["message"]
 
 
 def test_a_name_can_be_spawned_asked_and_stopped_in_rounds_on_different_nodes(folder):
@@ -107,6 +109,7 @@ def one_caller(folder):
         yield cluster, node
 
 
+@pytest.mark.bulk
 @pytest.mark.slow
 def test_no_number_of_names_breaks_later_tells(folder):
     with one_caller(folder) as (cluster, node):

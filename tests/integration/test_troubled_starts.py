@@ -122,6 +122,7 @@ def test_a_start_that_hangs_holds_back_no_other(folder):
         wait_until_running(first, hanging)
 
 
+@pytest.mark.bulk
 @pytest.mark.slow
 def test_large_records_are_relocated_after_a_crash(folder):
     large, small = [f"large{number}" for number in range(400)], [f"small{number}" for number in range(10)]
