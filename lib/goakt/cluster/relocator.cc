@@ -115,6 +115,11 @@ void Relocator::close() {
   if (thread_.joinable()) thread_.join();
 }
 
+bool Relocator::is_stopping() const {
+  MutexLock lock(mutex_);
+  return is_stopping_;
+}
+
 bool Relocator::wait(Duration interval) {
   const auto until = std::chrono::steady_clock::now() + interval;
   MutexLock lock(mutex_);

@@ -94,6 +94,7 @@ class GOAKT_API Relocator {
   };
 
   void run();
+  bool is_stopping() const;
   // Also returns at wake() and at a response. Returns false if the relocator is stopping.
   bool wait(Duration interval);
   // Lets the records be read at once, and at short intervals again.
