@@ -1,6 +1,6 @@
 // Compares the metadata that nodes distribute by gossip with recordings of GoAkt's nodes.
 
-#include "goakt/cluster/core/node_meta.h"
+#include "goakt/cluster/members/node_meta.h"
 #include "goakt/dmap/member_record.h"
 #include "tests/golden/golden.h"
 

@@ -4,7 +4,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_library(goakt_simulation OBJECT ${sources} membership/member_machine.cc)
 goakt_compile(goakt_simulation)
 target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
-target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_core)
+target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_members)
 
 # A test that runs the simulation for a number of seeds, with further options. Under sanitizers it is
 # about fifteen times slower, so it takes a tenth of the seeds.
@@ -22,7 +22,7 @@ macro(goakt_simulation name)
   add_library(goakt_simulation_${name} OBJECT ${sources})
   goakt_compile(goakt_simulation_${name})
   target_include_directories(goakt_simulation_${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(goakt_simulation_${name} PRIVATE goakt_gossip goakt_cluster_core)
+  target_link_libraries(goakt_simulation_${name} PRIVATE goakt_gossip goakt_cluster_members)
   set(objects $<TARGET_OBJECTS:goakt_simulation> $<TARGET_OBJECTS:goakt_simulation_${name}>)
   add_executable(test_sim_${name} ${objects})
   goakt_link(test_sim_${name} ${arg_LINK})
@@ -97,7 +97,7 @@ add_subdirectory(membership)
 add_subdirectory(moves)
 add_subdirectory(names)
 
-goakt_faulty_core(cluster FOLDERS cluster/core cluster/names
+goakt_faulty_core(cluster FOLDERS cluster/store cluster/members cluster/names cluster/go cluster/placement
                   LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
 goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goakt_wire)
 goakt_faulty_core(dmap FOLDERS dmap dmap/internal

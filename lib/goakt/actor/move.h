@@ -12,8 +12,9 @@
 #include <optional>
 #include <string>
 
-// The runtime's part in moving a running actor to another node; cluster/actor_mover.h has the rest.
-// The actor accepts messages all the time. All functions are thread-safe, and none blocks.
+// The runtime's part in moving a running actor to another node; cluster/placement/io/actor_mover.h
+// has the rest. The actor accepts messages all the time. All functions are thread-safe, and none
+// blocks.
 namespace goakt {
 
 class ActorSystem;

@@ -1,4 +1,6 @@
-# Membership of a node in a cluster, and the engines of the store that its members share.
+# The subfolders io/, which connect the other components of this folder to the network and the runtime.
 find_package(Protobuf REQUIRED)
-goakt_component(NAME cluster DEPENDS remoting cluster/core cluster/names gossip/io dmap/io backend/etcd
+file(GLOB sources CONFIGURE_DEPENDS *.cc */io/*.cc */io/internal/*.cc)
+goakt_component(NAME cluster SOURCES ${sources}
+                DEPENDS remoting cluster/placement gossip/io dmap/io backend/etcd
                 EXTERNAL protobuf::libprotobuf)

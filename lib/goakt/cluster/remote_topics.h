@@ -4,7 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/node_meta.h"
+#include "goakt/cluster/members/node_meta.h"
 #include "goakt/wire/serializers.h"
 
 #include <chrono>

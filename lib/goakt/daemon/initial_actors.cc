@@ -2,7 +2,7 @@
 
 #include "goakt/admin/api/spawn_body.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/core/node_meta.h"
+#include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
 
 #include <exception>

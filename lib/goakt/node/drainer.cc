@@ -1,9 +1,9 @@
 #include "goakt/node/drainer.h"
 
 #include "goakt/actor/remote.h"
-#include "goakt/cluster/membership.h"
-#include "goakt/cluster/placement_service.h"
-#include "goakt/cluster/shared_rules.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/core/move_plan.h"
+#include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/move_operation.h"
 #include "goakt/node/operations.h"
 #include "goakt/node/refusal.h"

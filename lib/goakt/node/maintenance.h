@@ -3,8 +3,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/placement_service.h"
-#include "goakt/cluster/shared_rules.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/drainer.h"
 #include "goakt/node/rebalancer.h"
 

@@ -1,7 +1,7 @@
 #include "goakt/node/move_operation.h"
 
-#include "goakt/cluster/move_journal.h"
-#include "goakt/cluster/placement_service.h"
+#include "goakt/cluster/placement/io/move_journal.h"
+#include "goakt/cluster/placement/io/placement_service.h"
 
 #include <algorithm>
 #include <set>

@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/move_progress.h"
+#include "goakt/cluster/placement/move_progress.h"
 #include "goakt/node/operations.h"
 
 #include <cstddef>

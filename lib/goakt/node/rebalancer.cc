@@ -1,8 +1,8 @@
 #include "goakt/node/rebalancer.h"
 
-#include "goakt/cluster/membership.h"
-#include "goakt/cluster/placement_service.h"
-#include "goakt/cluster/shared_rules.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/move_operation.h"
 #include "goakt/node/node.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/core/move_plan.h"
+#include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations.h"
 #include "goakt/node/refusal.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/etcd_store.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/unit/cluster_core/store_contract.h"
 

@@ -1,7 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_datacenters --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(datacenters LINK datacenter/core gossip cluster/core base SWEEP 100)
+goakt_simulation(datacenters LINK datacenter/core gossip cluster/members base SWEEP 100)
 
 set(controller datacenter/core/controller.cc)
 set(view datacenter/core/view.cc)
@@ -30,4 +30,4 @@ goakt_planted_fault(clocks-compared ${view} 1
 goakt_planted_fault(lease-ignored ${view} 1
   "entry.record.lease_expiry <= clock_.wall()" "false")
 
-goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_core goakt_gossip)
+goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_members goakt_gossip)

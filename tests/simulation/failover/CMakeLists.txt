@@ -4,33 +4,33 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
      ../../unit/cluster_core/memory_store.cc
      ../moves/ledger.cc ../moves/runtime.cc ../moves/workload.cc
-     ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/map_store.cc)
-goakt_simulation(failover LINK gossip dmap/io cluster/names base SWEEP 14)
+     ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/store/io/map_store.cc)
+goakt_simulation(failover LINK gossip dmap/io cluster/placement base SWEEP 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
 goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
 
-goakt_planted_fault(both-halves-win cluster/core/split_brain_strategy.cc 6
+goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc 6
   "2 * side.members > side.total" "2 * side.members >= side.total")
-goakt_planted_fault(lease-for-all cluster/core/split_brain_lease.cc 2
+goakt_planted_fault(lease-for-all cluster/members/split_brain_lease.cc 2
   "written && written->applied" "written.has_value()")
-goakt_planted_fault(loser-never-pauses cluster/core/split_brain_resolver.cc 2
+goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc 2
   "state_ == ResolverState::active && !has_support()" "false")
-goakt_planted_fault(loser-never-stops cluster/core/split_brain_resolver.cc 2
+goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc 2
   "now_ - state_since_ >= options_.stable_after" "false")
-goakt_planted_fault(fenced-too-early cluster/core/split_brain_resolver.cc 57
+goakt_planted_fault(fenced-too-early cluster/members/split_brain_resolver.cc 57
   "now_ - voter->answered >= options_.timeout + interval_" "true")
-goakt_planted_fault(fenced-without-votes cluster/core/split_brain_resolver.cc 2
+goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc 2
   "voters_.wins(options_.strategy, has_lease_, confirms)" "true")
-goakt_planted_fault(crash-taken-for-split cluster/core/split_brain_resolver.cc 10
+goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.cc 10
   "on_refused(key)" "void()")
-goakt_planted_fault(members-not-asked cluster/core/split_brain_resolver.cc 26
+goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc 26
   "message.name_use == NameUse::none" "true")
 goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc 1
   "mode == Mode::spawn" "false")
-goakt_planted_fault(singleton-on-youngest cluster/core/relocation.cc 3
+goakt_planted_fault(singleton-on-youngest cluster/placement/relocation.cc 3
   "able.front()" "able.back()")
-goakt_planted_fault(role-ignored cluster/core/host.cc 2
+goakt_planted_fault(role-ignored cluster/placement/host.cc 2
   "has_role(roles, role)" "true")
 goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc 1
   "!fallback.empty()" "false" --moves)

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/cluster/core/ended_sessions.h"
-#include "goakt/cluster/core/relocation.h"
-#include "goakt/cluster/core/split_brain_resolver.h"
-#include "goakt/cluster/map_store.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/ended_sessions.h"
+#include "goakt/cluster/placement/relocation.h"
+#include "goakt/cluster/store/io/map_store.h"
 #include "tests/simulation/map/node.h"
 #include "tests/simulation/moves/runtime.h"
 #include "tests/simulation/moves/workload.h"

@@ -1,7 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_map --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(map LINK gossip dmap cluster/core base SWEEP 100)
+goakt_simulation(map LINK gossip dmap cluster/members base SWEEP 100)
 
 goakt_planted_fault(backups-not-written dmap/internal/key_service.cc 1
   "core_.holders(route, CopyKind::backup)" "std::vector<MemberRecord>()")
@@ -31,4 +31,4 @@ goakt_planted_fault(earlier-table-accepted dmap/member.cc 1
 goakt_planted_fault(backup-not-promoted dmap/internal/core.cc 6
   "primary.merge(hash, entry)" "false")
 
-goakt_fault_tests(map LINK faulty_dmap goakt_cluster_core)
+goakt_fault_tests(map LINK faulty_dmap goakt_cluster_members)

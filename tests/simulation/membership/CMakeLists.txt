@@ -2,7 +2,7 @@
 #   build/release/tests/test_sim_membership --sweep 10000 --large
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX /member_machine.cc)  # in goakt_simulation
-goakt_simulation(membership LINK gossip cluster/core base SWEEP 42 --from 9)
+goakt_simulation(membership LINK gossip cluster/members base SWEEP 42 --from 9)
 
 # These choose their seeds by the date.
 function(goakt_rotating_sweep name)
@@ -41,7 +41,7 @@ goakt_planted_fault(relayed-ping-kept gossip/prober.cc 1
   "relayed_pings_.erase(found)" "relayed_pings_.find(message.seq)")
 goakt_planted_fault(stream-kept gossip/stream_sessions.cc 11
   "context_.now + context_.config.tcp_timeout" "context_.now + 99 * context_.config.tcp_timeout")
-goakt_planted_fault(absent-seed-given-up cluster/core/join_policy.cc 8
+goakt_planted_fault(absent-seed-given-up cluster/members/join_policy.cc 8
   "now + delay_after(target.attempts)" "now + 9999 * delay_after(target.attempts)")
 goakt_planted_fault(timeout-taken-for-crash gossip/crash_detector.cc 13
   "error == kConnectionRefused" "!error.empty()")

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/core/join_policy.h"
+#include "goakt/cluster/members/join_policy.h"
 #include "goakt/gossip/memberlist.h"
 #include "tests/simulation/world.h"
 

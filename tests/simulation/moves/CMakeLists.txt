@@ -2,7 +2,7 @@
 #   build/release/tests/test_sim_moves --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../names/store.cc ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(moves LINK gossip cluster/names base SWEEP 60)
+goakt_simulation(moves LINK gossip cluster/placement base SWEEP 60)
 
 goakt_planted_fault(record-not-given-back cluster/names/claims.cc 1
   "claim.release == Reason::start_failed" "false")

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/cluster/core/move_progress.h"
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/move_progress.h"
 #include "tests/simulation/moves/ledger.h"
 #include "tests/simulation/world.h"
 

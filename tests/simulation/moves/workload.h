@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/core/move_plan.h"
+#include "goakt/cluster/placement/move_plan.h"
 #include "tests/simulation/moves/ledger.h"
 #include "tests/simulation/world.h"
 

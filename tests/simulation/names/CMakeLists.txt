@@ -2,7 +2,7 @@
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(names LINK gossip cluster/names base SWEEP 100)
+goakt_simulation(names LINK gossip cluster/placement base SWEEP 100)
 goakt_command_test(NAME sim.names.today LONG COMMAND test_sim_names --today --sweep 100)
 goakt_sweep(sim.names.relocation names 60 --relocation)
 
@@ -28,7 +28,7 @@ goakt_planted_fault(cached-for-ever cluster/names/lookup.cc 1
   "!is_fresh(found->resolved_at)" "false")
 goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc 1
   "was_open && held == session" "true")
-goakt_planted_fault(actors-not-relocated cluster/core/relocation.cc 1
+goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc 1
   "sessions.contains(owner)" "true" --relocation)
 
 goakt_fault_tests(names LINK faulty_cluster)

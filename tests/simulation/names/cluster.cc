@@ -1,6 +1,6 @@
 #include "tests/simulation/names/cluster.h"
 
-#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
 #include <string_view>

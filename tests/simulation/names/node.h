@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/core/relocation.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/relocation.h"
 #include "tests/simulation/membership/member_machine.h"
 #include "tests/simulation/names/store.h"
 

@@ -1,10 +1,10 @@
-#include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/cluster/named_route.h"
-#include "goakt/cluster/routes.h"
+#include "goakt/cluster/names/io/named_route.h"
+#include "goakt/cluster/names/io/routes.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"

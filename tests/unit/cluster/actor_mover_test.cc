@@ -1,4 +1,4 @@
-#include "goakt/cluster/actor_mover.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
 
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/messages.h"
@@ -6,8 +6,8 @@
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/cluster/actor_directory.h"
-#include "goakt/cluster/actor_queries.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/names/io/actor_queries.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"

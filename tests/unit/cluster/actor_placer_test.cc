@@ -1,9 +1,9 @@
-#include "goakt/cluster/actor_placer.h"
+#include "goakt/cluster/placement/io/actor_placer.h"
 
 #include "goakt/actor/prepared_spawn.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/service.h"
 #include "tests/unit/cluster_core/memory_store.h"

@@ -1,7 +1,7 @@
-#include "goakt/cluster/go_records.h"
+#include "goakt/cluster/go/go_records.h"
 
-#include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-#include "goakt/cluster/map_store.h"
+#include "goakt/cluster/store/io/map_store.h"
 
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"

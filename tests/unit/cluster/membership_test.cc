@@ -1,4 +1,4 @@
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
 
 #include "goakt/base/mutex.h"
 

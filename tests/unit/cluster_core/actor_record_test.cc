@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/actor_record.h"
+#include "goakt/cluster/store/actor_record.h"
 
 #include "goakt/base/text.h"
 

@@ -1,7 +1,7 @@
-#include "goakt/cluster/core/departed_go_nodes.h"
+#include "goakt/cluster/go/departed_go_nodes.h"
 
-#include "goakt/cluster/core/actor_record.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/store/actor_record.h"
 
 #include <doctest/doctest.h>
 

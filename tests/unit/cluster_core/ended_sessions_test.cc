@@ -1,7 +1,7 @@
-#include "goakt/cluster/core/ended_sessions.h"
+#include "goakt/cluster/placement/ended_sessions.h"
 
-#include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/join_policy.h"
+#include "goakt/cluster/members/join_policy.h"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
-#include "goakt/cluster/core/member_status.h"
+#include "goakt/cluster/members/member_status.h"
 
-#include "goakt/cluster/core/placement_rules.h"
+#include "goakt/cluster/placement/placement_rules.h"
 
 #include <doctest/doctest.h>
 

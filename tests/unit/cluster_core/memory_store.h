@@ -2,8 +2,8 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/core/serial_calls.h"
-#include "goakt/cluster/core/store.h"
+#include "goakt/cluster/members/serial_calls.h"
+#include "goakt/cluster/store/store.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,6 @@
-#include "goakt/cluster/core/move_plan.h"
+#include "goakt/cluster/placement/move_plan.h"
 
-#include "goakt/cluster/core/move_progress.h"
+#include "goakt/cluster/placement/move_progress.h"
 
 #include <doctest/doctest.h>
 

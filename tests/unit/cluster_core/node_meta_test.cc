@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/node_meta.h"
+#include "goakt/cluster/members/node_meta.h"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
-#include "goakt/cluster/core/relocation.h"
+#include "goakt/cluster/placement/relocation.h"
 
-#include "goakt/cluster/core/keys.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/run_claim.h"
+#include "goakt/cluster/names/run_claim.h"
 
 #include <doctest/doctest.h>
 

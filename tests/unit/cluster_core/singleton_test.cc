@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/singleton.h"
+#include "goakt/cluster/placement/singleton.h"
 
 #include <doctest/doctest.h>
 

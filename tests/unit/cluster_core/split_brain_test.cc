@@ -1,4 +1,4 @@
-#include "goakt/cluster/core/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/cluster/core/store.h"
+#include "goakt/cluster/store/store.h"
 
 #include <functional>
 #include <future>

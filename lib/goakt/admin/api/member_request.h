@@ -4,7 +4,7 @@
 #include "goakt/admin/router.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/remoting/admin_request.h"
 
 #include <chrono>

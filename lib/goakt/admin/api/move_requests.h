@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/router.h"
-#include "goakt/cluster/core/move_plan.h"
+#include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations.h"
 #include "goakt/node/refusal.h"
 

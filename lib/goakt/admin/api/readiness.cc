@@ -1,7 +1,7 @@
 #include "goakt/admin/api/readiness.h"
 
-#include "goakt/cluster/core/split_brain_resolver.h"
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 

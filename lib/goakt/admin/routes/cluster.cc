@@ -4,7 +4,7 @@
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/cluster/core/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"

@@ -3,7 +3,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/admin/problem_details.h"
 #include "goakt/base/json.h"
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
 
 #include <optional>
 #include <string>

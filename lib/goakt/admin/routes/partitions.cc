@@ -1,7 +1,7 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/cluster/map_store.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/store/io/map_store.h"
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/node.h"

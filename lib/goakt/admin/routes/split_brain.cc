@@ -1,7 +1,7 @@
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/cluster/core/split_brain_resolver.h"
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/node/node.h"
 
 #include <string>

@@ -1,2 +1,2 @@
-# Sessions, ownership and lookup of names, without sockets, threads or clocks.
-goakt_component(NAME cluster/names DEPENDS cluster/core)
+# Sessions, ownership and lookup of names.
+goakt_component(NAME cluster/names DEPENDS cluster/members)

@@ -2,7 +2,7 @@
 
 #include "goakt/base/assert.h"
 #include "goakt/base/errors.h"
-#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <utility>
 
@@ -25,7 +25,7 @@ std::string ownerless(const std::string& value) {
 
 }  // namespace
 
-Claims::Claims(Strand& strand, StoreClient& store, Session& session, Options options)
+Claims::Claims(coro::Strand& strand, StoreClient& store, Session& session, Options options)
     : strand_(strand), store_(store), session_(session), options_(std::move(options)) {}
 
 // -- Acquiring

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/heartbeat.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/names/moving_name.h"
 #include "goakt/cluster/names/session.h"
-#include "goakt/cluster/names/store_client.h"
-#include "goakt/cluster/names/strand.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/store_client.h"
 
 #include <cstdint>
 #include <functional>
@@ -55,7 +55,7 @@ class Claims {
     std::function<void(const std::string& name)> on_lost;
   };
 
-  Claims(Strand& strand, StoreClient& store, Session& session, Options options);
+  Claims(coro::Strand& strand, StoreClient& store, Session& session, Options options);
 
   // See Registry::claim(). `former` is ignored for a spawn.
   coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
@@ -116,7 +116,7 @@ class Claims {
     Version version = 0;
     // The record to restore if the actor does not start; empty if there is none.
     std::string fallback = {};
-    Waiters<void> released = {};
+    coro::Waiters<void> released = {};
   };
 
   // A record of another node that keeps a take_back from succeeding, and since when.
@@ -174,7 +174,7 @@ class Claims {
                                                       const StoreEntry& other,
                                                       std::optional<TimePoint>& rival_since);
 
-  Strand& strand_;
+  coro::Strand& strand_;
   StoreClient& store_;
   Session& session_;
   const Options options_;

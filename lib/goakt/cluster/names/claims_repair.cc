@@ -1,6 +1,6 @@
 #include "goakt/base/assert.h"
-#include "goakt/cluster/core/keys.h"
 #include "goakt/cluster/names/claims.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,13 +1,13 @@
 #include "goakt/cluster/names/lease.h"
 
 #include "goakt/base/assert.h"
-#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <utility>
 
 namespace goakt::cluster {
 
-Lease::Lease(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
+Lease::Lease(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
              Events events)
     : strand_(strand),
       store_(store),
@@ -36,7 +36,7 @@ coro::Task<> Lease::keep() {
       co_await wake_;
       continue;
     }
-    Waiters<NodeSession> checks = std::exchange(checks_, {});
+    coro::Waiters<NodeSession> checks = std::exchange(checks_, {});
     Status refreshed = co_await refresh();
     if (refreshed) {
       checks.finish(strand_.executor(), session_);

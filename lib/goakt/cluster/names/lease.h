@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/names/store_client.h"
-#include "goakt/cluster/names/strand.h"
+#include "goakt/base/strand.h"
 #include "goakt/cluster/names/timing.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/store_client.h"
 
 #include <cstdint>
 #include <functional>
@@ -26,7 +26,8 @@ class Lease {
     std::function<void(TimePoint safe_until)> on_lapsed;
   };
 
-  Lease(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times, Events events);
+  Lease(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
+        Events events);
 
   // Acquires the lease, and renews it from then on. Waits until earlier sessions at the same
   // address have expired. Errors: address_in_use if one of them does not, and those of the store.
@@ -59,7 +60,7 @@ class Lease {
   Status extend(TimePoint sent);
   void lapse();
 
-  Strand& strand_;
+  coro::Strand& strand_;
   StoreClient& store_;
   const SessionTimes times_;
   const Events events_;
@@ -70,8 +71,8 @@ class Lease {
   // When the last successful request was sent.
   TimePoint renewed_at_{};
   // The calls of check() that wait for the next request.
-  Waiters<NodeSession> checks_;
-  Signal wake_;
+  coro::Waiters<NodeSession> checks_;
+  coro::Signal wake_;
   std::string last_error_;
 };
 

@@ -1,13 +1,13 @@
 #include "goakt/cluster/names/lookup.h"
 
 #include "goakt/base/errors.h"
-#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <utility>
 
 namespace goakt::cluster {
 
-Lookup::Lookup(Strand& strand, StoreClient& store, Session& session, const Claims& claims,
+Lookup::Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
                std::size_t cache_size)
     : strand_(strand), store_(store), session_(session), claims_(claims), cache_(cache_size) {}
 
@@ -22,7 +22,7 @@ coro::Task<Result<Address>> Lookup::resolve(std::string name) {
 
 coro::Task<> Lookup::serve(std::string name, Request& request) {
   while (!request.next.empty()) {
-    Waiters<Address> asked = std::exchange(request.next, {});
+    coro::Waiters<Address> asked = std::exchange(request.next, {});
     auto found = co_await find(name, request);
     Result<Address> result = fail(ErrorCode::internal);
     bool is_current = !request.is_outdated;

@@ -3,11 +3,11 @@
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/strand.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/name_cache.h"
 #include "goakt/cluster/names/session.h"
-#include "goakt/cluster/names/store_client.h"
-#include "goakt/cluster/names/strand.h"
+#include "goakt/cluster/store/store_client.h"
 
 #include <cstddef>
 #include <optional>
@@ -24,7 +24,7 @@ namespace goakt::cluster {
 // owner's session. If the store has no watch, it expires after kCacheTime.
 class Lookup {
  public:
-  Lookup(Strand& strand, StoreClient& store, Session& session, const Claims& claims,
+  Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
          std::size_t cache_size);
 
   // See Registry::resolve().
@@ -42,7 +42,7 @@ class Lookup {
  private:
   struct Request {
     // The calls that have arrived since the current read was sent.
-    Waiters<Address> next = {};
+    coro::Waiters<Address> next = {};
     // The name may have changed since then, so the result is not cached.
     bool is_outdated = false;
   };
@@ -56,7 +56,7 @@ class Lookup {
   bool is_fresh(TimePoint read_at) const;
   void outdate_requests();
 
-  Strand& strand_;
+  coro::Strand& strand_;
   StoreClient& store_;
   Session& session_;
   const Claims& claims_;

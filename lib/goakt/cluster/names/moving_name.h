@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/store.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/store.h"
 
 #include <string>
 

@@ -1,10 +1,10 @@
 #include "goakt/cluster/names/registry.h"
 
+#include "goakt/base/strand.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/lookup.h"
 #include "goakt/cluster/names/session.h"
-#include "goakt/cluster/names/store_client.h"
-#include "goakt/cluster/names/strand.h"
+#include "goakt/cluster/store/store_client.h"
 
 #include <algorithm>
 #include <utility>
@@ -14,7 +14,7 @@ namespace goakt::cluster {
 // Everything that runs inside the strand, and the connections between its parts.
 struct Registry::Parts {
   Parts(Store& engine, Clock& clock, const RegistryOptions& options)
-      : strand(std::make_shared<Strand>(clock)),
+      : strand(std::make_shared<coro::Strand>(clock)),
         store(*strand, engine),
         session(*strand, store, first_session(options), {options.ttl}, session_hooks(options)),
         claims(*strand, store, session, claims_options(options)),
@@ -94,7 +94,7 @@ struct Registry::Parts {
     strand->serve<void>(std::move(done), [&] { return claims.release(name, reason); });
   }
 
-  const std::shared_ptr<Strand> strand;
+  const std::shared_ptr<coro::Strand> strand;
   StoreClient store;
   Session session;
   Claims claims;

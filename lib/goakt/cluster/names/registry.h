@@ -4,11 +4,11 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/actor_record.h"
-#include "goakt/cluster/core/heartbeat.h"
-#include "goakt/cluster/core/keys.h"
-#include "goakt/cluster/core/store.h"
+#include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/names/moving_name.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/store.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,7 +1,7 @@
 #include "goakt/cluster/names/session.h"
 
 #include "goakt/base/assert.h"
-#include "goakt/cluster/core/keys.h"
+#include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
 #include <chrono>
@@ -25,7 +25,7 @@ bool are_first_sessions(const std::vector<StoreEntry>& sessions,
 
 }  // namespace
 
-Session::Session(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
+Session::Session(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
                  Hooks hooks)
     : strand_(strand),
       store_(store),

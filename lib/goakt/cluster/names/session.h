@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/cluster/core/actor_record.h"
+#include "goakt/base/strand.h"
 #include "goakt/cluster/names/lease.h"
-#include "goakt/cluster/names/store_client.h"
-#include "goakt/cluster/names/strand.h"
 #include "goakt/cluster/names/timing.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/store_client.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -42,7 +42,8 @@ class Session {
     std::function<void()> on_resumed;
   };
 
-  Session(Strand& strand, StoreClient& store, NodeSession first, SessionTimes times, Hooks hooks);
+  Session(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
+          Hooks hooks);
 
   // Waits until the node is active. Errors: those of Lease::acquire(), request_canceled.
   coro::Task<Status> start();
@@ -114,14 +115,14 @@ class Session {
   coro::Task<> resume();
   coro::Task<> check_lease();
 
-  Strand& strand_;
+  coro::Strand& strand_;
   StoreClient& store_;
   const SessionTimes times_;
   const Hooks hooks_;
   Lease lease_;
 
   State state_ = State::starting;
-  Waiters<void> starting_;
+  coro::Waiters<void> starting_;
   NodeSession id_;
   std::uint64_t epoch_ = 0;
   std::size_t registrations_ = 0;

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/remote.h"
 #include "goakt/base/host_port.h"
-#include "goakt/cluster/actor_directory.h"
-#include "goakt/cluster/membership.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/datacenter/actor_finder.h"
 #include "goakt/datacenter/datacenter_placer.h"
 #include "goakt/datacenter/datacenters.h"

@@ -2,8 +2,8 @@
 
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/etcd_store.h"
-#include "goakt/cluster/map_store.h"
+#include "goakt/cluster/store/io/etcd_store.h"
+#include "goakt/cluster/store/io/map_store.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/core/store.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/remoting.h"
 

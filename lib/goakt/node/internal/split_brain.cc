@@ -2,7 +2,7 @@
 
 #include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
-#include "goakt/cluster/actor_directory.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 
 #include <cstddef>
 #include <string>

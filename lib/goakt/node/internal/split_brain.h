@@ -3,7 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/core/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/event_log.h"
 

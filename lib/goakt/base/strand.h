@@ -1,0 +1,192 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <atomic>
+#include <coroutine>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <thread>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace goakt::coro {
+
+// A condition variable for the coroutines of one executor.
+class Signal {
+ public:
+  Signal() = default;
+  Signal(const Signal&) = delete;
+  Signal& operator=(const Signal&) = delete;
+
+  bool await_ready() const noexcept { return false; }
+
+  void await_suspend(std::coroutine_handle<> waiting) { waiting_.push_back(waiting); }
+
+  void await_resume() const noexcept {}
+
+  void notify(Executor& executor) {
+    for (const auto waiting : std::exchange(waiting_, {})) executor.wake(waiting);
+  }
+
+ private:
+  std::vector<std::coroutine_handle<>> waiting_;
+};
+
+// The coroutines of one executor that wait for the same result.
+template <class T>
+class Waiters {
+ public:
+  bool empty() const { return waiting_.empty(); }
+
+  Pending<Result<T>> add() {
+    return Pending<Result<T>>(waiting_.emplace_back(std::make_shared<State>()));
+  }
+
+  void finish(Executor& executor, const Result<T>& result) {
+    for (const auto& state : std::exchange(waiting_, {}))
+      executor.complete<Result<T>>(*state, clone(result));
+  }
+
+ private:
+  using State = typename Pending<Result<T>>::State;
+
+  static Result<T> clone(const Result<T>& result) {
+    if (!result) return unexpected(result.error().clone());
+    if constexpr (std::is_void_v<T>)
+      return {};
+    else
+      return *result;
+  }
+
+  std::vector<std::shared_ptr<State>> waiting_;
+};
+
+// The boundary between the threads of a node and sequential protocol logic.
+//
+// Inputs from any thread run one at a time, each followed by the coroutines that it has woken, so
+// the code inside needs no mutex. Outputs (requests and callbacks) run afterwards, in their order
+// and outside the strand, so they may enter it again. The strand has no thread of its own.
+class Strand : public std::enable_shared_from_this<Strand> {
+ public:
+  template <class T>
+  using Callback = std::function<void(Result<T>)>;
+
+  explicit Strand(Clock& clock) : clock_(clock), executor_(clock) {}
+
+  // -- From outside. Thread-safe.
+
+  // Runs the input, the coroutines and the outputs. Returns false if the strand is closed.
+  template <class Input>
+  bool run(const Input& input) {
+    const auto self = shared_from_this();  // An output may destroy the owner.
+    MutexLock lock(mutex_);
+    if (is_closed_) return false;
+    input();
+    executor_.run();
+    lock.unlock();
+    run_outputs();
+    return true;
+  }
+
+  // Runs a function that wakes no coroutine and has no output, so its caller may hold any mutex.
+  template <class Function>
+  auto access(const Function& function) {
+    MutexLock lock(mutex_);
+    return function();
+  }
+
+  // Runs the coroutine that `begin` returns, and passes its result to `done`. The result is
+  // system_shutting_down if the strand is closed first.
+  template <class T, class Begin>
+  void serve(Callback<T> done, const Begin& begin) {
+    if (!run([&] { start(answer<T>(begin(), Reply<T>(*this, std::move(done)))); }))
+      done(fail(ErrorCode::system_shutting_down));
+  }
+
+  // Destroys all coroutines, and waits for outputs that are running on another thread.
+  void close();
+
+  // -- From inside.
+
+  TimePoint now() const { return clock_.now(); }
+
+  Executor& executor() { return executor_; }
+
+  void start(Task<> task) { executor_.start(std::move(task)); }
+
+  void output(std::function<void()> call);
+
+  // Begins an asynchronous call as an output. `co_await` waits for its result.
+  template <class T>
+  Pending<Result<T>> call(std::function<void(Callback<T>)> begin) {
+    auto state = std::make_shared<typename Pending<Result<T>>::State>();
+    output([self = shared_from_this(), state, begin = std::move(begin)] {
+      if (self->is_closed_) return;  // What `begin` refers to may be gone.
+      begin([self, state](Result<T> result) {
+        self->run([&] { self->executor_.complete<Result<T>>(*state, std::move(result)); });
+      });
+    });
+    return Pending<Result<T>>(std::move(state));
+  }
+
+  // `co_await next_tick()` continues after the next call of tick().
+  Task<> next_tick() { co_await tick_; }
+
+  void tick() { tick_.notify(executor_); }
+
+ private:
+  // Calls a callback exactly once, also if its coroutine is destroyed.
+  template <class T>
+  class Reply {
+   public:
+    Reply(Strand& strand, Callback<T> done) : strand_(strand), done_(std::move(done)) {}
+
+    Reply(Reply&& other) noexcept : strand_(other.strand_), done_(std::exchange(other.done_, {})) {}
+
+    ~Reply() {
+      if (done_) send(fail(ErrorCode::system_shutting_down));
+    }
+
+    void send(Result<T> result) {
+      // A std::function must be copyable, but a Result is not.
+      strand_.output(
+          [done = std::exchange(done_, {}),
+           shared = std::make_shared<Result<T>>(std::move(result))] { done(std::move(*shared)); });
+    }
+
+   private:
+    Strand& strand_;
+    Callback<T> done_;
+  };
+
+  template <class T>
+  static Task<> answer(Task<Result<T>> task, Reply<T> reply) {
+    reply.send(co_await task);
+  }
+
+  // Returns at once if another thread, or a caller further up, is running them.
+  void run_outputs();
+
+  Clock& clock_;
+
+  // Guards everything inside, including the state of the objects whose coroutines run here.
+  Mutex mutex_;
+  std::atomic<bool> is_closed_{false};
+  Signal tick_;
+
+  Mutex output_mutex_;
+  CondVar outputs_done_;
+  std::deque<std::function<void()>> outputs_ GOAKT_GUARDED_BY(output_mutex_);
+  // The thread that is running outputs, if any.
+  std::thread::id output_thread_ GOAKT_GUARDED_BY(output_mutex_);
+
+  Executor executor_;
+};
+
+}  // namespace goakt::coro

@@ -1,7 +1,0 @@
-#include "goakt/cluster/core/store.h"
-
-namespace goakt::cluster {
-
-Store::~Store() = default;
-
-}  // namespace goakt::cluster

@@ -1,0 +1,76 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/store/store.h"
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+namespace goakt::cluster {
+
+// The keys of GoAkt's grains in the store are this prefix and KIND/NAME.
+inline constexpr std::string_view kGrainPrefix = "grains::";
+
+// The actors and grains of GoAkt (Go) nodes that have left or failed.
+//
+// These nodes have no sessions, and one that is shut down removes the records of its actors after
+// it has sent them to other members. This class finds the records that must be written so that
+// Relocation treats the actors like those of a goaktd: they get a session that has ended.
+//
+// Thread-safe.
+class GOAKT_API DepartedGoNodes {
+ public:
+  // A node that this member has never seen has left if it is absent for this time.
+  static constexpr Duration kGracePeriod = std::chrono::seconds(5);
+  // A Go leader has so much time to relocate the actors itself.
+  static constexpr Duration kGoLeaderTime = std::chrono::seconds(60);
+
+  // A change of an entry in the store.
+  struct Change {
+    std::string key;
+    std::string value = {};  // empty: remove the entry
+    Version version = 0;     // of the entry; 0: create it
+  };
+
+  // Returns HOST:PORT of the GoAkt node that has the actor or grain; nothing for other entries.
+  static std::optional<std::string> owner_of(const StoreEntry& entry);
+  // Returns the change that frees the name in an entry of a node that has left.
+  static Change release(const StoreEntry& entry);
+
+  // `node`, HOST:PORT of remoting, is about to leave, and has sent the encoded records of its
+  // relocatable actors.
+  void add(const std::string& node, std::vector<std::string> records);
+
+  // For the oldest goaktd. Takes the records of the store and the remoting addresses of all members
+  // that are present. Returns the changes to make, once a node has been gone for `delay`. What a
+  // node has sent is written again until other nodes run the actors, or for some seconds.
+  std::vector<Change> update(const std::vector<StoreEntry>& records,
+                             const std::vector<std::string>& present, TimePoint now,
+                             Duration delay = {});
+
+  // Returns true if update() must be called again although the members have not changed.
+  bool is_waiting();
+
+  // Drops what nodes have sent that are not present. For all but the leader, which has received it
+  // too.
+  void forget_departed(const std::vector<std::string>& present);
+
+ private:
+  Mutex mutex_;
+  // What nodes have sent that are about to leave.
+  std::map<std::string, std::vector<std::string>> leaving_ GOAKT_GUARDED_BY(mutex_);
+  std::unordered_set<std::string> present_ GOAKT_GUARDED_BY(mutex_);
+  // Since when nodes that have records are absent.
+  std::unordered_map<std::string, TimePoint> absent_ GOAKT_GUARDED_BY(mutex_);
+  bool is_waiting_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace goakt::cluster

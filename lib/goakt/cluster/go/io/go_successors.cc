@@ -1,0 +1,102 @@
+#include "goakt/cluster/go/io/go_successors.h"
+
+#include "goakt/base/pending_call.h"
+#include "goakt/base/type_names.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/store.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/peer.h"
+
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::chrono::seconds kTimeout{2};
+// GoAkt sends the actors to so many members too, because the leader may fail.
+constexpr std::size_t kReceivers = 3;
+
+remoting::Peer peer_of(remoting::Client& client, const NodeMeta& node) {
+  return remoting::Peer(client, node.host, node.remoting_port, kTimeout);
+}
+
+// Returns the records of the node's relocatable actors whose kinds are in `kinds`.
+std::vector<std::string> find_records(Store& store, const std::string& node,
+                                      const std::vector<std::string>& kinds) {
+  auto listed = begin_call<std::vector<StoreEntry>>(
+      [&](auto done) { store.list(std::string(kActorPrefix), std::move(done)); });
+  std::vector<std::string> records;
+  if (listed.wait_for(kTimeout) != std::future_status::ready) return records;
+  auto entries = listed.get();
+  if (!entries) return records;
+  for (StoreEntry& entry : *entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (record && record->relocatable && record->owner.node == node &&
+        std::any_of(kinds.begin(), kinds.end(), [&](const std::string& kind) {
+          return names::is_same_type(kind, record->kind);
+        }))
+      records.push_back(std::move(entry.value));
+  }
+  return records;
+}
+
+// GoAkt accepts a single request from a node, so the largest records may have to be left out.
+std::vector<std::string> fit_into(std::size_t bytes, std::vector<std::string> records,
+                                  const Logger& log) {
+  std::ranges::stable_sort(records, {}, [](const std::string& record) { return record.size(); });
+  std::vector<std::string> kept;
+  for (std::string& record : records) {
+    if (record.size() <= bytes) {
+      bytes -= record.size();
+      kept.push_back(std::move(record));
+    } else {
+      log.warn("an actor is not relocated, because the records exceed remoting.max-frame-size",
+               {{"actor", std::string(ActorRecord::decode(record)->address.name())}});
+    }
+  }
+  return kept;
+}
+
+}  // namespace
+
+void hand_over_to_go_members(const Membership& membership, remoting::Client& client, Store& store,
+                             const Logger& log) {
+  const NodeMeta* self = nullptr;
+  std::vector<const NodeMeta*> successors;
+  const std::vector<MemberInfo> members = membership.members();
+  for (const MemberInfo& member : members) {
+    if (!member.is_present() || !member.node) continue;
+    if (member.self)
+      self = &*member.node;
+    else if (member.node->goaktd)
+      return;
+    else if (successors.size() < kReceivers)
+      successors.push_back(&*member.node);
+  }
+  if (self == nullptr || successors.empty()) return;
+  const auto kinds = peer_of(client, *successors.front()).kinds().get();
+  if (!kinds)
+    return log.warn("the actors are not relocated", {{"reason", kinds.error().message()}});
+  const remoting::Peer::LeavingNode leaving{
+      .host = self->host,
+      .remoting_port = self->remoting_port,
+      .peers_port = self->peers_port,
+      .records = fit_into(client.max_batch_bytes(),
+                          find_records(store, self->remoting_address(), *kinds), log)};
+  if (leaving.records.empty()) return;
+  for (const NodeMeta* successor : successors)
+    if (const Status told = peer_of(client, *successor).announce_leave(leaving); !told)
+      log.warn("a member cannot relocate the actors",
+               {{"member", successor->peers_address()}, {"reason", told.error().message()}});
+}
+
+}  // namespace goakt::cluster

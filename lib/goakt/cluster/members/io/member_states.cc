@@ -1,0 +1,84 @@
+#include "goakt/cluster/members/io/member_states.h"
+
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/remoting/placement_requests.h"
+
+#include <algorithm>
+#include <set>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::chrono::seconds kExchangeTimeout{1};
+// These limit the memory that peers can occupy.
+constexpr std::size_t kMaxStatusBytes = 8'192;
+constexpr std::size_t kMaxStatuses = 4'096;
+
+std::optional<MemberStatus> read_status(const std::string& encoded) {
+  return encoded.size() > kMaxStatusBytes ? std::nullopt : MemberStatus::decode(encoded);
+}
+
+}  // namespace
+
+MemberStatus MemberStates::own() const {
+  MutexLock lock(mutex_);
+  return own_;
+}
+
+void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) {
+  MutexLock lock(mutex_);
+  change(own_);
+  ++own_.sequence;
+}
+
+const MemberStates::Other* MemberStates::find(const MemberInfo& member) const {
+  const auto found = others_.find(member.id);
+  const bool is_current = found != others_.end() && found->second.status.birthdate ==
+                                                        member.birthdate.time_since_epoch().count();
+  return is_current ? &found->second : nullptr;
+}
+
+MemberStatus MemberStates::of(const MemberInfo& member) const {
+  MutexLock lock(mutex_);
+  if (member.self) return own_;
+  if (const Other* const other = find(member)) return other->status;
+  return {.id = member.id, .remoting = member.node ? member.node->remoting_address() : ""};
+}
+
+void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged) {
+  MutexLock lock(mutex_);
+  if (others_.size() >= kMaxStatuses && !others_.contains(status.id)) return;
+  Other& other = others_[status.id];
+  if (other.status.birthdate != status.birthdate) other = {};
+  other.acknowledged = std::max(other.acknowledged, acknowledged);
+  if (status.sequence > other.status.sequence) other.status = status;
+}
+
+void MemberStates::receive(const std::string& encoded) {
+  if (const auto status = read_status(encoded)) remember(*status, 0);
+}
+
+void MemberStates::announce(const std::vector<MemberInfo>& members, remoting::Client& client) {
+  const MemberStatus ours = own();
+  std::vector<HostPort> uninformed;
+  {
+    MutexLock lock(mutex_);
+    std::set<std::string_view> present;
+    for (const MemberInfo& member : members) {
+      if (member.self || !member.is_present() || !member.node || !member.node->goaktd) continue;
+      present.insert(member.id);
+      if (const Other* const other = find(member); !other || other->acknowledged < ours.sequence)
+        uninformed.push_back({member.node->host, member.node->remoting_port});
+    }
+    std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
+  }
+  std::vector<std::future<Result<std::string>>> responses;
+  for (const HostPort& node : uninformed)
+    responses.push_back(remoting::send_status(client, node, ours.encode(), kExchangeTimeout));
+  for (auto& response : responses)
+    if (const auto theirs = read_status(response.get().value_or("")))
+      remember(*theirs, ours.sequence);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,53 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/members/member_status.h"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::cluster {
+
+struct MemberInfo;
+
+// The status of this node, and what the other goaktd have reported about theirs. Two members
+// exchange their statuses when they meet and after each change, so a cluster at rest sends nothing.
+// Thread-safe.
+class GOAKT_API MemberStates {
+ public:
+  MemberStatus own() const;
+  // `change` must not call this object. Other members learn the result by announce().
+  void change_own(const std::function<void(MemberStatus&)>& change);
+  // Returns the defaults for a member whose current process has not reported.
+  MemberStatus of(const MemberInfo& member) const;
+
+  // Takes the encoded status of another member. Ignores an invalid one.
+  void receive(const std::string& encoded);
+  // Exchanges statuses with the members that have not acknowledged the current one of this node,
+  // and forgets those that are absent. Blocks for a second at most. Call it again periodically.
+  void announce(const std::vector<MemberInfo>& members, remoting::Client& client);
+
+ private:
+  struct Other {
+    MemberStatus status;
+    // The sequence number of this node's status that the member has.
+    std::uint64_t acknowledged = 0;
+  };
+
+  const Other* find(const MemberInfo& member) const GOAKT_REQUIRES(mutex_);
+  void remember(const MemberStatus& status, std::uint64_t acknowledged);
+
+  mutable Mutex mutex_;
+  MemberStatus own_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::string, Other> others_ GOAKT_GUARDED_BY(mutex_);  // by id
+};
+
+}  // namespace goakt::cluster

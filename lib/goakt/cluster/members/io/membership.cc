@@ -1,0 +1,594 @@
+#include "goakt/cluster/members/io/membership.h"
+
+#include "goakt/base/mutex.h"
+#include "goakt/base/random.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/members/io/internal/resolver_link.h"
+#include "goakt/cluster/members/join_policy.h"
+#include "goakt/dmap/io/map_service.h"
+#include "goakt/dmap/member_record.h"
+#include "goakt/gossip/io/addresses.h"
+#include "goakt/gossip/io/memberlist_service.h"
+
+#include <algorithm>
+#include <map>
+#include <pthread.h>
+#include <thread>
+#include <utility>
+
+namespace goakt::cluster {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr auto kLeaveTimeout = 5s;
+// The change spreads in any case; nobody waits for it.
+constexpr auto kUpdateTimeout = 5s;
+// For the entries of the distributed map, before and after the leave broadcast.
+constexpr auto kHandOverTimeout = 10s;
+constexpr auto kCancelPollInterval = 100ms;
+// A start that takes longer is reported, then again and again at longer intervals.
+constexpr Duration kQuietStart = 2s;
+constexpr Duration kMaxReportInterval = 30s;
+
+// A node says nothing to those that it rejects: it closes the connection.
+std::string explain(const std::string& error) {
+  if (error != "EOF") return error;
+  return "the node has closed the connection: does it have another system.name or cluster.store, "
+         "or other TLS settings?";
+}
+
+// The label of the cluster's packets, through which members of other systems, or with another kind
+// of store, are rejected. The one without a store is GoAkt's.
+std::string label_of(const std::string& system, const std::string& store_kind) {
+  return (store_kind.empty() ? "prefix" : store_kind) + "-" + lower_case(system);
+}
+
+// Returns the text of an address by which JoinPolicy recognises it. An IPv4-mapped address equals
+// the IPv4 address that members advertise.
+std::string text_of(const gossip::Endpoint& address) {
+  const auto endpoint = gossip::to_net(address);
+  return endpoint ? endpoint->to_string() : std::string();
+}
+
+std::vector<std::string> texts_of(const std::vector<net::Endpoint>& addresses) {
+  std::vector<std::string> texts;
+  for (const auto& address : addresses) texts.push_back(text_of(gossip::from_net(address)));
+  return texts;
+}
+
+// Returns the metadata that gossip distributes. Omits the mark of goaktd if there is no room for
+// it.
+Result<std::string> encode_record(const std::string& id, std::int64_t birthdate, NodeMeta node,
+                                  const Logger& log) {
+  auto bytes = dmap::MemberRecord::make(id, birthdate, node.to_json()).encode();
+  if (bytes.size() <= gossip::kMaxMeta) return bytes;
+  if (std::exchange(node.goaktd, std::nullopt)) {
+    bytes = dmap::MemberRecord::make(id, birthdate, node.to_json()).encode();
+    if (bytes.size() <= gossip::kMaxMeta) {
+      log.warn("node metadata is too long to include the goaktd mark", {{"bytes", bytes.size()}});
+      return bytes;
+    }
+  }
+  return unexpected(Error(ErrorCode::invalid_argument,
+                          "the name of the system and the roles are too long for gossip: the "
+                          "node's metadata has " +
+                              std::to_string(bytes.size()) + " bytes, the maximum is " +
+                              std::to_string(gossip::kMaxMeta))
+                        .with_hint("use fewer or shorter roles"));
+}
+
+// Returns what identifies the store in which the node registers names, or an empty text.
+std::string store_of(const std::optional<NodeMeta>& node) {
+  return node && node->goaktd ? node->goaktd->store : std::string();
+}
+
+std::int64_t nanoseconds(WallTime time) {
+  return std::chrono::duration_cast<std::chrono::nanoseconds>(time.time_since_epoch()).count();
+}
+
+}  // namespace
+
+Status check_node(const NodeMeta& node) {
+  if (const auto label = label_of(node.system, {}); label.size() > gossip::kMaxLabel) {
+    const std::size_t longest = gossip::kMaxLabel - (label.size() - node.system.size());
+    return fail(ErrorCode::invalid_argument, "the name of the system must have at most " +
+                                                 std::to_string(longest) +
+                                                 " characters in a cluster");
+  }
+  GOAKT_CHECK(encode_record(node.peers_address(), nanoseconds(SystemClock::instance().wall()), node,
+                            Logger()));
+  return {};
+}
+
+StoreUsers find_store_users(const std::vector<MemberInfo>& members) {
+  const auto self = std::find_if(members.begin(), members.end(),
+                                 [](const MemberInfo& member) { return member.self; });
+  StoreUsers users;
+  const std::string own = self == members.end() ? std::string() : store_of(self->node);
+  if (own.empty()) return users;
+  for (const MemberInfo& member : members) {
+    if (member.self || !member.is_present() || !member.node || !member.node->goaktd) continue;
+    const std::string store = store_of(member.node);
+    auto& list = store.empty() ? users.none : store == own ? users.same : users.another;
+    list.push_back(member.id);
+  }
+  return users;
+}
+
+class Membership::Impl {
+ public:
+  explicit Impl(MembershipOptions options)
+      : options_(std::move(options)),
+        id_(options_.node.peers_address()),
+        join_policy_(texts_of(options_.seeds), Rng::entropy()),
+        expects_seeds_(options_.expects_seeds) {}
+
+  ~Impl() { stop(); }
+
+  Status open();
+  Status join(Duration timeout);
+  void leave(Duration timeout);
+  void stop();
+
+  void set_seeds(const std::vector<net::Endpoint>& seeds);
+  void announce_store(std::string store);
+
+  const std::string& id() const { return id_; }
+
+  std::size_t quorum() const { return options_.quorum; }
+
+  SplitBrainResolver* resolver() const { return options_.resolver.get(); }
+
+  std::string leader() const {
+    MutexLock lock(mutex_);
+    return leader_;
+  }
+
+  std::size_t size() const {
+    MutexLock lock(mutex_);
+    return present_.size();
+  }
+
+  std::vector<NodeMeta> peers() const {
+    MutexLock lock(mutex_);
+    return find_peers();
+  }
+
+  std::vector<MemberInfo> members() const;
+
+  gossip::GossipStats gossip_stats() const { return service_->stats(); }
+
+ private:
+  Status start_service();
+
+  // Called on the gossip thread.
+  void on_event(const gossip::MemberEvent& event);
+  void log_conflict(const gossip::MemberEvent& event) const;
+  void publish(const MembershipEvent& event) const;
+
+  // Runs on join_thread_: contacts the addresses that join_policy_ chooses.
+  void run_join_loop();
+  // Called on the gossip thread.
+  void on_contacted(const std::string& address, const gossip::CallDone& done);
+  // Ends the first search for other members when all seeds were tried.
+  void check_first_search() GOAKT_REQUIRES(mutex_);
+
+  // Returns the id of the oldest member that is present.
+  std::string find_leader() const GOAKT_REQUIRES(mutex_);
+  // Returns the metadata of the other members that are present.
+  std::vector<NodeMeta> find_peers() const GOAKT_REQUIRES(mutex_);
+  // Returns their records.
+  std::vector<dmap::MemberRecord> find_records() const GOAKT_REQUIRES(mutex_);
+
+  struct Present {
+    dmap::MemberRecord record;
+    std::optional<NodeMeta> node;
+  };
+
+  const MembershipOptions options_;
+  const std::string id_;
+  const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
+  std::unique_ptr<gossip::MemberlistService> service_;
+  std::optional<ResolverLink> resolver_link_;
+  std::thread join_thread_;
+
+  mutable Mutex mutex_;
+  CondVar changed_;
+  // What announce_store() was called with.
+  std::string store_ GOAKT_GUARDED_BY(mutex_);
+  // The members that are present. No value if the metadata is invalid.
+  std::map<std::string, std::optional<Present>> present_ GOAKT_GUARDED_BY(mutex_);
+  std::string leader_ GOAKT_GUARDED_BY(mutex_);
+  JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
+  // Until the first call of set_seeds().
+  bool expects_seeds_ GOAKT_GUARDED_BY(mutex_);
+  // All seeds were tried.
+  bool first_search_ended_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool started_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+Status Membership::Impl::start_service() {
+  const auto& node = options_.node;
+  GOAKT_CHECK(check_node(node));
+  auto config = options_.profile.value_or(gossip::Config::goakt(options_.server_tls != nullptr));
+  config.name = id_;
+  config.wire.label = label_of(node.system, options_.store_kind);
+  GOAKT_TRY(config.meta, encode_record(id_, birthdate_, node, options_.log));
+  if (options_.map) options_.map->run(*dmap::MemberRecord::decode(config.meta));
+  gossip::MemberlistServiceOptions service;
+  GOAKT_TRY(service.bind, net::Endpoint::parse(node.host, node.discovery_port));
+  service.packets_over_tcp = options_.server_tls != nullptr;
+  service.server_tls = options_.server_tls;
+  service.client_tls = options_.client_tls;
+  service.observed_at = [](const gossip::MemberInfo& member) -> std::optional<net::Endpoint> {
+    const auto record = dmap::MemberRecord::decode(member.meta.bytes);
+    const auto meta = record ? NodeMeta::parse(record->meta) : std::nullopt;
+    // A node written in Go would wait for the end of these connections when it stops.
+    if (!meta || !meta->goaktd) return std::nullopt;
+    const auto remoting = net::Endpoint::parse(meta->remoting_address());
+    return remoting ? std::optional(*remoting) : std::nullopt;
+  };
+  service.on_event = [this](const gossip::MemberEvent& event) { on_event(event); };
+  service.on_rejected = [this](const gossip::StreamRejected& stream) {
+    options_.log.warn("gossip of another node rejected",
+                      {{"from", text_of(stream.from)}, {"error", stream.reason}});
+  };
+  if (options_.resolver) {
+    resolver_link_.emplace(options_.resolver,
+                           MemberProcess{birthdate_, id_, service.bind.to_string()});
+    service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
+  }
+  GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
+  if (resolver_link_) resolver_link_->start(*service_);
+  return {};
+}
+
+Status Membership::Impl::open() {
+  GOAKT_CHECK(start_service());
+  join_thread_ = std::thread([this] {
+    ::pthread_setname_np(::pthread_self(), "goakt-cluster");
+    run_join_loop();
+  });
+  return {};
+}
+
+Status Membership::Impl::join(Duration timeout) {
+  const auto deadline = SystemClock::instance().now() + timeout;
+  MutexLock lock(mutex_);
+  const auto is_ready = [this]() GOAKT_REQUIRES(mutex_) {
+    return first_search_ended_ && present_.size() >= options_.quorum;
+  };
+  Duration interval = kQuietStart;
+  TimePoint report_at = SystemClock::instance().now() + interval;
+  while (!is_ready() && SystemClock::instance().now() < deadline) {
+    if (SystemClock::instance().now() >= report_at) {
+      options_.log.warn("waiting for other members",
+                        {{"present", present_.size()}, {"quorum", options_.quorum}});
+      interval = std::min(2 * interval, kMaxReportInterval);
+      report_at = SystemClock::instance().now() + interval;
+    }
+    const auto next_poll = SystemClock::instance().now() + kCancelPollInterval;
+    changed_.wait_until(lock, std::min<TimePoint>(deadline, next_poll), is_ready);
+    if (!options_.is_cancelled) continue;
+    lock.unlock();
+    if (options_.is_cancelled()) {
+      leave(kLeaveTimeout);
+      return fail(ErrorCode::system_shutting_down);
+    }
+    lock.lock();
+  }
+  if (present_.size() < options_.quorum) {
+    return unexpected(Error(ErrorCode::cluster_quorum,
+                            "only " + std::to_string(present_.size()) + " of " +
+                                std::to_string(options_.quorum) + " members are present after " +
+                                std::to_string(timeout / 1s) + " s")
+                          .with_hint("start the missing members, then this node again; check the "
+                                     "settings of discovery and cluster.minimum-peers-quorum"));
+  }
+  started_ = true;
+  return {};
+}
+
+void Membership::Impl::log_conflict(const gossip::MemberEvent& event) const {
+  options_.log.warn("two members have the same name", {{"node", event.member.name},
+                                                       {"gossip", text_of(event.member.endpoint)},
+                                                       {"other", text_of(event.other.endpoint)}});
+}
+
+void Membership::Impl::on_event(const gossip::MemberEvent& event) {
+  using Kind = gossip::MemberEvent::Kind;
+  if (event.kind == Kind::conflict) return log_conflict(event);
+  if (resolver_link_) resolver_link_->on_event(event);
+  const auto& member = event.member;
+  const std::string address = text_of(member.endpoint);
+  const bool failed = event.kind == Kind::leave && member.state == gossip::State::dead;
+  const auto record = dmap::MemberRecord::decode(member.meta.bytes);
+  const auto node = record ? NodeMeta::parse(record->meta) : std::nullopt;
+  std::string old_leader, new_leader;
+  bool leader_changed = false;
+  bool has_found_another_store = false;
+  std::vector<NodeMeta> others;
+  {
+    MutexLock lock(mutex_);
+    if (event.kind == Kind::leave) {
+      present_.erase(member.name);
+      join_policy_.member_left(SystemClock::instance().now(), address, failed);
+    } else {
+      if (event.kind == Kind::join) join_policy_.member_joined(address);
+      auto& present = present_[member.name];
+      const std::string store = store_of(node);
+      has_found_another_store = !store.empty() && !store_.empty() && store != store_ &&
+                                store != (present ? store_of(present->node) : std::string());
+      present.reset();
+      if (record)
+        present = Present{*record, node};
+      else
+        options_.log.warn("invalid metadata of a member",
+                          {{"node", member.name}, {"gossip", address}});
+    }
+    new_leader = find_leader();
+    old_leader = std::exchange(leader_, new_leader);
+    leader_changed = started_ && !stopping_ && new_leader != old_leader;
+    others = find_peers();
+    // Before the search ends: a map that starts without the others would begin a cluster of its
+    // own.
+    if (options_.map) options_.map->set_members(find_records());
+  }
+  changed_.notify_all();
+  if (has_found_another_store && member.name != id_)
+    options_.log.error("a member registers names in another store, so they can exist twice",
+                       {{"node", member.name}});
+  if (options_.on_peers) options_.on_peers(others);
+  if (member.name != id_ && event.kind != Kind::update) {
+    const std::initializer_list<LogField> fields = {{"node", member.name}, {"gossip", address}};
+    const std::string remoting = node ? node->remoting_address() : std::string();
+    if (event.kind == Kind::join) {
+      options_.log.info("member joined", fields);
+      publish({MembershipEvent::Kind::joined, member.name, remoting});
+    } else if (failed) {
+      options_.log.warn("member failed", fields);
+      publish({MembershipEvent::Kind::failed, member.name, remoting});
+    } else {
+      options_.log.info("member left", fields);
+      publish({MembershipEvent::Kind::left, member.name, remoting});
+    }
+  }
+  if (leader_changed) {
+    options_.log.info("leader changed", {{"node", new_leader}, {"before", old_leader}});
+    publish({MembershipEvent::Kind::leader_changed, new_leader});
+  }
+}
+
+void Membership::Impl::publish(const MembershipEvent& event) const {
+  if (options_.on_event) options_.on_event(event);
+}
+
+std::string Membership::Impl::find_leader() const {
+  std::string oldest;
+  std::int64_t oldest_birthdate = 0;
+  for (const auto& [name, present] : present_) {
+    if (!present || (!oldest.empty() && present->record.birthdate >= oldest_birthdate)) continue;
+    oldest = name;
+    oldest_birthdate = present->record.birthdate;
+  }
+  return oldest;
+}
+
+std::vector<NodeMeta> Membership::Impl::find_peers() const {
+  std::vector<NodeMeta> peers;
+  for (const auto& [name, present] : present_)
+    if (name != id_ && present && present->node) peers.push_back(*present->node);
+  return peers;
+}
+
+std::vector<dmap::MemberRecord> Membership::Impl::find_records() const {
+  std::vector<dmap::MemberRecord> records;
+  for (const auto& [name, present] : present_)
+    if (name != id_ && present) records.push_back(present->record);
+  return records;
+}
+
+void Membership::Impl::run_join_loop() {
+  MutexLock lock(mutex_);
+  while (!stopping_) {
+    for (const auto& address : join_policy_.take_due(SystemClock::instance().now())) {
+      const auto endpoint = net::Endpoint::parse(address);
+      if (!endpoint) continue;
+      service_->join({*endpoint},
+                     [this, address](const auto& done) { on_contacted(address, done); });
+    }
+    check_first_search();
+    if (const auto wakeup = join_policy_.wakeup())
+      changed_.wait_until(lock, *wakeup);
+    else
+      changed_.wait(lock);
+  }
+}
+
+void Membership::Impl::on_contacted(const std::string& address, const gossip::CallDone& done) {
+  {
+    MutexLock lock(mutex_);
+    if (stopping_) return;
+    const bool responded = done.reached > 0;
+    const auto now = SystemClock::instance().now();
+    const auto level =
+        join_policy_.contacted(now, address, responded) ? LogLevel::info : LogLevel::debug;
+    if (!responded)
+      options_.log.log(level, "cannot join, trying again",
+                       {{"seed", address}, {"error", explain(done.error)}});
+    else if (present_.size() > 1)  // Otherwise the address is another one of this node.
+      options_.log.log(level, "joined", {{"seed", address}, {"members", present_.size()}});
+  }
+  changed_.notify_all();
+}
+
+void Membership::Impl::check_first_search() {
+  // With other members present, one attempt is enough: a seed that responds introduces all others.
+  const unsigned attempts = present_.size() > 1 ? 1 : JoinPolicy::kQuickAttempts;
+  if (first_search_ended_ || expects_seeds_ || !join_policy_.has_tried_all(attempts)) return;
+  first_search_ended_ = true;
+  if (options_.map) options_.map->start();
+  changed_.notify_all();
+  if (present_.size() == 1 && join_policy_.wakeup())
+    options_.log.warn("no other node has responded; this node continues alone");
+}
+
+void Membership::Impl::leave(Duration timeout) {
+  if (!service_) return;
+  {
+    MutexLock lock(mutex_);
+    if (std::exchange(stopping_, true)) return;
+  }
+  changed_.notify_all();
+  if (join_thread_.joinable()) join_thread_.join();
+  if (options_.resolver) options_.resolver->leave();
+  if (options_.map) options_.map->leave(kHandOverTimeout);
+  const auto is_done = std::make_shared<bool>(false);
+  service_->leave(timeout, [this, is_done](const gossip::CallDone& done) {
+    if (!done.error.empty())
+      options_.log.warn("leave broadcast failed; other members will detect a failure",
+                        {{"error", done.error}});
+    {
+      MutexLock lock(mutex_);
+      *is_done = true;
+    }
+    changed_.notify_all();
+  });
+  {
+    // The call ends after `timeout` at the latest. The additional time is for a busy machine.
+    MutexLock lock(mutex_);
+    changed_.wait_for(lock, timeout + 5s, [&] { return *is_done; });
+  }
+  // Gossip still reports members that leave at the same time.
+  if (options_.map) options_.map->hand_over(kHandOverTimeout);
+  stop();
+}
+
+void Membership::Impl::stop() {
+  {
+    MutexLock lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  if (join_thread_.joinable()) join_thread_.join();
+  if (resolver_link_) resolver_link_->stop();
+  if (service_) service_->stop();
+}
+
+void Membership::Impl::set_seeds(const std::vector<net::Endpoint>& seeds) {
+  {
+    MutexLock lock(mutex_);
+    join_policy_.set_seeds(texts_of(seeds));
+    expects_seeds_ = false;
+  }
+  changed_.notify_all();
+}
+
+void Membership::Impl::announce_store(std::string store) {
+  NodeMeta node = options_.node;
+  if (!node.goaktd) return;
+  {
+    MutexLock lock(mutex_);
+    store_ = store;
+  }
+  node.goaktd->store = std::move(store);
+  auto meta = encode_record(id_, birthdate_, std::move(node), options_.log);
+  if (meta) service_->update(*std::move(meta), kUpdateTimeout);
+}
+
+std::vector<MemberInfo> Membership::Impl::members() const {
+  std::vector<MemberInfo> members;
+  const auto current_leader = leader();
+  for (const auto& status : service_->stats().members) {
+    MemberInfo member;
+    member.id = status.name;
+    member.gossip = gossip::to_net(status.endpoint).value_or(net::Endpoint());
+    member.state = status.state;
+    member.incarnation = status.incarnation;
+    member.since = status.since;
+    member.self = status.name == id_;
+    member.leader = status.name == current_leader;
+    if (const auto record = dmap::MemberRecord::decode(status.meta.bytes)) {
+      member.node = NodeMeta::parse(record->meta);
+      member.birthdate = WallTime(std::chrono::nanoseconds(record->birthdate));
+    }
+    members.push_back(std::move(member));
+  }
+  std::stable_sort(members.begin(), members.end(), [](const MemberInfo& a, const MemberInfo& b) {
+    return a.birthdate < b.birthdate;
+  });
+  return members;
+}
+
+Result<std::unique_ptr<Membership>> Membership::start(MembershipOptions options, Duration timeout) {
+  GOAKT_TRY(auto membership, open(std::move(options)));
+  GOAKT_CHECK(membership->join(timeout));
+  return membership;
+}
+
+Result<std::unique_ptr<Membership>> Membership::open(MembershipOptions options) {
+  auto impl = std::make_unique<Impl>(std::move(options));
+  GOAKT_CHECK(impl->open());
+  return std::unique_ptr<Membership>(new Membership(std::move(impl)));
+}
+
+Status Membership::join(Duration timeout) {
+  return impl_->join(timeout);
+}
+
+Membership::Membership(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+Membership::~Membership() = default;
+
+void Membership::leave(Duration timeout) {
+  impl_->leave(timeout);
+}
+
+void Membership::stop() {
+  impl_->stop();
+}
+
+void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {
+  impl_->set_seeds(seeds);
+}
+
+void Membership::announce_store(std::string store) {
+  impl_->announce_store(std::move(store));
+}
+
+const std::string& Membership::id() const noexcept {
+  return impl_->id();
+}
+
+std::string Membership::leader() const {
+  return impl_->leader();
+}
+
+std::size_t Membership::size() const {
+  return impl_->size();
+}
+
+std::size_t Membership::quorum() const noexcept {
+  return impl_->quorum();
+}
+
+SplitBrainResolver* Membership::resolver() const noexcept {
+  return impl_->resolver();
+}
+
+std::vector<NodeMeta> Membership::peers() const {
+  return impl_->peers();
+}
+
+std::vector<MemberInfo> Membership::members() const {
+  return impl_->members();
+}
+
+gossip::GossipStats Membership::gossip_stats() const {
+  return impl_->gossip_stats();
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,190 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/members/node_meta.h"
+#include "goakt/gossip/config.h"
+#include "goakt/gossip/io/gossip_stats.h"
+#include "goakt/gossip/member.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/net/tls.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::dmap {
+class MapService;
+}
+
+namespace goakt::cluster {
+
+class SplitBrainResolver;
+
+// A change in the cluster. All events except `leader_changed` concern other nodes only.
+struct MembershipEvent {
+  enum class Kind : std::uint8_t {
+    joined,
+    // The node was shut down.
+    left,
+    // The node has not responded for too long.
+    failed,
+    leader_changed
+  };
+
+  Kind kind = Kind::joined;
+  // The id of the node. For leader_changed: the new leader, or empty if there is none.
+  std::string node;
+  // HOST:PORT of its remoting. Empty for leader_changed, and if the node's metadata is invalid.
+  std::string remoting = {};
+};
+
+struct MembershipOptions {
+  // What other nodes learn about this one. Gossip listens on its host and discovery port.
+  NodeMeta node;
+  // When this process has started. The oldest member is the leader.
+  WallTime birthdate = SystemClock::instance().wall();
+  // The kind of store that the members share, such as "etcd". Members with another kind are
+  // rejected. Go nodes join if it is empty.
+  std::string store_kind = {};
+  // Gossip addresses of other members. This node's own address may be among them.
+  std::vector<net::Endpoint> seeds;
+  // The seeds are still being searched for: join() waits until set_seeds() is called.
+  bool expects_seeds = false;
+  // Minimum number of members, including this one. join() waits for them; has_quorum() returns
+  // false while fewer are present.
+  std::size_t quorum = 1;
+  // Set both to encrypt gossip. Packets then use TCP connections instead of UDP, as with GoAkt.
+  std::shared_ptr<net::TlsContext> server_tls = nullptr;
+  std::shared_ptr<net::TlsContext> client_tls = nullptr;
+  // This node's part of the distributed map, whose address is that of the node's id. It gets the
+  // records of the members, starts when the node has searched for others, and hands its entries
+  // over when the node leaves. Null: the cluster has no map.
+  std::shared_ptr<dmap::MapService> map = nullptr;
+  // Gets the members, and exchanges its heartbeats through gossip. Null: the cluster has none.
+  std::shared_ptr<SplitBrainResolver> resolver = nullptr;
+  // Replaces the protocol settings of GoAkt, for tests.
+  std::optional<gossip::Config> profile = {};
+  Logger log = {};
+  // Polled by join() while it waits, on the caller's thread. Return true to cancel the start.
+  std::function<bool()> is_cancelled = {};
+  // Called for each event, in order, on the gossip thread. Must not block.
+  std::function<void(const MembershipEvent&)> on_event = {};
+  // Called with the other members that are present, whenever these or their metadata change. Before
+  // on_event, and under the same conditions. Omits members with invalid metadata.
+  std::function<void(const std::vector<NodeMeta>&)> on_peers = {};
+};
+
+// Checks that gossip can carry the system's name and the description of the node. Error:
+// invalid_argument.
+[[nodiscard]] GOAKT_API Status check_node(const NodeMeta& node);
+
+// Information about a member, for tools.
+struct MemberInfo {
+  // The node's peers address, which is also its name in gossip.
+  std::string id;
+  net::Endpoint gossip = {};
+  gossip::State state = gossip::State::alive;
+  std::uint32_t incarnation = 0;
+  // When the member entered its state, according to the clock of this process.
+  WallTime since;
+  // Not set if the member's metadata is invalid.
+  std::optional<NodeMeta> node = {};
+  WallTime birthdate = {};
+  // Is this node.
+  bool self = false;
+  bool leader = false;
+
+  // Returns true if gossip has not declared the member dead, and it has not left.
+  bool is_present() const {
+    return state == gossip::State::alive || state == gossip::State::suspect;
+  }
+};
+
+// The other members that are present, by the store in which they register the names of their actors
+// (NodeMeta::Mark::store). All lists are empty while this node has registered in none.
+struct StoreUsers {
+  std::vector<std::string> same = {};
+  // Names can exist twice.
+  std::vector<std::string> another = {};
+  // They cannot run actors with names now.
+  std::vector<std::string> none = {};
+};
+
+GOAKT_API StoreUsers find_store_users(const std::vector<MemberInfo>& members);
+
+// This node's membership of the cluster. The leader is the oldest member that is present; each
+// member computes it on its own.
+//
+// For as long as it runs, it contacts the seeds at which no member is present, and members that
+// have failed (JoinPolicy). Thread-safe.
+class GOAKT_API Membership {
+ public:
+  // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.
+  // Errors: address_in_use, invalid_argument.
+  [[nodiscard]] static Result<std::unique_ptr<Membership>> open(MembershipOptions options);
+  // Returns when all seeds were tried and the quorum is reached, or after `timeout`. If no seed
+  // responds in ten attempts, and a quorum of 1 is sufficient, the node continues alone. Errors:
+  // cluster_quorum (not enough members within `timeout`), system_shutting_down (cancelled).
+  [[nodiscard]] Status join(Duration timeout);
+  // Calls open() and join().
+  [[nodiscard]] static Result<std::unique_ptr<Membership>> start(MembershipOptions options,
+                                                                 Duration timeout);
+  // Calls stop().
+  ~Membership();
+  Membership(const Membership&) = delete;
+  Membership& operator=(const Membership&) = delete;
+
+  // Broadcasts the leave message, waits at most `timeout` for it to spread, lets the distributed
+  // map hand its entries over, and stops gossip.
+  void leave(Duration timeout);
+  // Stops gossip without notifying other members; they will detect a failure.
+  void stop();
+
+  // Replaces the seeds. Members that are present remain so.
+  void set_seeds(const std::vector<net::Endpoint>& seeds);
+
+  // Tells the other members in which store this node registers the names of its actors; empty if in
+  // none. Omitted if the node's metadata has no room for it.
+  void announce_store(std::string store);
+
+  const std::string& id() const noexcept;
+
+  // Returns the leader's id, or an empty string if no member has valid metadata.
+  std::string leader() const;
+
+  bool is_leader() const { return leader() == id(); }
+
+  // Returns the number of members that are present, including this node.
+  std::size_t size() const;
+  std::size_t quorum() const noexcept;
+
+  bool has_quorum() const { return size() >= quorum(); }
+
+  // Returns null if the cluster has no split-brain resolver.
+  SplitBrainResolver* resolver() const noexcept;
+
+  // Returns the other members that are present. Omits those with invalid metadata.
+  std::vector<NodeMeta> peers() const;
+  // Returns all known members, the oldest first. Members that are dead or have left are included
+  // until gossip removes them. Blocks until the gossip thread responds.
+  std::vector<MemberInfo> members() const;
+  // Blocks until the gossip thread responds.
+  gossip::GossipStats gossip_stats() const;
+
+ private:
+  class Impl;
+
+  explicit Membership(std::unique_ptr<Impl> impl);
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,47 @@
+#include "goakt/cluster/members/member_status.h"
+
+#include "goakt/base/text.h"
+
+#include <algorithm>
+#include <array>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Removes the digits at the beginning of the text, and returns them without leading zeros.
+std::string_view take_digits(std::string_view& text) {
+  const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
+  text.remove_prefix(digits.size());
+  return digits.substr(std::min(digits.find_first_not_of('0'), digits.size()));
+}
+
+// A pre-release precedes the end of a version, which precedes everything else.
+int rank_of_next(std::string_view text) {
+  if (text.empty()) return -1;
+  return text.front() == '-' ? -2 : static_cast<unsigned char>(text.front());
+}
+
+}  // namespace
+
+std::string_view to_string(NodeState state) {
+  constexpr std::array kWords = {"active", "cordoned", "draining", "drained", "leaving"};
+  return kWords[static_cast<std::size_t>(state)];
+}
+
+std::strong_ordering compare_versions(std::string_view a, std::string_view b) {
+  while (!a.empty() && !b.empty()) {
+    if (is_digit(a.front()) && is_digit(b.front())) {
+      const std::string_view x = take_digits(a);
+      const std::string_view y = take_digits(b);
+      if (x != y) return x.size() != y.size() ? x.size() <=> y.size() : x <=> y;
+      continue;
+    }
+    if (a.front() != b.front()) break;
+    a.remove_prefix(1);
+    b.remove_prefix(1);
+  }
+  return rank_of_next(a) <=> rank_of_next(b);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,84 @@
+#include "goakt/cluster/members/node_meta.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/base/json.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Quotes a string like Go's JSON encoder, which also escapes characters that are special in HTML
+// and JavaScript.
+std::string quoted(const std::string& text) {
+  std::string raw = Json(text).dump();
+  for (const auto& [what, escaped] :
+       {std::pair{"<", "\\u003c"}, std::pair{">", "\\u003e"}, std::pair{"&", "\\u0026"},
+        std::pair{"\xe2\x80\xa8", "\\u2028"}, std::pair{"\xe2\x80\xa9", "\\u2029"}}) {
+    const std::string_view wanted(what);
+    for (std::size_t at = 0; (at = raw.find(wanted, at)) != std::string::npos; at += 6)
+      raw.replace(at, wanted.size(), escaped);
+  }
+  return raw;
+}
+
+std::string text_of(const Json& json, const char* key) {
+  const Json* const found = json.find(key);
+  return found != nullptr && found->is_string() ? found->text() : std::string();
+}
+
+std::uint16_t port_of(const Json& json, const char* key) {
+  const std::uint64_t value = json.count(key).value_or(0);
+  return value <= 65'535 ? static_cast<std::uint16_t>(value) : std::uint16_t{0};
+}
+
+}  // namespace
+
+std::string NodeMeta::to_json() const {
+  std::string list;
+  for (const auto& role : roles) list += (list.empty() ? "" : ",") + quoted(role);
+  std::string json = "{\"Name\":" + quoted(system) + ",\"Host\":" + quoted(host) +
+                     ",\"DiscoveryPort\":" + std::to_string(discovery_port) +
+                     ",\"PeersPort\":" + std::to_string(peers_port) +
+                     ",\"RemotingPort\":" + std::to_string(remoting_port) + ",\"Roles\":[" + list +
+                     "]";
+  if (goaktd) {
+    json += ",\"Goaktd\":{\"v\":" + std::to_string(goaktd->version) +
+            ",\"admin\":" + std::to_string(goaktd->admin_port);
+    if (!goaktd->store.empty()) json += ",\"store\":" + quoted(goaktd->store);
+    json += "}";
+  }
+  return json + "}";
+}
+
+std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
+  const Json json = Json::parse(text).value_or(Json());
+  if (!json.is_object()) return std::nullopt;
+  NodeMeta meta;
+  meta.system = text_of(json, "Name");
+  meta.host = text_of(json, "Host");
+  meta.discovery_port = port_of(json, "DiscoveryPort");
+  meta.peers_port = port_of(json, "PeersPort");
+  meta.remoting_port = port_of(json, "RemotingPort");
+  for (const Json& role : json.items("Roles"))
+    if (role.is_string()) meta.roles.push_back(role.text());
+  if (const Json* mark = json.find("Goaktd"); mark != nullptr && mark->is_object())
+    meta.goaktd = Mark{port_of(*mark, "v"), port_of(*mark, "admin"), text_of(*mark, "store")};
+  return meta;
+}
+
+std::string NodeMeta::peers_address() const {
+  return join_host_port(host, peers_port);
+}
+
+std::string NodeMeta::remoting_address() const {
+  return join_host_port(host, remoting_port);
+}
+
+bool has_role(const std::vector<std::string>& roles, std::string_view role) {
+  return role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
+}
+
+}  // namespace goakt::cluster

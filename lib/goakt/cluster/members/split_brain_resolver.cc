@@ -1,0 +1,518 @@
+#include "goakt/cluster/members/split_brain_resolver.h"
+
+#include "goakt/base/errors.h"
+#include "goakt/base/hash.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Longer heartbeats travel through a connection.
+constexpr std::size_t kMaxHeartbeatPacket = 1000;
+// The members are asked for this number of names at the same time.
+constexpr std::size_t kParallelAdmissions = 32;
+// The distributed map has merged after this multiple of the timeout.
+constexpr int kMergeTimeouts = 2;
+
+Error not_active(const SplitBrainStatus& status) {
+  return Error(ErrorCode::cluster_quorum, status.describe()).with_hint("goaktctl cluster status");
+}
+
+void readmit(Voter& voter, TimePoint now) {
+  voter.standing = Voter::Standing::member;
+  voter.is_returning = true;
+  voter.contact = Voter::kNever;
+  voter.answered = now;
+}
+
+}  // namespace
+
+std::uint64_t SplitBrainOptions::digest() const {
+  return stable_hash(std::string(strategy.name()) + "/" + std::to_string(strategy.quorum) + "/" +
+                     std::to_string(timeout.count()));
+}
+
+std::string SplitBrainStatus::describe() const {
+  constexpr std::string_view kTexts[] = {
+      "the other members have not accepted this node yet",
+      "this node runs actors",
+      "this node has paused its actors because the cluster is split",
+      "this node has stopped its actors because the cluster was split, and waits to rejoin",
+      "this node has left the cluster",
+      "the split-brain resolver is off"};
+  std::string text(kTexts[static_cast<std::size_t>(state)]);
+  for (std::size_t i = 0; i < unreachable.size(); ++i)
+    text += (i == 0 ? "; unreachable: " : ", ") + unreachable[i];
+  return text;
+}
+
+SplitBrainResolver::SplitBrainResolver(Clock& clock, SplitBrainOptions options,
+                                       std::shared_ptr<Store> lease_store)
+    : clock_(clock),
+      options_(options),
+      state_(options.strategy.kind == SplitBrainStrategy::Kind::off ? ResolverState::off
+                                                                    : ResolverState::joining),
+      is_settled_(state_ == ResolverState::off),
+      lease_(std::move(lease_store), options.timeout) {}
+
+// --- Inputs ---
+
+void SplitBrainResolver::open(MemberProcess self, Transport transport) {
+  MutexLock lock(mutex_);
+  transport_ = std::move(transport);
+  voters_ = VoterTable(std::move(self));
+  is_open_ = true;
+}
+
+void SplitBrainResolver::start(Actors actors) {
+  const StateChange change(mutex_, calls_);
+  actors_ = std::move(actors);
+  has_started_ = true;
+  if (begin_input()) decide();
+}
+
+void SplitBrainResolver::leave() {
+  const StateChange change(mutex_, calls_);
+  actors_ = {};
+  if (!begin_input()) return;
+  set_state(ResolverState::left);
+  is_settled_ = false;
+  send_heartbeats();
+  continue_admissions();
+}
+
+void SplitBrainResolver::close() {
+  const StateChange change(mutex_, calls_);
+  is_open_ = false;
+  state_ = ResolverState::left;
+  is_settled_ = false;
+  continue_admissions();
+}
+
+void SplitBrainResolver::tick() {
+  const StateChange change(mutex_, calls_);
+  if (begin_input()) decide();
+}
+
+void SplitBrainResolver::on_member(const MemberProcess& process, Presence presence,
+                                   bool is_goaktd) {
+  const StateChange change(mutex_, calls_);
+  Voter* const voter = begin_input() ? voters_.add(process, now_) : nullptr;
+  if (voter == nullptr) return;
+  // Only gossip can report that such a member was restarted with a clock that has gone back.
+  if (process.birthdate != voter->process.birthdate && !(is_goaktd && voter->has_resolver))
+    VoterTable::replace(*voter, process, now_);
+  if (!is_goaktd) voter->has_resolver = false;
+  const Presence before = voter->presence();
+  voter->reported = presence;
+  voter->reported_birthdate = process.birthdate;
+  if (voter->presence() == before) return;
+  if (!voter->is_present()) {
+    is_round_due_ = true;
+  } else {
+    if (before == Presence::failed) merging_until_ = now_ + kMergeTimeouts * options_.timeout;
+    if (voter->has_resolver) {
+      request(*voter, false);
+    } else {
+      voter->standing = Voter::Standing::member;
+      voter->contact = now_;
+    }
+  }
+  decide();
+}
+
+void SplitBrainResolver::on_message(std::string_view bytes) {
+  const auto message = Heartbeat::decode(bytes);
+  const StateChange change(mutex_, calls_);
+  if (!message || !is_open_ || message->sender.id == voters_.self().id) return;
+  if (!begin_input()) {
+    if (!message->is_response)
+      send(message->sender, {.is_response = true,
+                             .is_reliable = message->is_reliable,
+                             .sender = voters_.self(),
+                             .receiver = message->sender.key(),
+                             .sent = now_,
+                             .state = state_,
+                             .request_sent = message->sent,
+                             .options = digest_});
+    return;
+  }
+  if (message->is_response &&
+      (message->receiver != voters_.self_key() || message->request_sent > now_))
+    return;
+  Voter* const voter = voters_.add(message->sender, now_);
+  if (voter == nullptr) return;
+  if (voter->process.birthdate != message->sender.birthdate) {
+    // It is a late message of an earlier process, unless the clock of that machine has gone back.
+    if (!message->is_response || message->request_sent <= voter->known_since) return;
+    VoterTable::replace(*voter, message->sender, now_);
+  }
+  const bool is_new = voter->latest.sent == Voter::kNever;
+  if (message->sent >= voter->latest.sent) take_state(*voter, *message);
+  if (message->is_response) {
+    on_response(*voter, *message);
+  } else {
+    on_request(*voter, *message);
+    if (is_new) request(*voter, message->is_reliable);
+  }
+  decide();
+}
+
+void SplitBrainResolver::on_refused(ProcessKey process) {
+  const StateChange change(mutex_, calls_);
+  Voter* const voter = begin_input() ? voters_.find(process) : nullptr;
+  if (voter == nullptr) return;
+  voter->standing = Voter::Standing::gone;
+  decide();
+}
+
+std::vector<std::string> SplitBrainResolver::down_unreachable() {
+  const StateChange change(mutex_, calls_);
+  if (!begin_input()) return {};
+  std::vector<std::string> ids = current_status().unreachable;
+  for (Voter& voter : voters_)
+    if (std::find(ids.begin(), ids.end(), voter.process.id) != ids.end())
+      voter.standing = Voter::Standing::fenced;
+  if (!ids.empty() && state_ != ResolverState::joining) has_operator_fence_ = true;
+  decide();
+  return ids;
+}
+
+SplitBrainStatus SplitBrainResolver::status() {
+  MutexLock lock(mutex_);
+  return current_status();
+}
+
+Status SplitBrainResolver::check() {
+  if (state_ == ResolverState::active || state_ == ResolverState::off) return {};
+  return unexpected(not_active(status()));
+}
+
+SplitBrainStatus SplitBrainResolver::current_status() {
+  SplitBrainStatus result{.state = state_, .downs = downs_};
+  for (const Voter& voter : voters_) {
+    if (!voter.is_member()) continue;
+    if (std::max(voter.contact, voter.known_since) <= now_ - options_.timeout)
+      result.unreachable.push_back(voter.process.id);
+    if (voter.latest.options != 0 && voter.latest.options != digest_)
+      result.misconfigured.push_back(voter.process.id);
+  }
+  std::sort(result.unreachable.begin(), result.unreachable.end());
+  return result;
+}
+
+// --- Decisions ---
+
+bool SplitBrainResolver::begin_input() {
+  now_ = clock_.now();
+  if (!is_open_ || state_ == ResolverState::off || state_ == ResolverState::left) return false;
+  has_lease_ = lease_.is_held(now_);
+  for (Voter& voter : voters_)
+    if (!voter.has_resolver && voter.is_present()) voter.contact = now_;
+  // This precedes the input, because a response must not hide that the previous ones have expired.
+  if (state_ == ResolverState::active && !has_support()) set_state(ResolverState::paused);
+  return true;
+}
+
+void SplitBrainResolver::decide() {
+  fence_absent_members();
+  if (state_ != ResolverState::active) try_to_activate();
+  if (state_ == ResolverState::paused && now_ - state_since_ >= options_.stable_after &&
+      !has_support())
+    set_state(ResolverState::down);
+  if (options_.strategy.kind == SplitBrainStrategy::Kind::lease) request_lease();
+
+  const std::uint64_t view = voters_.view([](const Voter&) { return true; });
+  // While first responses are missing, further changes follow.
+  if (std::exchange(view_, view) != view && voters_.all_members(&Voter::counts))
+    is_round_due_ = true;
+  const bool is_active = state_ == ResolverState::active;
+  if (is_active) has_operator_fence_ = false;
+  if (is_active && voters_.view(responded_within(options_.timeout)) == view && has_common_view())
+    voters_.agree();
+  is_settled_ = is_active && now_ >= merging_until_ && voters_.all_members([](const Voter& voter) {
+    return voter.is_present() || voter.presence() == Presence::unknown;
+  });
+  send_heartbeats();
+  continue_admissions();
+}
+
+VoterTable::Filter SplitBrainResolver::responded_within(Duration time) const {
+  return [limit = now_ - time](const Voter& voter) { return voter.contact > limit; };
+}
+
+bool SplitBrainResolver::has_support() const {
+  const auto responds = responded_within(options_.timeout);
+  return voters_.all_members([&](const Voter& v) { return !v.counts() || responds(v); }) ||
+         voters_.wins(options_.strategy, has_lease_, responds);
+}
+
+bool SplitBrainResolver::has_common_view() const {
+  const auto responds = responded_within(options_.timeout);
+  const std::uint64_t view = voters_.view(responds);
+  return voters_.all_members([&](const Voter& voter) {
+    return !responds(voter) ||
+           (voter.is_present() && (!voter.has_resolver || voter.latest.view == view));
+  });
+}
+
+bool SplitBrainResolver::is_silent(ProcessKey process) {
+  const Voter* const voter = voters_.find(process);
+  // Half of the additional interval is for the age of the reports that confirm this. The other half
+  // is for the member to notice it.
+  return voter == nullptr || now_ - voter->answered >= options_.timeout + interval_;
+}
+
+void SplitBrainResolver::fence_absent_members() {
+  for (Voter& absent : voters_) {
+    if (!absent.is_member() || absent.is_present()) continue;
+    // Gossip can mistake the leave of the previous process at an address for that of this one.
+    if (absent.presence() == Presence::left &&
+        (!absent.has_resolver || now_ - absent.answered >= 2 * interval_)) {
+      absent.standing = Voter::Standing::gone;
+      continue;
+    }
+    if (state_ == ResolverState::joining || !is_silent(absent.key)) continue;
+    const auto is_recent = responded_within(interval_ / 2);
+    const auto confirms = [&](const Voter& witness) {
+      const auto& silent = witness.response.silent;
+      if (!witness.has_resolver) return witness.is_present();
+      return is_recent(witness) && std::count(silent.begin(), silent.end(), absent.key) != 0;
+    };
+    if (voters_.wins(options_.strategy, has_lease_, confirms))
+      absent.standing = Voter::Standing::fenced;
+  }
+}
+
+void SplitBrainResolver::try_to_activate() {
+  if (!has_started_ || now_ < merging_until_) return;
+  const auto responds = responded_within(options_.timeout);
+  const bool is_whole = voters_.all_members(
+      [&](const Voter& voter) { return responds(voter) && voter.is_present(); });
+  if (state_ == ResolverState::paused) {
+    if (is_whole) set_state(ResolverState::active);
+    return;
+  }
+  // A node without actors joins active members, and adopts their view.
+  const bool meets_active = !voters_.all_members([&](const Voter& voter) {
+    return !responds(voter) || voter.latest.state != ResolverState::active;
+  });
+  if (meets_active) {
+    if (!has_common_view()) return;
+    for (Voter& voter : voters_) {
+      if (responds(voter)) continue;
+      voter.contact = Voter::kNever;
+      if (voter.presence() == Presence::failed) voter.standing = Voter::Standing::gone;
+    }
+  } else if (!is_whole) {
+    return;
+  } else if (state_ == ResolverState::joining) {
+    const auto others = std::count_if(voters_.begin(), voters_.end(), std::mem_fn(&Voter::counts));
+    if (!has_common_view() || static_cast<std::size_t>(others) + 1 < options_.strategy.quorum)
+      return;
+  } else if (!has_operator_fence_) {
+    // While this node was fenced, a member may have joined or returned that has won since.
+    const std::uint64_t view = voters_.view(responds);
+    if (!voters_.all_members([view](const Voter& voter) {
+          return !voter.has_resolver || voter.latest.state == ResolverState::joining ||
+                 voter.latest.view == view;
+        }))
+      return;
+  }
+  set_state(ResolverState::active);
+}
+
+void SplitBrainResolver::request_lease() {
+  // A node that has paused would get the lease when the side that has won no longer needs it.
+  if (state_ != ResolverState::active && !has_lease_) return;
+  const auto is_punctual = responded_within(2 * interval_);
+  if (voters_.all_members(is_punctual)) return;
+  // The majority gets a head start.
+  const Duration delay = voters_.wins({}, false, is_punctual) ? 2 * interval_ : 3 * interval_;
+  if (voters_.all_members([limit = now_ - delay](const Voter& voter) {
+        return std::max(voter.contact, voter.known_since) > limit;
+      }))
+    return;
+  calls_.add([this, id = voters_.self().id, now = now_] { lease_.request(id, now); });
+}
+
+void SplitBrainResolver::set_state(ResolverState state) {
+  if (state_.exchange(state) == state) return;
+  state_since_ = now_;
+  is_settled_ = false;
+  is_round_due_ = true;
+  if (state == ResolverState::down) ++downs_;
+  calls_.add([on_state = actors_.on_state, changed = current_status()] { on_state(changed); });
+}
+
+// --- Heartbeats ---
+
+Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
+  Heartbeat message{.sender = voters_.self(),
+                    .receiver = voter.key,
+                    .sent = now_,
+                    .term = voters_.term(),
+                    .state = state_,
+                    .view = view_,
+                    .options = digest_};
+  for (const Voter& other : voters_)
+    if (other.standing == Voter::Standing::fenced || (&other == &voter && !other.is_member()))
+      message.fences.push_back({other.key, other.latest.term});
+  return message;
+}
+
+void SplitBrainResolver::send(const MemberProcess& to, const Heartbeat& message) {
+  calls_.add([this, address = to.address, key = message.receiver, bytes = message.encode(),
+              is_reliable = message.is_reliable] {
+    if (is_reliable || bytes.size() > kMaxHeartbeatPacket)
+      transport_.send_reliably(address, bytes, [this, key] { on_refused(key); });
+    else
+      transport_.send_packet(address, bytes);
+  });
+}
+
+void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const std::string& name) {
+  Heartbeat message = heartbeat_for(voter);
+  message.is_reliable = is_reliable;
+  message.name = name;
+  for (const Voter& other : voters_)
+    if (other.is_member() && !other.is_present()) message.silent.push_back(other.key);
+  send(voter.process, message);
+}
+
+void SplitBrainResolver::send_heartbeats() {
+  const bool is_round = std::exchange(is_round_due_, false) || last_round_ <= now_ - interval_;
+  if (!is_round && (has_repeated_ || last_round_ > now_ - interval_ / 2)) return;
+  has_repeated_ = !is_round;
+  if (is_round) last_round_ = now_;
+  for (const Voter& voter : voters_) {
+    if (voter.reported == Presence::present) {
+      // The repetition uses a connection, in case the network drops packets only.
+      if (voter.has_resolver && (is_round || voter.contact < last_round_))
+        request(voter, !is_round);
+    } else if (voter.is_member() && is_round) {
+      // A connection also shows whether the process has ended.
+      request(voter, true);
+    }
+    if (!is_round && voter.is_member() && !voter.is_present() && voter.contact >= last_round_)
+      calls_.add([this, address = voter.process.address] { transport_.join(address); });
+  }
+}
+
+void SplitBrainResolver::take_state(Voter& voter, const Heartbeat& message) {
+  if (!voter.is_member() && message.term > voter.latest.term) readmit(voter, now_);
+  voter.latest = message;
+  if (message.state == ResolverState::left) voter.standing = Voter::Standing::gone;
+  if (message.state == ResolverState::off) voter.has_resolver = false;
+  for (const Heartbeat::Fence& fence : message.fences) {
+    if (fence.process == voters_.self_key() && fence.term >= voters_.term()) {
+      voters_.set_term(fence.term + 1);
+      merging_until_ = now_ + kMergeTimeouts * options_.timeout;
+      if (state_ != ResolverState::joining) set_state(ResolverState::down);
+    } else if (voter.is_member() && message.state == ResolverState::active) {
+      Voter* const other = voters_.find(fence.process);
+      if (other != nullptr && other->is_member() && fence.term >= other->latest.term &&
+          (other->has_resolver || !other->is_present()))
+        other->standing = Voter::Standing::fenced;
+    }
+  }
+}
+
+void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
+  if (voter.is_member()) voter.answered = now_;
+  Heartbeat response = heartbeat_for(voter);
+  response.is_response = true;
+  response.is_reliable = message.is_reliable;
+  response.request_sent = message.sent;
+  // A member that was fenced counts votes among members that may have been replaced since.
+  response.is_vote = !voter.is_returning;
+  response.has_lease = has_lease_;
+  for (const ProcessKey process : message.silent)
+    if (process != voters_.self_key() && is_silent(process)) response.silent.push_back(process);
+  response.name = message.name;
+  if (!message.name.empty()) response.name_use = actors_.use_of(message.name);
+  send(voter.process, response);
+}
+
+void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
+  for (const Heartbeat::Fence& fence : message.fences)
+    if (fence.process == voters_.self_key()) return;
+  if (!message.name.empty()) on_name_use(voter, message);
+  if (message.request_sent < voter.contact) return;
+  voter.contact = message.request_sent;
+  voter.response = message;
+}
+
+// --- Admission of names ---
+
+void SplitBrainResolver::admit(const std::string& name, bool asks_all, Done done) {
+  if (state_ == ResolverState::off || (is_settled_ && !asks_all)) return done({});
+  const StateChange change(mutex_, calls_);
+  begin_input();
+  admissions_.push_back({name, asks_all, std::move(done), now_, Voter::kNever});
+  continue_admissions();
+}
+
+void SplitBrainResolver::continue_admissions() {
+  std::size_t waiting = 0;
+  for (auto one = admissions_.begin(); one != admissions_.end() && waiting < kParallelAdmissions;) {
+    const bool asks = one->asks_all || now_ < merging_until_;
+    std::optional<Status> result;
+    if (state_ != ResolverState::active)
+      result = unexpected(not_active(current_status()));
+    else if (asks ? ask_members(*one) : is_settled())
+      result = Status();
+    else if (now_ - one->since > kMergeTimeouts * options_.timeout)
+      result = fail(ErrorCode::cluster_quorum,
+                    "a member that does not respond may run the actor " + one->name);
+    if (result) {
+      calls_.complete<void>(std::move(one->done), *std::move(result));
+      one = admissions_.erase(one);
+    } else {
+      ++one;
+      ++waiting;
+    }
+  }
+}
+
+bool SplitBrainResolver::ask_members(Admission& admission) {
+  const bool is_due = now_ >= admission.next_request;
+  const bool is_repeated = admission.next_request != Voter::kNever;
+  if (is_due) admission.next_request = now_ + (is_repeated ? interval_ : tick_interval());
+  bool is_confirmed = true;
+  for (const Voter& voter : voters_) {
+    if (!voter.is_member() || admission.confirmed.contains(voter.key)) continue;
+    if (!voter.has_resolver && voter.is_present()) continue;
+    is_confirmed = false;
+    if (is_due && voter.has_resolver) request(voter, is_repeated, admission.name);
+  }
+  return is_confirmed;
+}
+
+void SplitBrainResolver::on_name_use(const Voter& voter, const Heartbeat& message) {
+  const auto one = std::find_if(admissions_.begin(), admissions_.end(), [&](const Admission& a) {
+    return a.name == message.name && a.since <= message.request_sent;
+  });
+  if (one == admissions_.end()) return;
+  if (message.name_use == NameUse::none) {
+    // With another view, there may be a member that this node has not asked.
+    if (message.view == view_) one->confirmed.insert(voter.key);
+    return;
+  }
+  // Of two members that claim a name at the same time, one gives way, and the other asks again.
+  if (message.name_use == NameUse::claiming && voters_.self_key() < voter.key) return;
+  calls_.complete<void>(
+      std::move(one->done),
+      unexpected(message.name_use == NameUse::held
+                     ? errors::actor_already_exists(one->name)
+                     : Error(ErrorCode::cluster_quorum,
+                             voter.process.id + " is starting the actor " + one->name)));
+  admissions_.erase(one);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,208 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/members/heartbeat.h"
+#include "goakt/cluster/members/serial_calls.h"
+#include "goakt/cluster/members/split_brain_lease.h"
+#include "goakt/cluster/members/split_brain_strategy.h"
+#include "goakt/cluster/members/voter_table.h"
+#include "goakt/cluster/store/store.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::cluster {
+
+// All members need the same options.
+struct SplitBrainOptions {
+  SplitBrainStrategy strategy = {};
+  // For how long the response to a heartbeat is valid. Four are sent in this time.
+  Duration timeout = std::chrono::seconds(4);
+  // For how long a side that loses keeps its paused actors.
+  Duration stable_after = std::chrono::seconds(20);
+
+  // Covers what decides whether two sides can win: the strategy and the timeout.
+  std::uint64_t digest() const;
+};
+
+struct SplitBrainStatus {
+  ResolverState state = ResolverState::joining;
+  // The ids of the members that do not respond and may still run actors.
+  std::vector<std::string> unreachable = {};
+  // The ids of the members with another strategy or timeout.
+  std::vector<std::string> misconfigured = {};
+  // How often this node has stopped its actors.
+  std::uint64_t downs = 0;
+
+  bool runs_actors() const { return state == ResolverState::active || state == ResolverState::off; }
+
+  // Returns a sentence for operators.
+  GOAKT_API std::string describe() const;
+};
+
+// Lets at most one side of a split cluster run actors (docs/design/012-split-brain.md).
+//
+// A node is active while all members, or a side that wins, respond to its heartbeats. Otherwise it
+// pauses, and continues only when all members respond again. A member that gossip has lost is
+// fenced when a side that wins has not responded to it for longer than the timeout: it has paused
+// then, and stops its actors when it learns of the fence. Only then are its names free. A member
+// that has left, or whose machine refuses connections, needs no fence.
+//
+// Apart from its mutexes, the class is a state machine without threads and timers. It calls the
+// functions that it was given on any thread; they must not block. Thread-safe.
+class GOAKT_API SplitBrainResolver {
+ public:
+  using Done = std::function<void(Status)>;
+
+  // The addresses are those of gossip.
+  struct Transport {
+    std::function<void(const std::string& address, std::string bytes)> send_packet;
+    // Uses a connection. Calls `on_refused` if no process listens at the address.
+    std::function<void(const std::string& address, std::string bytes,
+                       std::function<void()> on_refused)>
+        send_reliably;
+    // Lets gossip contact a member that it has missed or lost.
+    std::function<void(const std::string& address)> join;
+  };
+
+  struct Actors {
+    // Called one at a time, in order. Pauses, stops or resumes the actors.
+    std::function<void(const SplitBrainStatus&)> on_state = [](const SplitBrainStatus&) {};
+    // Must not call the resolver.
+    std::function<NameUse(const std::string&)> use_of = [](const auto&) { return NameUse::none; };
+  };
+
+  // `lease_store` is required for the strategy "lease".
+  SplitBrainResolver(Clock& clock, SplitBrainOptions options,
+                     std::shared_ptr<Store> lease_store = nullptr);
+
+  const SplitBrainOptions& options() const noexcept { return options_; }
+
+  // Call it once, before all other inputs.
+  void open(MemberProcess self, Transport transport);
+  // Lets the node become active. Call it once, when the first search for other members has ended.
+  void start(Actors actors);
+  // Tells the other members that the actors of this node have stopped for good.
+  void leave();
+  // Lets open calls fail, and ignores further inputs.
+  void close();
+
+  // Call it every tick_interval().
+  void tick();
+
+  Duration tick_interval() const noexcept { return options_.timeout / 20; }
+
+  // Gossip reports another member.
+  void on_member(const MemberProcess& process, Presence presence, bool is_goaktd);
+  // Takes application data of gossip. Ignores what is no heartbeat.
+  void on_message(std::string_view bytes);
+
+  // Fences the members that do not respond, because an operator says that they do not run. Returns
+  // their ids.
+  std::vector<std::string> down_unreachable();
+
+  SplitBrainStatus status();
+  // Fails with cluster_quorum unless this node may run actors and use the store. Cheap.
+  [[nodiscard]] Status check();
+
+  // Returns true if the actors of all members that gossip has lost may start elsewhere, and the
+  // distributed map is not being merged.
+  bool is_settled() const noexcept { return is_settled_; }
+
+  // Waits until this node may claim the name, which Actors::use_of must already report. If the
+  // store cannot be trusted, or if `asks_all`, that is when all members have confirmed that they do
+  // not use it. Errors: actor_already_exists, cluster_quorum.
+  void admit(const std::string& name, bool asks_all, Done done);
+
+ private:
+  // A call of admit().
+  struct Admission {
+    std::string name;
+    bool asks_all = false;
+    Done done;
+    TimePoint since;
+    TimePoint next_request;
+    // The members that do not use the name.
+    std::set<ProcessKey> confirmed = {};
+  };
+
+  // Reads the clock, and pauses if the responses have expired. Returns false if inputs are ignored.
+  bool begin_input() GOAKT_REQUIRES(mutex_);
+  // Draws all conclusions from the inputs so far.
+  void decide() GOAKT_REQUIRES(mutex_);
+
+  VoterTable::Filter responded_within(Duration time) const GOAKT_REQUIRES(mutex_);
+
+  bool is_silent(ProcessKey process) GOAKT_REQUIRES(mutex_);
+  // Returns true if all members that count, or a side that wins, respond.
+  bool has_support() const GOAKT_REQUIRES(mutex_);
+  // Returns true if the members that respond count exactly each other.
+  bool has_common_view() const GOAKT_REQUIRES(mutex_);
+  void fence_absent_members() GOAKT_REQUIRES(mutex_);
+  void try_to_activate() GOAKT_REQUIRES(mutex_);
+  void request_lease() GOAKT_REQUIRES(mutex_);
+  void set_state(ResolverState state) GOAKT_REQUIRES(mutex_);
+  SplitBrainStatus current_status() GOAKT_REQUIRES(mutex_);
+
+  Heartbeat heartbeat_for(const Voter& voter) GOAKT_REQUIRES(mutex_);
+  void send(const MemberProcess& to, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  void request(const Voter& voter, bool is_reliable, const std::string& name = {})
+      GOAKT_REQUIRES(mutex_);
+  void send_heartbeats() GOAKT_REQUIRES(mutex_);
+  void take_state(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  void on_request(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  void on_response(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  void on_refused(ProcessKey process);
+
+  void continue_admissions() GOAKT_REQUIRES(mutex_);
+  // Asks the members that have not confirmed the name. Returns true if there are none.
+  bool ask_members(Admission& admission) GOAKT_REQUIRES(mutex_);
+  void on_name_use(const Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+
+  Clock& clock_;
+  const SplitBrainOptions options_;
+  // Between two rounds of heartbeats.
+  const Duration interval_ = options_.timeout / 4;
+  const std::uint64_t digest_ = options_.digest();
+  Transport transport_;  // set by open()
+  SerialCalls calls_;
+  // These are changed while the mutex is held.
+  std::atomic<ResolverState> state_;
+  std::atomic<bool> is_settled_;
+
+  Mutex mutex_;
+  Actors actors_ GOAKT_GUARDED_BY(mutex_);
+  bool is_open_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool has_started_ GOAKT_GUARDED_BY(mutex_) = false;
+  VoterTable voters_ GOAKT_GUARDED_BY(mutex_);
+  // The time of the current input.
+  TimePoint now_ GOAKT_GUARDED_BY(mutex_){};
+  TimePoint state_since_ GOAKT_GUARDED_BY(mutex_){};
+  // down_unreachable() has fenced members. The others adopt that only when this node is active.
+  bool has_operator_fence_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::uint64_t downs_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::uint64_t view_ GOAKT_GUARDED_BY(mutex_) = 0;
+  bool has_lease_ GOAKT_GUARDED_BY(mutex_) = false;
+  // Until then, the distributed map may return what a member had before it was cut off.
+  TimePoint merging_until_ GOAKT_GUARDED_BY(mutex_) = Voter::kNever;
+  TimePoint last_round_ GOAKT_GUARDED_BY(mutex_) = Voter::kNever;
+  // Something has changed that the other members should learn at once.
+  bool is_round_due_ GOAKT_GUARDED_BY(mutex_) = false;
+  // The requests of the last round that have no response were repeated.
+  bool has_repeated_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::list<Admission> admissions_ GOAKT_GUARDED_BY(mutex_);
+  SplitBrainLease lease_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,325 @@
+#include "goakt/cluster/names/io/actor_directory.h"
+
+#include "goakt/actor/move.h"
+#include "goakt/actor/remote.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/uuid.h"
+#include "goakt/cluster/names/io/actor_queries.h"
+#include "goakt/cluster/names/io/named_route.h"
+#include "goakt/cluster/names/io/routes.h"
+#include "goakt/cluster/names/run_claim.h"
+#include "goakt/cluster/store/cluster_name.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/peer.h"
+
+#include <chrono>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr Duration kRunRetryInterval = std::chrono::milliseconds(500);
+constexpr Duration kRunTimeout = std::chrono::seconds(10);
+
+Error not_joined() {
+  return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
+}
+
+ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
+  const KindOptions options = RemoteAccess::options_of(actor);
+  auto encoded = remoting::encode_options(options);
+  ActorRecord record;
+  record.address = std::move(address);
+  record.kind = actor.kind();
+  record.relocatable = is_relocatable && options.relocatable && encoded;
+  if (!options.role.empty()) record.role = options.role;
+  if (encoded) record.options = *std::move(encoded);
+  return record;
+}
+
+}  // namespace
+
+// What exists while the node is a member.
+class ActorDirectory::Names {
+ public:
+  Names(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+        std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others, Options chosen)
+      : options(std::move(chosen)),
+        resolver_(
+            std::make_shared<NameResolver>(system, client, std::move(registry), std::move(others))),
+        locator_environment_(std::make_shared<ActorLocator::Environment>(
+            make_locator_environment(std::move(client)))) {}
+
+  const Options options;
+
+  NameResolver& resolver() const { return *resolver_; }
+
+  Routes& routes() const { return *routes_; }
+
+  const std::shared_ptr<const ActorLocator::Environment>& locator_environment() const {
+    return locator_environment_;
+  }
+
+  void add_offer(std::string name, Offered done) {
+    MutexLock lock(mutex_);
+    offers_.insert_or_assign(std::move(name), std::move(done));
+  }
+
+  Offered take_offer(std::string_view name) {
+    MutexLock lock(mutex_);
+    const auto found = offers_.find(name);
+    return found == offers_.end() ? nullptr : std::move(offers_.extract(found).mapped());
+  }
+
+  void cancel_offer(std::string_view name) {
+    if (const auto offered = take_offer(name)) offered(std::nullopt);
+  }
+
+  // Converts a callback for a handle into one for the resolver.
+  NameResolver::Found with_handle(std::function<void(Result<Pid>)> done) const {
+    return [resolver = resolver_, done = std::move(done)](Result<Receiver> actor) {
+      if (!actor) return done(unexpected(std::move(actor).error()));
+      done(resolver->pid_of(*actor));
+    };
+  }
+
+  std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
+    const std::string name(address.name());
+    resolver_->registry().end_move(name);
+    if (const auto route = routes_->route_of(name)) (*route)->follow(actor);
+    return forwarder_route(actor, address);
+  }
+
+  std::shared_ptr<NamedRoute> forwarder_route(const Pid& actor, const Address& expected) const {
+    return NamedRoute::of_forwarder(resolver_, actor,
+                                    std::make_shared<ActorLocator>(locator_environment_, expected));
+  }
+
+ private:
+  ActorLocator::Environment make_locator_environment(
+      std::shared_ptr<remoting::Client> client) const {
+    const RemoteAccess& runtime = resolver_->runtime();
+    const auto after = [runtime](Duration delay, std::function<void()> task) {
+      runtime.at(runtime.clock().now() + delay, std::move(task));
+    };
+    const auto queries = std::make_shared<ActorQueries>(runtime, std::move(client));
+    return {.registry = resolver_->shared_registry(),
+            .clock = runtime.clock(),
+            .members = options.members,
+            .after = after,
+            .has_actor = std::bind_front(&ActorQueries::has_actor, queries),
+            .lost_connections = std::bind_front(&ActorQueries::lost_connections, queries)};
+  }
+
+  const std::shared_ptr<NameResolver> resolver_;
+  const std::shared_ptr<const ActorLocator::Environment> locator_environment_;
+  const std::shared_ptr<Routes> routes_ = std::make_shared<Routes>(resolver_);
+  Mutex mutex_;
+  std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
+};
+
+// Creates the entry of a run, and tries it again while the store does not respond.
+class ActorDirectory::RunClaimer : public std::enable_shared_from_this<RunClaimer> {
+ public:
+  RunClaimer(const RemoteAccess& runtime, std::shared_ptr<Store> store, RunClaim claim,
+             std::function<void(bool)> done)
+      : runtime_(runtime),
+        store_(std::move(store)),
+        claim_(std::move(claim)),
+        done_(std::move(done)) {}
+
+  void start() {
+    store_->create(claim_.key, value_, claim_.ttl, [self = shared_from_this()](auto written) {
+      self->on_written(std::move(written));
+    });
+  }
+
+ private:
+  void on_written(Result<StoreWrite> written) {
+    const TimePoint now = runtime_.clock().now();
+    if (!written) {
+      if (now >= deadline_) return give_up(written.error());
+      return runtime_.at(now + kRunRetryInterval, [self = shared_from_this()] { self->start(); });
+    }
+    // An earlier attempt may have succeeded although its response was lost.
+    const bool is_own = written->applied || written->entry.value == value_;
+    done_(is_own);
+    // The entry has expired then, but the store remembers how to renew it.
+    if (is_own)
+      runtime_.at(now + claim_.ttl, [weak = std::weak_ptr(store_), entry = written->entry] {
+        if (const auto store = weak.lock())
+          store->remove(entry.key, entry.version, [](const auto&) {});
+      });
+  }
+
+  void give_up(const Error& error) {
+    runtime_.options().logger.log(LogLevel::warn, "a run of a schedule was skipped", error);
+    done_(false);
+  }
+
+  const RemoteAccess runtime_;
+  const std::shared_ptr<Store> store_;
+  const RunClaim claim_;
+  const std::function<void(bool)> done_;
+  // GoAkt writes the first byte only.
+  const std::string value_ = "\x01" + Uuid::random().to_string();
+  const TimePoint deadline_ = runtime_.clock().now() + kRunTimeout;
+};
+
+ActorDirectory::ActorDirectory() = default;
+ActorDirectory::~ActorDirectory() = default;
+
+void ActorDirectory::set_other_clusters(std::shared_ptr<OtherClusters> others) {
+  others_ = std::move(others);
+}
+
+void ActorDirectory::open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+                          std::shared_ptr<Registry> registry, Options options) {
+  auto names = std::make_shared<Names>(system, std::move(client), std::move(registry), others_,
+                                       std::move(options));
+  MutexLock lock(mutex_);
+  names_ = std::move(names);
+}
+
+void ActorDirectory::close() {
+  MutexLock lock(mutex_);
+  names_.reset();
+}
+
+std::shared_ptr<ActorDirectory::Names> ActorDirectory::names() const {
+  MutexLock lock(mutex_);
+  return names_;
+}
+
+std::shared_ptr<Store> ActorDirectory::store() const {
+  const auto names = this->names();
+  return names ? names->options.store : nullptr;
+}
+
+void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  if (Status allowed = check_cluster_name(actor.name()); !allowed) return done(std::move(allowed));
+  names->cancel_offer(actor.name());  // of an earlier actor that has failed to start
+  if (!names->options.has_quorum())
+    return done(fail(ErrorCode::cluster_quorum,
+                     "fewer members are present than cluster.minimum-peers-quorum"));
+  auto address = Address::parse(actor.path(), Uuid::parse(actor.incarnation_id()).value_or(Uuid()));
+  if (!address) return done(unexpected(std::move(address).error()));
+  ActorRecord record =
+      record_of(actor, *std::move(address), names->options.is_relocatable(actor.kind()));
+  auto on_claimed = [done = std::move(done)](Status claimed) {
+    if (claimed) return done({});
+    done(unexpected(explain_store_error(std::move(claimed).error())));
+  };
+  if (const Arrival* arrival = arrival_of(actor))
+    names->resolver().registry().take_over(
+        std::move(record),
+        {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
+         arrival->version, arrival->record},
+        std::move(on_claimed));
+  else
+    names->resolver().registry().claim(std::move(record), std::move(on_claimed));
+}
+
+void ActorDirectory::release(std::string_view name) {
+  const auto names = this->names();
+  if (!names) return;
+  const NameResolver& resolver = names->resolver();
+  if (resolver.runtime().find_starting(name))
+    resolver.registry().give_back(std::string(name));
+  else if (auto offered = names->take_offer(name))
+    resolver.registry().offer(std::string(name), std::move(offered));
+  else if (resolver.runtime().system().is_running())
+    resolver.registry().release(std::string(name));
+  else
+    resolver.registry().hand_over(std::string(name));
+}
+
+void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pid>)> done) {
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  names->resolver().resolve(std::string(name), names->with_handle(std::move(done)));
+}
+
+void ActorDirectory::discover(std::string_view name, std::function<void(Result<Pid>)> done) {
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  names->resolver().discover(std::string(name), names->with_handle(std::move(done)));
+}
+
+Pid ActorDirectory::cached(std::string_view name) {
+  const auto names = this->names();
+  return names ? names->resolver().cached_pid(std::string(name)) : Pid();
+}
+
+Result<Pid> ActorDirectory::handle_of(std::string_view name) {
+  const auto names = this->names();
+  if (!names) return unexpected(not_joined());
+  return names->routes().handle_of(std::string(name));
+}
+
+Status ActorDirectory::tell(std::string_view name, Message& message) {
+  const auto names = this->names();
+  if (!names) return unexpected(not_joined());
+  GOAKT_TRY(const auto route, names->routes().route_of(std::string(name)));
+  return route->send(message, false);
+}
+
+void ActorDirectory::forget_node(std::string_view node) {
+  if (const auto names = this->names()) names->resolver().registry().forget_node(node);
+}
+
+void ActorDirectory::forget_name(std::string_view name) {
+  if (const auto names = this->names()) names->resolver().registry().forget_name(std::string(name));
+}
+
+bool ActorDirectory::holds_messages() const {
+  const auto names = this->names();
+  return names && names->resolver().is_any_holding();
+}
+
+std::shared_ptr<const ActorLocator::Environment> ActorDirectory::locator_environment() const {
+  const auto names = this->names();
+  return names ? names->locator_environment() : nullptr;
+}
+
+std::shared_ptr<RemoteRoute> ActorDirectory::route_after_move(const Pid& actor,
+                                                              const Address& address) {
+  const auto names = this->names();
+  if (!names) return nullptr;
+  names->cancel_offer(actor.name());
+  return names->route_after_move(actor, address);
+}
+
+std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& actor,
+                                                             const Address& source) {
+  const auto names = this->names();
+  return names ? names->forwarder_route(actor, source) : nullptr;
+}
+
+void ActorDirectory::offer_when_stopped(std::string name, Offered done) {
+  const auto names = this->names();
+  if (!names) return done(unexpected(not_joined()));
+  names->resolver().registry().prepare_offer(name);
+  names->add_offer(std::move(name), std::move(done));
+}
+
+void ActorDirectory::claim_run(Run run, std::function<void(bool)> done) {
+  const auto names = this->names();
+  if (names && !names->options.store) return done(true);
+  if (!names || !names->options.has_quorum()) return done(false);
+  const RemoteAccess& runtime = names->resolver().runtime();
+  RunClaim claim(run.reference, run.time, run.interval);
+  if (claim.is_too_late(runtime.clock().wall())) {
+    runtime.options().logger.warn("a run of a schedule was skipped, because it is too late",
+                                  {{"schedule", run.reference}});
+    return done(false);
+  }
+  std::make_shared<RunClaimer>(runtime, names->options.store, std::move(claim), std::move(done))
+      ->start();
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,97 @@
+#pragma once
+
+#include "goakt/actor/directory.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/names/io/other_clusters.h"
+#include "goakt/cluster/names/registry.h"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt {
+class ActorSystem;
+class RemoteRoute;
+}  // namespace goakt
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::cluster {
+
+// Connects the runtime to the cluster's registry: claims the names of this node's top-level actors,
+// and gives actors handles to those of other nodes.
+//
+// It is an option of the actor system, so it exists before the node has joined the cluster. Until
+// open() and after close(), claims and lookups fail with cluster_quorum. Thread-safe.
+class GOAKT_API ActorDirectory final : public Directory {
+ public:
+  ActorDirectory();
+  ~ActorDirectory() override;
+
+  struct Options {
+    // While it returns false, names cannot be claimed.
+    std::function<bool()> has_quorum = [] { return true; };
+    // Returns true if other nodes may start the actors of that kind again when this one leaves.
+    std::function<bool(const std::string& kind)> is_relocatable = [](const auto&) { return false; };
+    // For the claims of schedules. Null: every node sends the messages of its schedules.
+    std::shared_ptr<Store> store = {};
+    // Forwarders ask them for an actor that the store does not find.
+    ActorLocator::Members members = {};
+  };
+
+  // Sets what discover() and handles search after this cluster. Call it before open().
+  void set_other_clusters(std::shared_ptr<OtherClusters> others);
+  // `system` must exist until close().
+  void open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+            std::shared_ptr<Registry> registry, Options options);
+  void close();
+  // Returns the store of the options, or null unless the directory is open.
+  std::shared_ptr<Store> store() const;
+
+  void claim(const Pid& actor, std::function<void(Status)> done) override;
+  void release(std::string_view name) override;
+  void resolve(std::string_view name, std::function<void(Result<Pid>)> done) override;
+  void discover(std::string_view name, std::function<void(Result<Pid>)> done) override;
+  Pid cached(std::string_view name) override;
+  [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
+  [[nodiscard]] Status tell(std::string_view name, Message& message) override;
+  void forget_node(std::string_view node) override;
+  void forget_name(std::string_view name) override;
+  std::shared_ptr<RemoteRoute> route_to_source(const Pid& actor, const Address& source) override;
+  void claim_run(Run run, std::function<void(bool)> done) override;
+
+  // Gets the record of an actor with which other nodes can start it; nothing if they must not.
+  using Offered = Registry::Callback<std::optional<std::string>>;
+
+  // When the actor of that name has stopped, offers it to other nodes instead of releasing its
+  // name.
+  void offer_when_stopped(std::string name, Offered done);
+
+  // Returns true if a forwarder holds messages until it has found its actor.
+  bool holds_messages() const;
+
+  // These return null unless the directory is open.
+  std::shared_ptr<const ActorLocator::Environment> locator_environment() const;
+  // The route for finish_move() of an actor that runs at `address` now.
+  std::shared_ptr<RemoteRoute> route_after_move(const Pid& actor, const Address& address);
+
+ private:
+  class Names;
+  class RunClaimer;
+
+  std::shared_ptr<Names> names() const;
+
+  std::shared_ptr<OtherClusters> others_;  // constant after open()
+  mutable Mutex mutex_;
+  std::shared_ptr<Names> names_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,421 @@
+#include "goakt/cluster/names/io/named_route.h"
+
+#include "goakt/actor/system.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/names.h"
+#include "goakt/cluster/names/actor_locator.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/peer.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// The longest interval at which an actor that is being relocated is looked up.
+constexpr std::chrono::milliseconds kRetryInterval(100);
+// Messages that were sent longer ago are assumed to have arrived.
+constexpr std::chrono::milliseconds kMaxTravelTime(20'000);
+// A cached address is used without a confirmation if its node does not respond within this time.
+constexpr std::chrono::milliseconds kCacheConfirmationTimeout(500);
+
+bool is_not_found(const Result<Receiver>& actor) {
+  return !actor && actor.error().is(ErrorCode::actor_not_found);
+}
+
+// As RemoteAccess::forward.
+void forward_to(const RemoteAccess& runtime, const Receiver& actor, Message message,
+                bool was_held) {
+  if (actor.remote) return runtime.forward(*actor.remote, std::move(message), was_held);
+  runtime.forward(actor.local, std::move(message));
+}
+
+// As RemoteAccess::command.
+void send_command(const RemoteAccess& runtime, const Receiver& actor, RemoteCommand command,
+                  Duration timeout, std::function<void(Status)> done) {
+  if (!actor.remote) return runtime.command(actor.local, command, timeout, std::move(done));
+  actor.remote->route->command(actor.remote->address, command, timeout, std::move(done));
+}
+
+}  // namespace
+
+Error explain_store_error(Error error) {
+  if (!error.is(ErrorCode::request_timeout) && !error.is(ErrorCode::unreachable)) return error;
+  return Error(ErrorCode::cluster_quorum,
+               "the store of the cluster's names does not respond: " + error.message())
+      .with_hint(
+          "goaktctl cluster check shows members that do not respond; with etcd, check that it runs "
+          "at cluster.etcd.endpoints");
+}
+
+// -- NameResolver
+
+NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+                           std::shared_ptr<Registry> registry,
+                           std::shared_ptr<OtherClusters> others)
+    : runtime_(system),
+      client_(std::move(client)),
+      registry_(std::move(registry)),
+      others_(std::move(others)) {}
+
+Result<Address> NameResolver::address_of(std::string_view name) const {
+  // An address cannot contain the datacenter of NAME@DATACENTER as it is.
+  std::string text = runtime_.prefix().append(name);
+  if (const auto at = name.find('@'); at != std::string_view::npos)
+    text.replace(text.size() - name.size() + at, 1, "%40");
+  GOAKT_TRY(Address address, Address::parse(text));
+  if (address.name().empty() || address.name().size() > names::kMaxLength)
+    return fail(ErrorCode::invalid_argument, "no actor can be called " + text);
+  return address;
+}
+
+Result<Receiver> NameResolver::receiver_at(const Address& address) const {
+  if (address.text().starts_with(runtime_.prefix())) {
+    GOAKT_TRY(const Pid local, client_->pid_of(address));
+    return Receiver{.local = local};
+  }
+  GOAKT_TRY(RemoteActor remote, client_->remote_actor(address));
+  return Receiver{.remote = std::make_shared<const RemoteActor>(std::move(remote))};
+}
+
+Result<Pid> NameResolver::pid_of(const Receiver& actor) const {
+  if (!actor.remote) return actor.local;
+  return client_->pid_of(actor.remote->address);
+}
+
+void NameResolver::resolve(const std::string& name, Found done) const {
+  // An actor may be stopping here because another node has it or will get it.
+  if (const Pid local = runtime_.find({}, name); local && !local.is_stopping())
+    return done(Receiver{.local = local});
+  const TimePoint limit = runtime_.clock().now() + kRelocationTimeout;
+  const Receiver known = cached_at(registry_->cached(name), {});
+  if (!known.remote) return resolve_until(limit, name, std::move(done));
+  const Address& address = known.remote->address;
+  remoting::Peer(*client_, std::string(address.host()), static_cast<std::uint16_t>(address.port()),
+                 kCacheConfirmationTimeout)
+      .has_actor(name, [self = shared_from_this(), limit, name, known,
+                        done = std::move(done)](const Result<bool>& has_actor) {
+        if (has_actor.value_or(true)) return done(known);
+        self->registry_->forget(known.remote->address);
+        self->resolve_until(limit, name, done);
+      });
+}
+
+void NameResolver::resolve_until(TimePoint limit, const std::string& name, Found done) const {
+  registry_->resolve(name, [self = shared_from_this(), limit, name,
+                            done = std::move(done)](Result<Address> address) mutable {
+    auto actor = address ? self->actor_at(*address)
+                         : unexpected(explain_store_error(std::move(address).error()));
+    const TimePoint now = self->runtime_.clock().now();
+    if (actor || !actor.error().is(ErrorCode::relocation_in_progress) || now >= limit)
+      return done(std::move(actor));
+    const Duration waited = kRelocationTimeout - (limit - now);
+    self->runtime_.at(
+        now + std::clamp<Duration>(waited, kRetryInterval / 50, kRetryInterval),
+        [self, limit, name, done = std::move(done)] { self->resolve_until(limit, name, done); });
+  });
+}
+
+Result<Receiver> NameResolver::actor_at(const Address& address) const {
+  const std::string_view name = address.name();
+  const Pid starting = runtime_.find_starting(name);
+  auto actor = receiver_at(address);
+  if (!is_not_found(actor)) return actor;
+  registry_->forget(address);
+  if (starting || runtime_.find_moved(name)) return fail(ErrorCode::relocation_in_progress);
+  // It has stopped, but its name has not been released yet.
+  return unexpected(errors::actor_not_found(name));
+}
+
+void NameResolver::discover(const std::string& name, Found done) const {
+  if (!others_) return resolve(name, std::move(done));
+  const auto local = others_->local_name(name);
+  if (!local) return find_elsewhere(name, std::move(done));
+  resolve(*local, [self = shared_from_this(), name, local = *local,
+                   done = std::move(done)](Result<Receiver> actor) {
+    // After any other error, this cluster may have the actor.
+    if (!is_not_found(actor)) return done(std::move(actor));
+    self->find_elsewhere(name, [self, local, done](Result<Receiver> elsewhere) {
+      if (!is_not_found(elsewhere)) return done(std::move(elsewhere));
+      // The search may have taken seconds. Messages that were sent after a spawn in this cluster
+      // wait for its result, too.
+      self->resolve(local, [done, error = std::make_shared<Error>(std::move(elsewhere).error())](
+                               Result<Receiver> here) {
+        done(is_not_found(here) ? unexpected(error->clone()) : std::move(here));
+      });
+    });
+  });
+}
+
+void NameResolver::find_elsewhere(const std::string& name, Found done) const {
+  others_->find(name, [self = shared_from_this(), done = std::move(done)](Result<Address> address) {
+    if (!address) return done(unexpected(std::move(address).error()));
+    done(self->receiver_at(*address));
+  });
+}
+
+Receiver NameResolver::cached_anywhere(const std::string& name, const Receiver& likely) const {
+  if (!others_) return cached(name, likely);
+  if (const auto local = others_->local_name(name))
+    if (Receiver actor = cached(*local, likely)) return actor;
+  return cached_at(others_->cached(name), likely);
+}
+
+Receiver NameResolver::cached(const std::string& name, const Receiver& likely) const {
+  if (const Pid local = runtime_.find({}, name)) return {.local = local};
+  return cached_at(registry_->cached(name), likely);
+}
+
+Receiver NameResolver::cached_at(const std::optional<Address>& address,
+                                 const Receiver& likely) const {
+  if (!address) return {};
+  if (likely.remote && likely.remote->address.text() == address->text()) return likely;
+  return receiver_at(*address).value_or(Receiver());
+}
+
+Pid NameResolver::cached_pid(const std::string& name) const {
+  const auto address = registry_->cached(name);
+  return address ? client_->pid_of(*address).value_or(Pid()) : Pid();
+}
+
+bool NameResolver::can_forward(const Receiver& former) const {
+  return !former.remote || registry_->is_member(former.remote->address.host_port());
+}
+
+// -- NamedRoute
+
+Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResolver> resolver,
+                                                       std::string_view name) {
+  const RemoteAccess& runtime = resolver->runtime();
+  GOAKT_TRY(const Address address, resolver->address_of(name));
+  auto route =
+      std::make_shared<NamedRoute>(std::move(resolver), std::string(name), address.text(), nullptr);
+  route->follow(runtime.find({}, name));
+  return route;
+}
+
+std::shared_ptr<NamedRoute> NamedRoute::of_forwarder(std::shared_ptr<NameResolver> resolver,
+                                                     const Pid& actor,
+                                                     std::shared_ptr<ActorLocator> locator) {
+  return std::make_shared<NamedRoute>(std::move(resolver), std::string(actor.name()), actor.path(),
+                                      std::move(locator));
+}
+
+bool NamedRoute::is_idle() {
+  MutexLock lock(mutex_);
+  return !is_resolving_ && !has_messages_in_transit();
+}
+
+void NamedRoute::follow(const Pid& actor) {
+  const Receiver receiver{.local = actor};
+  MutexLock lock(mutex_);
+  // Otherwise the flush through the earlier node reaches this actor, too.
+  if (!could_overtake(receiver)) note_receiver(receiver);
+}
+
+bool NamedRoute::has_messages_in_transit() const {
+  if (!last_receiver_.remote && !last_receiver_.local.is_running()) return false;
+  // The former node may hold the messages of a forwarder for much longer.
+  return locator_ ||
+         resolver_->runtime().clock().coarse_ms() - last_sent_ms_ < kMaxTravelTime.count();
+}
+
+bool NamedRoute::could_overtake(const Receiver& actor) const {
+  return actor != last_receiver_ && has_messages_in_transit();
+}
+
+void NamedRoute::note_receiver(const Receiver& actor) {
+  last_receiver_ = actor;
+  last_sent_ms_ = resolver_->runtime().clock().coarse_ms();
+}
+
+Status NamedRoute::deliver(const Address&, Envelope* envelope) {
+  Message message(envelope);
+  return send(message, false);
+}
+
+Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
+  Message message(envelope);
+  return send(message, true);
+}
+
+void NamedRoute::reject_waiting(const Error& why) {
+  MutexLock lock(mutex_);
+  std::vector<Message> messages = std::exchange(waiting_, {});
+  lock.unlock();
+  for (Message& message : messages) resolver_->runtime().reject(path_, std::move(message), why);
+}
+
+void NamedRoute::set_resolving(bool is_resolving) {
+  is_resolving_ = is_resolving;
+  if (locator_) resolver_->on_holding(is_resolving);
+}
+
+Status NamedRoute::send(Message& message, bool was_held) {
+  {
+    MutexLock lock(mutex_);
+    if (const Receiver actor = ready_receiver()) {
+      note_receiver(actor);
+      ++sending_;
+      lock.unlock();  // a full mailbox may block
+      forward(actor, std::move(message), was_held);
+      --sending_;
+      return {};
+    }
+    if (!was_held && waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
+    waiting_.push_back(std::move(message));
+    if (is_resolving_) return {};
+    set_resolving(true);
+  }
+  resolve();
+  return {};
+}
+
+void NamedRoute::forward(const Receiver& actor, Message message, bool was_held) {
+  const RemoteAccess& runtime = resolver_->runtime();
+  // The receiver of a forwarder has confirmed that it has the actor.
+  if (!actor.remote || locator_ || !RemoteAccess::is_ask(*message.get()))
+    return forward_to(runtime, actor, std::move(message), was_held);
+  const auto& [address, route] = *actor.remote;
+  const Status sent = route->deliver_or_return(
+      address, message, std::bind_front(&NamedRoute::ask_again, shared_from_this()));
+  if (!sent) runtime.reject(address.text(), std::move(message), sent.error());
+}
+
+// Remoting has dropped the cached address. Asks have no order, so this one need not join the queue.
+void NamedRoute::ask_again(Message ask) {
+  find([self = shared_from_this(),
+        held = std::make_shared<Message>(std::move(ask))](const Result<Receiver>& actor) {
+    const RemoteAccess& runtime = self->resolver_->runtime();
+    if (actor) return forward_to(runtime, *actor, std::move(*held), true);
+    runtime.reject(self->path_, std::move(*held), actor.error());
+  });
+}
+
+void NamedRoute::find(NameResolver::Found done) const {
+  if (locator_) return resolver_->resolve(name_, std::move(done));
+  resolver_->discover(name_, std::move(done));
+}
+
+Receiver NamedRoute::cached(const Receiver& likely) const {
+  return locator_ ? resolver_->cached(name_, likely) : resolver_->cached_anywhere(name_, likely);
+}
+
+Receiver NamedRoute::ready_receiver() const {
+  Receiver actor = is_resolving_ ? Receiver() : cached(last_receiver_);
+  if (!actor || could_overtake(actor)) return {};
+  if (!locator_ || actor.local) return actor;
+  return actor == last_receiver_ && locator_->is_confirmed() ? actor : Receiver();
+}
+
+void NamedRoute::resolve() {
+  if (locator_) return locate();
+  const auto is_starting = [this] { return bool(resolver_->runtime().find_starting(name_)); };
+  // The start may fail just before the lookup gives up.
+  find([self = shared_from_this(), is_starting,
+        was_starting = is_starting()](const Result<Receiver>& actor) {
+    if (!actor && (was_starting || is_starting())) return self->resolve_later(kRetryInterval / 10);
+    self->on_resolved(actor);
+  });
+}
+
+void NamedRoute::locate() {
+  locator_->locate([self = shared_from_this()](Result<Address> address) {
+    if (!address) return self->on_resolved(unexpected(std::move(address).error()));
+    const Result<Receiver> actor = self->resolver_->receiver_at(*address);
+    if (!is_not_found(actor)) return self->on_resolved(actor);
+    // The actor was on this node, and has just left it.
+    self->locator_->forget_confirmation();
+    self->locate();
+  });
+}
+
+void NamedRoute::resolve_later(Duration delay) {
+  const RemoteAccess& runtime = resolver_->runtime();
+  runtime.at(runtime.clock().now() + delay, [self = shared_from_this()] { self->resolve(); });
+}
+
+void NamedRoute::on_resolved(const Result<Receiver>& actor) {
+  // A flush must follow the messages that other threads are sending.
+  if (sending_ != 0) return resolve_later(kRetryInterval / 50);
+  Receiver former;
+  if (actor) {
+    MutexLock lock(mutex_);
+    if (could_overtake(*actor)) former = std::exchange(last_receiver_, Receiver());
+  }
+  if (!former || !resolver_->can_forward(former)) return send_waiting(actor);
+  // The name is resolved again afterwards, because the move may have failed.
+  send_command(resolver_->runtime(), former, RemoteCommand::flush, NameResolver::kRelocationTimeout,
+               [self = shared_from_this()](const Status&) { self->resolve(); });
+}
+
+void NamedRoute::send_waiting(const Result<Receiver>& actor) {
+  const RemoteAccess& runtime = resolver_->runtime();
+  std::vector<std::function<void()>> flushes;
+  for (;;) {
+    std::vector<Message> messages;
+    {
+      MutexLock lock(mutex_);
+      // Only now, because later messages must not overtake those that have just been sent.
+      if (waiting_.empty()) {
+        if (actor) note_receiver(*actor);
+        set_resolving(false);
+        flushes.swap(flushes_);
+        break;
+      }
+      messages.swap(waiting_);
+    }
+    for (Message& message : messages) {
+      if (actor)
+        forward(*actor, std::move(message), true);
+      else
+        runtime.reject(path_, std::move(message), actor.error());
+    }
+  }
+  for (const auto& next : flushes) next();
+}
+
+void NamedRoute::flush(Duration timeout, std::function<void(Status)> done) {
+  MutexLock lock(mutex_);
+  if (is_resolving_) return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
+  const Receiver receiver = last_receiver_;
+  lock.unlock();
+  if (!receiver) return done({});
+  send_command(resolver_->runtime(), receiver, RemoteCommand::flush, timeout,
+               [locator = locator_, done = std::move(done)](Status flushed) {
+                 if (locator && !flushed) locator->forget_confirmation();
+                 done(std::move(flushed));
+               });
+}
+
+void NamedRoute::watch(const Address&, const Pid& watcher, std::function<void(Status)> done) {
+  find([resolver = resolver_, watcher, done = std::move(done)](Result<Receiver> actor) {
+    if (!actor) return done(unexpected(std::move(actor).error()));
+    if (const auto& remote = actor->remote)
+      return remote->route->watch(remote->address, watcher, done);
+    resolver->runtime().watch(actor->local, watcher);
+    done({});
+  });
+}
+
+void NamedRoute::unwatch(const Address&, const Pid& watcher) {
+  const Receiver actor = cached({});
+  if (actor.remote) actor.remote->route->unwatch(actor.remote->address, watcher);
+  if (actor.local) resolver_->runtime().unwatch(actor.local, watcher);
+}
+
+void NamedRoute::command(const Address&, RemoteCommand command, Duration timeout,
+                         std::function<void(Status)> done) {
+  if (command == RemoteCommand::flush) return flush(timeout, std::move(done));
+  find([self = shared_from_this(), command, timeout,
+        done = std::move(done)](Result<Receiver> actor) mutable {
+    if (actor)
+      send_command(self->resolver_->runtime(), *actor, command, timeout, std::move(done));
+    else if (done)
+      done(unexpected(std::move(actor).error()));
+  });
+}
+
+}  // namespace goakt::cluster

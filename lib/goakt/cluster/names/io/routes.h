@@ -1,0 +1,45 @@
+#pragma once
+
+#include "goakt/actor/handle_table.h"
+#include "goakt/actor/pid.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/names/io/named_route.h"
+
+#include <array>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+namespace goakt::cluster {
+
+// The routes of the names to which this node sends messages. A route exists only while it has an
+// order to keep: it is created by a message, and evicted when it is idle. Thread-safe.
+class Routes : public std::enable_shared_from_this<Routes> {
+ public:
+  explicit Routes(std::shared_ptr<NameResolver> resolver);
+
+  // Returns the route of a name, which is not evicted while the result exists. Error:
+  // invalid_argument if no actor can have that name.
+  [[nodiscard]] Result<std::shared_ptr<NamedRoute>> route_of(const std::string& name);
+  // See Directory::handle_of. The handle has no state: it takes the current route of its name.
+  [[nodiscard]] Result<Pid> handle_of(const std::string& name);
+
+ private:
+  // Senders to different names rarely share a lock. A sweep is scheduled while a shard has routes.
+  struct alignas(64) Shard {
+    Mutex mutex;
+    std::unordered_map<std::string, std::shared_ptr<NamedRoute>> routes GOAKT_GUARDED_BY(mutex);
+  };
+
+  Shard& shard_of(std::string_view name);
+  void schedule_sweep(Shard& shard);
+  void sweep(Shard& shard);
+
+  const std::shared_ptr<NameResolver> resolver_;
+  std::array<Shard, 32> shards_;
+  HandleTable handles_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,23 @@
+#include "goakt/cluster/placement/host.h"
+
+#include "goakt/base/type_names.h"
+#include "goakt/cluster/members/node_meta.h"
+
+namespace goakt::cluster {
+
+bool Host::can_run(const std::string& kind, const std::string& role) const {
+  const auto is_kind = [&](const std::string& known) { return names::is_same_type(known, kind); };
+  return has_role(roles, role) && std::ranges::any_of(kinds, is_kind);
+}
+
+bool Host::is_allowed_by(const PlacementPolicy* policy) const {
+  if (status.weight == 0) return false;
+  return policy == nullptr ||
+         (has_role(roles, policy->role) && std::ranges::count(policy->exclude, id()) == 0);
+}
+
+double Host::load_with(std::uint64_t count) const {
+  return static_cast<double>(count) / std::max(status.weight, 1);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,95 @@
+#include "goakt/cluster/placement/io/move_journal.h"
+
+#include "goakt/base/pending_call.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::chrono::hours kJournalTtl{24};
+// Keeps an entry below 128 KiB.
+constexpr std::ptrdiff_t kActorsPerJournalEntry = 256;
+
+std::string journal_key(const std::string& operation_id, std::size_t number) {
+  return "goaktd.operations::" + operation_id + "/" + std::to_string(number);
+}
+
+}  // namespace
+
+MoveJournal::MoveJournal(const PlacementService& placement, std::string operation_id,
+                         JournalHeader header)
+    : placement_(placement), operation_id_(std::move(operation_id)), header_(std::move(header)) {}
+
+void MoveJournal::add_plan(const MovePlan& plan) {
+  for (const auto* list : {&plan.moves, &plan.blocked, &plan.staying})
+    for (const PlannedMove& move : *list)
+      if (planned_.insert(move.name).second) unwritten_.push_back({move.name, move.from, {}, {}});
+  flush();
+}
+
+void MoveJournal::add_moves(const MoveBatch& batch, const std::vector<Status>& results) {
+  for (std::size_t i = 0; i < batch.names.size(); ++i)
+    if (results.at(i)) unwritten_.push_back({batch.names[i], batch.from, batch.to, {}});
+  flush();
+}
+
+void MoveJournal::flush() {
+  const auto store = placement_.store();
+  while (store && !unwritten_.empty()) {
+    const auto end = unwritten_.begin() + std::min(std::ssize(unwritten_), kActorsPerJournalEntry);
+    const JournalEntry entry{header_, {unwritten_.begin(), end}};
+    auto pending = begin_call<StoreWrite>([&](auto done) {
+      store->create(journal_key(operation_id_, versions_.size()), entry.encode(), kJournalTtl,
+                    done);
+    });
+    const auto written = pending.get();
+    if (!written) return;
+    versions_.push_back(written->entry.version);
+    // Otherwise, an earlier write has taken this number although it timed out.
+    if (written->applied) unwritten_.erase(unwritten_.begin(), end);
+  }
+}
+
+void MoveJournal::remove() {
+  const auto store = placement_.store();
+  // Entry 0 is removed first, so that a reader does not take the rest for a journal.
+  for (std::size_t number = 0; store && number < versions_.size(); ++number) {
+    auto removed = begin_call<StoreWrite>([&](auto done) {
+      store->remove(journal_key(operation_id_, number), versions_[number], done);
+    });
+    if (!removed.get()) return;
+  }
+}
+
+Result<std::optional<MoveJournal::Contents>> MoveJournal::read(const PlacementService& placement,
+                                                               const std::string& operation_id) {
+  const auto store = placement.store();
+  if (!store) return fail(ErrorCode::system_shutting_down);
+  Contents contents;
+  std::map<std::string, PlannedMove> latest;
+  for (std::size_t number = 0;; ++number) {
+    auto found = begin_call<std::optional<StoreEntry>>(
+        [&](auto done) { store->get(journal_key(operation_id, number), done); });
+    GOAKT_TRY(const auto stored, found.get());
+    const auto entry = stored ? JournalEntry::decode(stored->value) : std::nullopt;
+    if (!entry) break;
+    contents.header = entry->header;
+    for (const PlannedMove& actor : entry->actors) latest[actor.name] = actor;
+  }
+  if (latest.empty()) return std::nullopt;
+  for (auto& [name, actor] : latest) {
+    const bool has_moved = !actor.to.empty();
+    actor.reason = has_moved ? "it moved before the operation was interrupted"
+                             : "the operation was interrupted";
+    contents.outcomes.push_back(
+        {has_moved ? MoveOutcome::Kind::moved : MoveOutcome::Kind::unattempted, std::move(actor)});
+  }
+  return contents;
+}
+
+}  // namespace goakt::cluster

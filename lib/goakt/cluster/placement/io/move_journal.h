@@ -1,0 +1,56 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/journal_entry.h"
+#include "goakt/cluster/placement/move_progress.h"
+#include "goakt/cluster/store/store.h"
+
+#include <deque>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+class PlacementService;
+
+// Records in the store which actors an operation has planned for, and which of them have moved, so
+// that another member can report the result if this one fails. The entries are numbered from 0, and
+// expire after a day.
+//
+// A failure of the store does not fail the operation: the next call writes what is missing. All
+// calls wait for the store. Not thread-safe.
+class GOAKT_API MoveJournal {
+ public:
+  struct Contents {
+    JournalHeader header;
+    // Each actor once, as `moved` or `unattempted`.
+    std::vector<MoveOutcome> outcomes;
+  };
+
+  // `placement` must outlive this object.
+  MoveJournal(const PlacementService& placement, std::string operation_id, JournalHeader header);
+
+  void add_plan(const MovePlan& plan);
+  // `results` has one element for each name of the batch.
+  void add_moves(const MoveBatch& batch, const std::vector<Status>& results);
+  // Removes the entries. Call it last.
+  void remove();
+
+  // Returns nothing if the operation has no journal. Errors: those of the store.
+  [[nodiscard]] static Result<std::optional<Contents>> read(const PlacementService& placement,
+                                                            const std::string& operation_id);
+
+ private:
+  void flush();
+
+  const PlacementService& placement_;
+  const std::string operation_id_;
+  const JournalHeader header_;
+  std::set<std::string> planned_;
+  std::deque<PlannedMove> unwritten_;
+  std::vector<Version> versions_;  // by the number of the entry
+};
+
+}  // namespace goakt::cluster

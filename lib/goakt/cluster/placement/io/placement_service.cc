@@ -1,0 +1,263 @@
+#include "goakt/cluster/placement/io/placement_service.h"
+
+#include "goakt/actor/directory.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/names.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/io/survey.h"
+#include "goakt/remoting/peer.h"
+
+#include <algorithm>
+#include <map>
+#include <thread>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::chrono::seconds kSurveyTimeout{2};
+// For another member to stop and start actors, in addition to their grace period.
+constexpr std::chrono::seconds kDelegationTimeout{60};
+constexpr std::chrono::seconds kRecordRemovalTimeout{5};
+constexpr std::chrono::milliseconds kRecordPollInterval{5};
+
+std::vector<MemberInfo> described_members(const Membership& membership) {
+  std::vector<MemberInfo> members = membership.members();
+  std::erase_if(members,
+                [](const MemberInfo& member) { return !member.is_present() || !member.node; });
+  return members;
+}
+
+Result<NodeMeta> node_with_id(const std::vector<MemberInfo>& members, const std::string& id) {
+  const auto found = std::ranges::find(members, id, &MemberInfo::id);
+  if (found == members.end()) return fail(ErrorCode::peer_not_found, id + " is no longer a member");
+  return *found->node;
+}
+
+// Returns the records of all actors or, with a name, at most one.
+Result<std::vector<StoreEntry>> read_actor_entries(Store& store, const std::string& name) {
+  const std::string key = std::string(kActorPrefix) + name;
+  if (name.empty())
+    return begin_call<std::vector<StoreEntry>>([&](auto done) { store.list(key, done); }).get();
+  auto found = begin_call<std::optional<StoreEntry>>([&](auto done) { store.get(key, done); });
+  GOAKT_TRY(const auto entry, found.get());
+  return entry ? std::vector{*entry} : std::vector<StoreEntry>();
+}
+
+// Returns true if the current process of the member is the owner. GoAkt (Go) writes no birthdate.
+bool is_record_owner(const MemberInfo& member, const NodeSession& owner) {
+  if (member.node->remoting_address() != owner.node) return false;
+  return owner.birthdate == 0 || (owner.number != NodeSession::kNone &&
+                                  WallTime(Duration(owner.birthdate)) == member.birthdate);
+}
+
+// Moves an actor of a GoAkt (Go) node, which has no request for that.
+Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
+                      const PlacementService::Cluster& cluster) {
+  const remoting::Peer source(cluster.client, from.host, from.remoting_port, kDelegationTimeout);
+  const remoting::Peer target(cluster.client, to.host, to.remoting_port, kDelegationTimeout);
+  GOAKT_TRY(const auto entries, read_actor_entries(cluster.store, name));
+  const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
+  if (!record || record->owner.node != from.remoting_address())
+    return unexpected(errors::actor_not_found(name));
+  if (Status stopped = source.stop(name);
+      !stopped && !stopped.error().is(ErrorCode::address_not_found))
+    return stopped;
+
+  // GoAkt removes the record later, and by name. It would remove that of the new actor as well.
+  const TimePoint deadline = SystemClock::instance().now() + kRecordRemovalTimeout;
+  while (!read_actor_entries(cluster.store, name).value_or(entries).empty() &&
+         SystemClock::instance().now() < deadline)
+    std::this_thread::sleep_for(kRecordPollInterval);
+  cluster.directory.forget_node(from.remoting_address());
+
+  auto started = target.spawn_again(entries[0].value).get();
+  if (started) return {};
+  if (source.spawn_again(entries[0].value).get()) return unexpected(std::move(started).error());
+  // With a session that has ended, the record lets the leader try again.
+  if (record->relocatable)
+    GOAKT_CHECK(write_changes(cluster.store,
+                              {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})}));
+  return unexpected(std::move(started).error().while_doing(
+      "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
+}
+
+}  // namespace
+
+void PlacementService::open(const Cluster& cluster) {
+  const auto released = std::make_shared<std::promise<void>>();
+  MutexLock lock(mutex_);
+  released_ = released->get_future();
+  cluster_.reset(new Cluster(cluster), [released](const Cluster* unused) {
+    delete unused;
+    released->set_value();
+  });
+}
+
+void PlacementService::close() {
+  MutexLock lock(mutex_);
+  cluster_.reset();
+  const std::shared_future<void> released = released_;
+  lock.unlock();
+  if (released.valid()) released.wait();
+}
+
+std::shared_ptr<const PlacementService::Cluster> PlacementService::cluster() const {
+  MutexLock lock(mutex_);
+  return cluster_;
+}
+
+std::shared_ptr<Store> PlacementService::store() const {
+  const auto cluster = this->cluster();
+  return cluster ? std::shared_ptr<Store>(cluster, &cluster->store) : nullptr;
+}
+
+void PlacementService::announce() {
+  if (const auto cluster = this->cluster())
+    states_->announce(cluster->membership.members(), cluster->client);
+}
+
+std::vector<MemberStatus> PlacementService::others() const {
+  std::vector<MemberStatus> statuses;
+  if (const auto cluster = this->cluster())
+    for (const MemberInfo& member : described_members(cluster->membership))
+      if (!member.self) statuses.push_back(states_->of(member));
+  return statuses;
+}
+
+std::vector<Host> PlacementService::survey() const {
+  const auto cluster = this->cluster();
+  if (!cluster) return {};
+  return survey_hosts(cluster->membership.members(), *states_, cluster->client, kSurveyTimeout);
+}
+
+Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, name));
+  std::map<std::string, std::string> ids;
+  for (const MemberInfo& member : described_members(cluster->membership))
+    ids[member.node->remoting_address()] = member.id;
+  std::vector<PlacedActor> actors;
+  for (const StoreEntry& entry : entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (!record || !ids.contains(record->owner.node) || names::is_reserved(record->address.name()))
+      continue;
+    actors.push_back({.name = std::string(record->address.name()),
+                      .kind = record->kind,
+                      .node = ids.at(record->owner.node),
+                      .role = record->role.value_or(""),
+                      .is_relocatable = record->relocatable,
+                      .is_singleton = record->is_singleton});
+  }
+  return actors;
+}
+
+Result<std::map<std::string, std::string>> PlacementService::locate_actors() const {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, {}));
+  const std::vector<MemberInfo> members = described_members(cluster->membership);
+  std::map<std::string, std::string> places;
+  for (const StoreEntry& entry : entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (!record) continue;
+    const auto host = std::ranges::find_if(
+        members, [&](const MemberInfo& member) { return is_record_owner(member, record->owner); });
+    if (host != members.end())
+      places.emplace(record->address.name(), host->id);
+    else if (record->relocatable)
+      places.emplace(record->address.name(), "");
+  }
+  return places;
+}
+
+Result<std::set<std::string>> PlacementService::find_spared(const std::vector<PlacedActor>& actors,
+                                                            const std::vector<Host>& hosts,
+                                                            remoting::SpareLimits limits) const {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  std::map<std::string, std::vector<std::string>> names;
+  for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
+  std::set<std::string> spared;
+  for (const Host& host : hosts) {
+    const auto address = parse_host_port(host.status.remoting);
+    if (!host.is_goaktd || !address) continue;
+    GOAKT_TRY(const auto found, remoting::request_spared(cluster->client, *address,
+                                                         names[host.id()], limits, kSurveyTimeout));
+    spared.insert(found.begin(), found.end());
+  }
+  return spared;
+}
+
+Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace,
+                                                       const std::function<bool()>& is_cancelled) {
+  const auto cluster = this->cluster();
+  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  if (batch.from == batch.to)
+    return fail(ErrorCode::invalid_argument, "source and target are the same");
+  const std::vector<MemberInfo> members = described_members(cluster->membership);
+  GOAKT_TRY(const NodeMeta from, node_with_id(members, batch.from));
+  GOAKT_TRY(const NodeMeta to, node_with_id(members, batch.to));
+  std::vector<Status> results;
+  if (batch.from == cluster->membership.id()) {
+    const auto has_ended = [&] { return is_cancelled() || !this->cluster(); };
+    results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
+    if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
+  } else if (from.goaktd) {
+    GOAKT_TRY(results, remoting::request_move(cluster->client, {from.host, from.remoting_port},
+                                              {batch.names, batch.to, grace},
+                                              grace + kDelegationTimeout, abandons_delegated_));
+  } else {
+    for (const std::string& name : batch.names)
+      results.push_back(stop_and_start(name, from, to, *cluster));
+  }
+  return results;
+}
+
+std::vector<Status> PlacementService::move(const MoveBatch& batch, Duration grace,
+                                           const std::function<bool()>& is_cancelled) {
+  auto tried = try_move(batch, grace, is_cancelled);
+  std::vector<Status> results = tried ? *std::move(tried) : std::vector<Status>(batch.names.size());
+  for (Status& result : results) {
+    if (!tried) result = unexpected(tried.error().clone());
+    // Only a cancellation by the caller does not count as an attempt (MoveProgress::finish).
+    if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled())
+      result = fail(ErrorCode::system_shutting_down);
+  }
+  return results;
+}
+
+bool PlacementService::accepts_actors() const {
+  return states_->own().state == NodeState::active;
+}
+
+std::optional<HostPort> PlacementService::find_substitute(const std::string& name,
+                                                          const std::string& kind,
+                                                          const std::string& role) {
+  const auto cluster = this->cluster();
+  if (!cluster) return std::nullopt;
+  const std::vector<Host> hosts = survey();
+  const MovePlan plan = plan_evacuation({{name, kind, cluster->membership.id(), role}}, hosts,
+                                        *cluster->rules.cached(), {.moves_pinned = true});
+  if (plan.moves.empty()) return std::nullopt;
+  return parse_host_port(std::ranges::find(hosts, plan.moves[0].to, &Host::id)->status.remoting);
+}
+
+std::string PlacementService::exchange_status(const std::string& status) {
+  states_->receive(status);
+  return states_->own().encode();
+}
+
+std::vector<Status> PlacementService::move_away(const remoting::MoveRequest& request) {
+  return move({states_->own().id, request.target, request.names}, request.grace,
+              [] { return false; });
+}
+
+}  // namespace goakt::cluster

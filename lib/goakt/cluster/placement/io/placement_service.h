@@ -1,0 +1,115 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/placement/move_progress.h"
+#include "goakt/remoting/placement_requests.h"
+
+#include <atomic>
+#include <functional>
+#include <future>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace goakt {
+class Directory;
+}
+
+namespace goakt::cluster {
+
+class ActorMover;
+class Membership;
+class SharedRules;
+class Store;
+
+// Connects the plans of move_plan.h to the cluster: collects their inputs, executes their
+// batches, and answers other members that do the same.
+//
+// Remoting needs it before the node has joined. Until open() and after close(), there are no
+// members, and calls fail with system_shutting_down. Thread-safe.
+class GOAKT_API PlacementService final : public remoting::PlacementHandler {
+ public:
+  // All of these must exist until close().
+  struct Cluster {
+    const Membership& membership;
+    remoting::Client& client;
+    Store& store;
+    SharedRules& rules;
+    Directory& directory;
+    ActorMover& mover;
+  };
+
+  void open(const Cluster& cluster);
+  // Waits for calls that are in progress. Actors that have not yet stopped for a move stay.
+  void close();
+
+  const std::shared_ptr<MemberStates>& states() const { return states_; }
+
+  // Returns null unless the service is open. close() waits until the result has been released.
+  std::shared_ptr<Store> store() const;
+
+  // See MemberStates::announce.
+  void announce();
+  // Returns the statuses of the other members that are present.
+  std::vector<MemberStatus> others() const;
+
+  // Asks the active members for their kinds and loads, and returns those that respond, the oldest
+  // first. Blocks for two seconds at most.
+  std::vector<Host> survey() const;
+  // Returns the actors of all present members according to the store; with a name, only that one.
+  // Blocks. Errors: those of the store.
+  [[nodiscard]] Result<std::vector<PlacedActor>> find_actors(const std::string& name = {}) const;
+  // Returns the id of the member that runs each actor, by name. The id is empty if the actor waits
+  // for its relocation. Blocks. Errors: those of the store.
+  [[nodiscard]] Result<std::map<std::string, std::string>> locate_actors() const;
+  // Asks the goaktd among `hosts` which of their `actors` are outside the limits, and returns the
+  // names. Blocks. Errors: those of remoting.
+  [[nodiscard]] Result<std::set<std::string>> find_spared(const std::vector<PlacedActor>& actors,
+                                                          const std::vector<Host>& hosts,
+                                                          remoting::SpareLimits limits) const;
+  // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
+  // stopped and started, which loses their waiting messages. Blocks. `is_cancelled` applies to the
+  // actors of this node: see MoveOptions.
+  std::vector<Status> move(const MoveBatch& batch, Duration grace,
+                           const std::function<bool()>& is_cancelled);
+
+  // From now on, move() does not wait for other members, whose moves continue. For a node that
+  // stops.
+  void abandon_delegated_moves() { abandons_delegated_ = true; }
+
+  // Returns true while requests of other nodes start actors here.
+  bool is_starting_actors() const { return start_token_.use_count() > 1; }
+
+  // Returns true if an actor has moved away from this node, which then forwards its messages.
+  bool is_forwarding() const { return is_forwarding_; }
+
+  bool accepts_actors() const override;
+
+  std::shared_ptr<void> track_start() override { return start_token_; }
+
+  std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
+                                          const std::string& role) override;
+  std::string exchange_status(const std::string& status) override;
+  std::vector<Status> move_away(const remoting::MoveRequest& request) override;
+
+ private:
+  std::shared_ptr<const Cluster> cluster() const;
+  Result<std::vector<Status>> try_move(const MoveBatch& batch, Duration grace,
+                                       const std::function<bool()>& is_cancelled);
+
+  const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
+  const std::shared_ptr<void> start_token_ = std::make_shared<char>();
+  std::atomic<bool> is_forwarding_{false};
+  std::atomic<bool> abandons_delegated_{false};
+
+  mutable Mutex mutex_;
+  std::shared_ptr<const Cluster> cluster_ GOAKT_GUARDED_BY(mutex_);
+  // Ready when the last copy of `cluster_` is gone.
+  std::shared_future<void> released_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster

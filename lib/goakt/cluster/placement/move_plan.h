@@ -1,0 +1,72 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/problem/problem.h"
+
+#include <set>
+#include <string>
+#include <vector>
+
+// Decides which running actors move, and where. The functions are pure, and their results depend on
+// the current places of the actors only. So work that was interrupted continues with a new plan, on
+// any member. `hosts` are the members that respond, the oldest first.
+
+namespace goakt::cluster {
+
+// A top-level actor and its place.
+struct PlacedActor {
+  std::string name;
+  std::string kind;
+  std::string node;  // the id of a member
+  std::string role = {};
+  bool is_relocatable = true;
+  bool is_singleton = false;
+  // The members to which it could not be moved. They are chosen last.
+  std::set<std::string> failed_targets = {};
+};
+
+struct PlannedMove {
+  std::string name;
+  std::string from;
+  // Empty if the actor does not move.
+  std::string to;
+  // Why it moves, or why not; for people.
+  std::string reason;
+  // The same for programs, if it does not move.
+  Problem problem = Problem::wrong_state;
+};
+
+struct MovePlan {
+  std::vector<PlannedMove> moves = {};
+  // Actors that should move but cannot.
+  std::vector<PlannedMove> blocked = {};
+  // Actors that are not meant to move: singletons, and those that are not relocatable.
+  std::vector<PlannedMove> staying = {};
+};
+
+struct EvacuationOptions {
+  // The ids of the only possible targets. If there are any, policies and weights exclude none.
+  std::vector<std::string> to = {};
+  bool moves_pinned = false;
+  // For a node that leaves. Singletons move to the oldest goaktd that can run them.
+  bool moves_singletons = false;
+  // For a node that leaves in any case. If policies and weights exclude all targets, one of these
+  // is chosen, as the relocation would do afterwards, but without the actor's state.
+  bool may_break_rules = false;
+};
+
+// Plans to move all `actors` away from their nodes. Of the active members that can run an actor and
+// that the rules allow, it prefers the one of its pin, then goaktd to GoAkt, then the newest
+// version, then the lowest load.
+GOAKT_API MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
+                                   const PlacementRules& rules, const EvacuationOptions& options);
+
+// Plans the fewest moves after which the actors obey the rules, and those of each kind and role are
+// spread according to the weights. Only active goaktd take part, and no actor moves to an outdated
+// version unless it is pinned there. The plan has `moves` only.
+GOAKT_API MovePlan plan_rebalance(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
+                                  const PlacementRules& rules, const RebalanceOptions& options);
+
+}  // namespace goakt::cluster

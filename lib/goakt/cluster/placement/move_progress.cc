@@ -1,0 +1,130 @@
+#include "goakt/cluster/placement/move_progress.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace goakt::cluster {
+
+std::string_view to_string(MoveOutcome::Kind kind) {
+  constexpr std::array kWords = {"lost",   "restarted", "failed", "unattempted",
+                                 "stayed", "gone",      "moved"};
+  return kWords[static_cast<std::size_t>(kind)];
+}
+
+bool MoveProgress::Entry::is_final() const {
+  return attempts >= kAttempts || outcome.kind == MoveOutcome::Kind::moved ||
+         outcome.kind == MoveOutcome::Kind::gone;
+}
+
+void MoveProgress::Entry::fail(std::string reason, Problem problem, TimePoint now) {
+  outcome = {MoveOutcome::Kind::failed,
+             {planned.name, planned.from, planned.to, std::move(reason), problem}};
+  retry_at = now + ++attempts * kRetryDelay;
+  if (!planned.to.empty()) failed_targets.insert(planned.to);
+}
+
+MoveProgress::Step MoveProgress::next(TimePoint now) {
+  if (!batches_.empty()) {
+    Step step{Step::Kind::move, std::move(batches_.front())};
+    batches_.pop_front();
+    return step;
+  }
+  if (!plan_at_) return {Step::Kind::done};
+  return {.kind = now < *plan_at_ ? Step::Kind::wait : Step::Kind::plan, .until = *plan_at_};
+}
+
+std::vector<PlacedActor> MoveProgress::remaining(std::vector<PlacedActor> actors) const {
+  std::vector<PlacedActor> open;
+  for (PlacedActor& actor : actors) {
+    if (const auto known = entries_.find(actor.name); known != entries_.end()) {
+      if (known->second.is_final()) continue;
+      actor.failed_targets = known->second.failed_targets;
+    }
+    open.push_back(std::move(actor));
+  }
+  return open;
+}
+
+void MoveProgress::await_retry(const Entry& entry) {
+  if (!entry.is_final()) plan_at_ = std::min(plan_at_.value_or(TimePoint::max()), entry.retry_at);
+}
+
+MoveProgress::Entry* MoveProgress::admit(const PlannedMove& move, TimePoint now) {
+  const auto [position, is_new] = entries_.try_emplace(move.name);
+  Entry& entry = position->second;
+  if (entry.is_final()) return nullptr;
+  entry.planned = move;
+  if (is_new && rounds_ >= kRounds) {
+    entry.fail("new actors appear as fast as others are moved", Problem::wrong_state, now);
+    entry.attempts = kAttempts;
+    return nullptr;
+  }
+  if (entry.attempts == 0) entry.outcome = {MoveOutcome::Kind::unattempted, move};
+  if (entry.attempts == 0 || entry.retry_at <= now) return &entry;
+  await_retry(entry);
+  return nullptr;
+}
+
+void MoveProgress::set_plan(const MovePlan& plan, TimePoint now) {
+  batches_.clear();
+  plan_at_.reset();
+  for (auto& [name, entry] : entries_) {
+    if (entry.outcome.kind != MoveOutcome::Kind::unattempted) continue;
+    // This remains true unless the new plan has the actor.
+    entry.outcome.kind = MoveOutcome::Kind::stayed;
+    entry.outcome.move.reason = "it no longer needs to move";
+  }
+  for (const PlannedMove& move : plan.staying)
+    if (Entry& entry = entries_[move.name]; !entry.is_final())
+      entry.outcome = {MoveOutcome::Kind::stayed, move};
+
+  const std::size_t known = entries_.size();
+  for (const PlannedMove& move : plan.blocked) {
+    if (Entry* const entry = admit(move, now)) {
+      entry->fail(move.reason, move.problem, now);
+      await_retry(*entry);
+    }
+  }
+  std::map<std::pair<std::string_view, std::string_view>, MoveBatch*> filling;
+  for (const PlannedMove& move : plan.moves) {
+    if (admit(move, now) == nullptr) continue;
+    MoveBatch*& batch = filling[{move.from, move.to}];
+    if (batch == nullptr || batch->names.size() >= batch_size_)
+      batch = &batches_.emplace_back(MoveBatch{move.from, move.to, {}});
+    batch->names.push_back(move.name);
+  }
+  if (entries_.size() > known) ++rounds_;
+}
+
+void MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& results,
+                          TimePoint now) {
+  std::size_t failures = 0;
+  for (std::size_t i = 0; i < batch.names.size(); ++i) {
+    Entry& entry = entries_.at(batch.names[i]);
+    const Status& result = results.at(i);
+    if (result) {
+      entry.outcome = {MoveOutcome::Kind::moved, entry.planned};
+      ++moved_;
+    } else if (result.error().is(ErrorCode::actor_not_found)) {
+      entry.outcome = {MoveOutcome::Kind::gone, entry.planned};
+      entry.outcome.move.reason = "it no longer runs on that node";
+    } else if (!result.error().is(ErrorCode::request_canceled)) {
+      entry.fail("moving to " + batch.to + ": " + result.error().message(),
+                 problem_of(result.error().code()), now);
+      ++failures;
+    }
+  }
+  // One of the two members may have failed. Further batches would pause their actors in vain.
+  if (failures == batch.names.size()) batches_.clear();
+  plan_at_ = now;
+}
+
+std::vector<MoveOutcome> MoveProgress::outcomes() const {
+  std::vector<MoveOutcome> all;
+  for (const auto& [name, entry] : entries_) all.push_back(entry.outcome);
+  std::ranges::stable_sort(all, {}, &MoveOutcome::kind);
+  return all;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,124 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/placement/move_plan.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Actors that move at the same time, between the members with these ids.
+struct MoveBatch {
+  std::string from;
+  std::string to;
+  std::vector<std::string> names;
+};
+
+// What has become of an actor.
+struct MoveOutcome {
+  enum class Kind : std::uint8_t {
+    // Its node has failed, and no member runs it.
+    lost,
+    // Its node has failed before a move was confirmed, and it runs on `move.to`.
+    restarted,
+    failed,
+    // The work ended before the actor had stopped for its move.
+    unattempted,
+    stayed,
+    // It has stopped, or something else has moved it.
+    gone,
+    moved,
+  };
+
+  Kind kind = Kind::unattempted;
+  // After a failure, `reason` and `problem` are those of the last attempt.
+  PlannedMove move = {};
+};
+
+// Returns the name of the enumerator.
+GOAKT_API std::string_view to_string(MoveOutcome::Kind kind);
+// Returns {"actors": [...], "actorsTruncated": N} with the first `limit` outcomes.
+GOAKT_API std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit);
+
+// The course of a drain, a rebalance or a move: divides plans into batches, repeats failed moves,
+// and asks for new plans until one has nothing left to do. It always ends, because attempts and
+// rounds are limited.
+//
+// Pure: the caller does what next() returns, and may stop after any step. Not thread-safe.
+class GOAKT_API MoveProgress {
+ public:
+  // For each actor. Attempt n + 1 follows attempt n after n times kRetryDelay.
+  static constexpr int kAttempts = 3;
+  static constexpr Duration kRetryDelay = std::chrono::milliseconds(500);
+  // The number of plans that may add actors, such as those that were spawned meanwhile.
+  static constexpr int kRounds = 10;
+
+  struct Step {
+    enum class Kind : std::uint8_t {
+      plan,  // Make a plan from the current state of the cluster, and call set_plan().
+      move,  // Move `batch`, and call finish().
+      wait,  // Call next() again at `until`.
+      done,
+    };
+
+    Kind kind = Kind::done;
+    MoveBatch batch = {};
+    TimePoint until = {};
+  };
+
+  explicit MoveProgress(std::size_t batch_size) : batch_size_(batch_size) {}
+
+  Step next(TimePoint now);
+  // Prepares actors for plan_evacuation(): removes those that need no further attempt, and sets
+  // `failed_targets` of the others.
+  std::vector<PlacedActor> remaining(std::vector<PlacedActor> actors) const;
+  void set_plan(const MovePlan& plan, TimePoint now);
+  // `results` has one element for each name of the batch. request_canceled, which the caller may
+  // report only if it stops, is no attempt.
+  void finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);
+
+  // The number of actors in outcomes().
+  std::size_t total() const { return entries_.size(); }
+
+  std::size_t moved() const { return moved_; }
+
+  // Returns each actor once, ordered by the kind of outcome and by name.
+  std::vector<MoveOutcome> outcomes() const;
+
+ private:
+  struct Entry {
+    MoveOutcome outcome;
+    // The next or current attempt.
+    PlannedMove planned;
+    int attempts = 0;
+    TimePoint retry_at{};
+    std::set<std::string> failed_targets;
+
+    bool is_final() const;
+    void fail(std::string reason, Problem problem, TimePoint now);
+  };
+
+  // Returns the entry of the actor if an attempt is due, and otherwise null.
+  Entry* admit(const PlannedMove& move, TimePoint now);
+  void await_retry(const Entry& entry);
+
+  const std::size_t batch_size_;
+  std::map<std::string, Entry> entries_;
+  std::deque<MoveBatch> batches_;
+  // When the next plan is needed, once `batches_` is empty. Not set if none is.
+  std::optional<TimePoint> plan_at_ = TimePoint::min();
+  int rounds_ = 0;
+  std::size_t moved_ = 0;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,138 @@
+#include "goakt/base/type_names.h"
+#include "goakt/cluster/placement/move_plan.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Balances the actors that have one kind and one role, and therefore the same possible hosts.
+class GroupBalancer {
+ public:
+  GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,
+                const PlacementRules& rules)
+      : rules_(rules) {
+    const PlacementPolicy* const policy = rules.policy_of(example.kind);
+    for (const Host& host : hosts) {
+      if (!host.can_run(example.kind, example.role)) continue;
+      Share& share = shares_[host.id()] = {&host, host.is_allowed_by(policy)};
+      if (share.is_allowed) targets_.push_back(&share);
+    }
+    remove_outdated(targets_, [](const Share* share) { return share->host->status.app_version; });
+  }
+
+  GroupBalancer(const GroupBalancer&) = delete;
+  GroupBalancer& operator=(const GroupBalancer&) = delete;
+
+  void add(const PlacedActor& actor) {
+    const auto here = shares_.find(actor.node);
+    if (here == shares_.end()) return;
+    Share& share = here->second;
+    ++share.before;
+    ++share.count;
+    if (actor.is_singleton || !actor.is_relocatable) return;
+    const std::string_view pin = rules_.pin_of(actor.name);
+    if (pin.empty()) return share.movable.push_back(&actor);
+    if (const auto there = shares_.find(pin); there != shares_.end() && there != here)
+      move(actor, share, there->second, "it is pinned there");
+  }
+
+  std::vector<PlannedMove> finish(std::uint32_t tolerance) {
+    if (!targets_.empty()) {
+      clear_excluded_hosts();
+      constexpr double kRoundingError = 1e-9;
+      level(mean_load() * tolerance / 100 + kRoundingError);
+    }
+    return std::move(moves_);
+  }
+
+ private:
+  // The actors of the group on one host.
+  struct Share {
+    const Host* host = nullptr;
+    bool is_allowed = false;
+    std::uint64_t before = 0;
+    std::uint64_t count = 0;  // after the moves that are planned so far
+    std::vector<const PlacedActor*> movable = {};
+
+    double load() const { return host->load_with(count); }
+
+    double next_load() const { return host->load_with(count + 1); }
+  };
+
+  void move(const PlacedActor& actor, Share& from, Share& to, std::string reason) {
+    --from.count;
+    ++to.count;
+    moves_.push_back({actor.name, actor.node, to.host->id(), std::move(reason)});
+  }
+
+  Share& best_target() const { return *std::ranges::min(targets_, {}, &Share::next_load); }
+
+  double mean_load() const {
+    double actors = 0;
+    double weights = 0;
+    for (const auto& [id, share] : shares_) {
+      if (!share.is_allowed) continue;
+      actors += static_cast<double>(share.count);
+      weights += share.host->status.weight;
+    }
+    return actors / weights;
+  }
+
+  void clear_excluded_hosts() {
+    for (auto& [id, share] : shares_) {
+      if (share.is_allowed) continue;
+      for (const PlacedActor* actor : std::exchange(share.movable, {}))
+        move(*actor, share, best_target(),
+             share.host->status.weight == 0 ? "its node has the weight 0"
+                                            : "the policy excludes its node");
+    }
+  }
+
+  // Moves actors from the highest load to the lowest, while that reduces the highest.
+  void level(double tolerated) {
+    for (;;) {
+      Share* from = nullptr;
+      for (auto& [id, share] : shares_)
+        if (!share.movable.empty() && (from == nullptr || share.load() > from->load()))
+          from = &share;
+      Share& to = best_target();
+      if (from == nullptr || from->load() - to.load() <= tolerated ||
+          to.next_load() >= from->load())
+        return;
+      const PlacedActor& actor = *from->movable.back();
+      from->movable.pop_back();
+      move(actor, *from, to,
+           "its node has " + std::to_string(from->before) + " of " + actor.kind + ", the target " +
+               std::to_string(to.before));
+    }
+  }
+
+  const PlacementRules& rules_;
+  std::map<std::string_view, Share> shares_;  // by id
+  std::vector<Share*> targets_;
+  std::vector<PlannedMove> moves_;
+};
+
+}  // namespace
+
+MovePlan plan_rebalance(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
+                        const PlacementRules& rules, const RebalanceOptions& options) {
+  std::erase_if(hosts, [](const Host& host) { return !host.is_active() || !host.is_goaktd; });
+  std::map<std::pair<std::string, std::string>, GroupBalancer> groups;
+  for (const PlacedActor& actor : actors) {
+    if (!options.kind.empty() && !names::is_same_type(actor.kind, options.kind)) continue;
+    const std::pair key(names::normalize_type(actor.kind), actor.role);
+    groups.try_emplace(key, actor, hosts, rules).first->second.add(actor);
+  }
+  MovePlan plan;
+  for (auto& [key, group] : groups)
+    for (PlannedMove& move : group.finish(options.tolerance))
+      if (plan.moves.size() < options.max_moves) plan.moves.push_back(std::move(move));
+  return plan;
+}
+
+}  // namespace goakt::cluster

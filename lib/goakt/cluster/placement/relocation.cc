@@ -1,0 +1,247 @@
+#include "goakt/cluster/placement/relocation.h"
+
+#include "goakt/cluster/store/keys.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// The sessions that have not ended.
+class Sessions {
+ public:
+  explicit Sessions(const std::vector<StoreEntry>& entries) {
+    for (const StoreEntry& entry : entries) {
+      const std::string_view session = std::string_view(entry.key).substr(kSessionPrefix.size());
+      all_.emplace(session);
+      // NODE/BIRTHDATE/NUMBER
+      const std::string_view process = session.substr(0, session.rfind('/'));
+      processes_.emplace(process);
+      nodes_.emplace(process.substr(0, process.rfind('/')));
+    }
+  }
+
+  const std::unordered_set<std::string>& nodes() const { return nodes_; }
+
+  bool contains(const NodeSession& session) const { return all_.contains(session.to_string()); }
+
+  // The process has lost its session, and registers its actors for another one.
+  bool has_process_of(const NodeSession& session) const {
+    const std::string text = session.to_string();
+    return processes_.contains(text.substr(0, text.rfind('/')));
+  }
+
+ private:
+  std::unordered_set<std::string> all_;
+  std::unordered_set<std::string> processes_;
+  std::unordered_set<std::string> nodes_;
+};
+
+// Keeps the hosts that the rules prefer, and at least one.
+void keep_preferred(std::vector<Host*>& hosts, std::string_view pin,
+                    const PlacementPolicy* policy) {
+  if (!pin.empty()) prefer(hosts, [&](const Host* host) { return host->id() == pin; });
+  prefer(hosts, [&](const Host* host) { return host->is_allowed_by(policy); });
+  remove_outdated(hosts, [](const Host* host) { return host->status.app_version; });
+}
+
+}  // namespace
+
+std::map<std::string, std::size_t> Relocation::update(
+    const std::vector<StoreEntry>& records, const std::vector<StoreEntry>& session_entries,
+    const std::vector<std::string>& present, TimePoint now) {
+  const Sessions sessions(session_entries);
+  const std::unordered_set<std::string> members(present.begin(), present.end());
+  std::map<std::string, std::size_t> departed;
+  std::unordered_map<std::string, Missing> missing;
+  std::unordered_map<std::string, TimePoint> ended;
+  // What has not been sent is planned again, and so is what a member that has left was to start.
+  due_.clear();
+  backlog_.clear();
+  std::erase_if(requests_, [&](const auto& item) { return !members.contains(item.second.target); });
+  for (const StoreEntry& entry : records) {
+    auto record = ActorRecord::decode(entry.value);
+    // The nodes of GoAkt have no sessions.
+    if (!record || !record->relocatable || record->owner.birthdate == 0) continue;
+    const NodeSession& owner = record->owner;
+    const bool is_offered = owner.number == NodeSession::kNone;
+    if (!is_offered && (sessions.contains(owner) || sessions.has_process_of(owner))) continue;
+    if (!is_offered && members.contains(owner.node) && !sessions.nodes().contains(owner.node)) {
+      const std::string session = owner.to_string();
+      const auto known = ended_.find(session);
+      const TimePoint since = known == ended_.end() ? now : known->second;
+      ended.emplace(session, since);
+      if (now - since < kGracePeriod) continue;
+    }
+    const std::string name(record->address.name());
+    if (const auto known = missing_.find(name); known != missing_.end()) {
+      missing.insert(missing_.extract(known));
+    } else {
+      ++departed[owner.node];
+      ++progress_[owner.node].pending;
+      missing.emplace(name, Missing{.departed = owner.node});
+    }
+    Missing& actor = missing.at(name);
+    if (const auto request = requests_.find(actor.batch); request != requests_.end()) {
+      if (actor.version == entry.version) continue;
+      // The target has given the record back, but another start delays its response.
+      actor.refused_by.insert(request->second.target);
+      fail(name, actor, "its start has failed on " + request->second.target, now);
+    }
+    actor.kind = std::move(record->kind);
+    actor.role = record->role.value_or("");
+    actor.is_singleton = record->is_singleton;
+    actor.value = entry.value;
+    actor.version = entry.version;
+    due_.push_back(name);
+  }
+  for (auto& [name, actor] : missing_) {
+    // A name is claimed before pre_start, so only the response tells whether the actor runs.
+    if (requests_.contains(actor.batch) || actor.has_just_failed)
+      missing.emplace(name, std::move(actor));
+    else  // A request that has timed out may have started it.
+      count_out(actor, /*is_relocated=*/!actor.refused_by.empty());
+  }
+  missing_ = std::move(missing);
+  for (auto& [name, actor] : missing_) actor.has_just_failed = false;
+  ended_ = std::move(ended);
+  const auto is_pending = [](const auto& item) { return item.second.pending != 0; };
+  const auto is_absent = [&](const std::string& node) { return !members.contains(node); };
+  is_busy_ = !ended_.empty() || std::ranges::any_of(progress_, is_pending) ||
+             std::ranges::any_of(sessions.nodes(), is_absent);
+  return departed;
+}
+
+Host* Relocation::choose(const std::string& name, Missing& actor, std::vector<Host>& targets,
+                         const PlacementRules& rules) {
+  std::vector<Host*> able;
+  for (Host& target : targets)
+    if (target.can_run(actor.kind, actor.role)) able.push_back(&target);
+  if (able.empty()) return nullptr;
+  const auto has_refused = [&](const Host* host) {
+    return actor.refused_by.contains(host->status.remoting);
+  };
+  if (std::ranges::all_of(able, has_refused)) actor.refused_by.clear();
+  std::erase_if(able, has_refused);
+  if (actor.is_singleton) return able.front();
+  keep_preferred(able, rules.pin_of(name), rules.policy_of(actor.kind));
+  return std::ranges::min(able, {},
+                          [](const Host* host) { return host->load_with(host->actors + 1); });
+}
+
+std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
+                                                const PlacementRules& rules, TimePoint now) {
+  struct Filling {
+    Batch* batch = nullptr;
+    std::size_t bytes = 0;
+  };
+
+  // By target and node that has left.
+  std::map<std::pair<const Host*, std::string_view>, Filling> filling;
+  for (const std::string& name : std::exchange(due_, {})) {
+    Missing& actor = missing_.at(name);
+    Host* const target = choose(name, actor, targets, rules);
+    if (target == nullptr) {
+      const std::string role = actor.role.empty() ? "" : " and the role " + actor.role;
+      fail(name, actor, "no other node has the kind " + actor.kind + role, now);
+      continue;
+    }
+    ++target->actors;
+    auto& [batch, bytes] = filling[{target, actor.departed}];
+    bytes += actor.value.size();
+    if (batch == nullptr || batch->names.size() == kMaxBatch || bytes > max_bytes_) {
+      const std::string& node = target->status.remoting;
+      batch = &backlog_[node].emplace_back(Batch{++last_batch_, node, actor.departed, {}, {}});
+      bytes = actor.value.size();
+    }
+    actor.batch = batch->id;
+    batch->names.push_back(name);
+    batch->records.push_back(actor.value);
+  }
+  return next(now);
+}
+
+std::vector<Relocation::Batch> Relocation::next(TimePoint now) {
+  std::unordered_map<std::string, std::size_t> open;
+  for (const auto& [id, request] : requests_)
+    if (now - request.sent_at < kSlowRequest) ++open[request.target];
+  std::vector<Batch> batches;
+  for (auto& [target, queue] : backlog_) {
+    for (; !queue.empty() && open[target]++ < kParallelBatches; queue.pop_front()) {
+      requests_.emplace(queue.front().id, Request{target, now});
+      batches.push_back(std::move(queue.front()));
+    }
+  }
+  std::erase_if(backlog_, [](const auto& item) { return item.second.empty(); });
+  return batches;
+}
+
+std::vector<std::string> Relocation::finish(const Batch& batch,
+                                            const std::vector<Failure>& failures, TimePoint now) {
+  std::vector<std::string> relocated;
+  if (requests_.erase(batch.id) == 0) return relocated;
+  const auto find_in_batch = [&](const std::string& name) {
+    const auto found = missing_.find(name);
+    return found != missing_.end() && found->second.batch == batch.id ? found : missing_.end();
+  };
+  for (const Failure& failure : failures) {
+    const auto actor = find_in_batch(failure.name);
+    if (actor == missing_.end()) continue;
+    actor->second.refused_by.insert(batch.target);
+    actor->second.has_just_failed = true;
+    fail(failure.name, actor->second, failure.reason, now);
+  }
+  for (const std::string& name : batch.names) {
+    const auto actor = find_in_batch(name);
+    if (actor == missing_.end()) continue;
+    count_out(actor->second, /*is_relocated=*/true);
+    missing_.erase(actor);
+    relocated.push_back(name);
+  }
+  return relocated;
+}
+
+void Relocation::fail(const std::string& name, Missing& actor, std::string reason, TimePoint now) {
+  actor.batch = 0;
+  if (!actor.failing_since) actor.failing_since = now;
+  if (now - *actor.failing_since < kReportDelay || std::exchange(actor.is_reported, true)) return;
+  Progress& progress = progress_.at(actor.departed);
+  --progress.pending;
+  progress.new_failures.push_back({name, reason});
+  progress.summary.failures.push_back({name, std::move(reason)});
+}
+
+void Relocation::count_out(const Missing& actor, bool is_relocated) {
+  if (!actor.is_reported) --progress_.at(actor.departed).pending;
+  if (is_relocated) ++progress_[actor.departed].summary.relocated;
+}
+
+std::map<std::string, std::vector<Relocation::Failure>> Relocation::take_failures() {
+  std::map<std::string, std::vector<Failure>> failures;
+  for (auto& [node, progress] : progress_)
+    if (!progress.new_failures.empty()) failures[node] = std::exchange(progress.new_failures, {});
+  return failures;
+}
+
+std::vector<Relocation::Summary> Relocation::take_summaries() {
+  std::vector<Summary> finished;
+  for (auto& [node, progress] : progress_) {
+    if (progress.pending != 0) continue;
+    progress.summary.departed = node;
+    finished.push_back(std::move(progress.summary));
+  }
+  std::erase_if(progress_, [](const auto& item) { return item.second.pending == 0; });
+  return finished;
+}
+
+void Relocation::clear() {
+  const std::uint64_t last_batch = last_batch_;
+  *this = Relocation(max_bytes_);
+  // The response to an open request must not be taken for that to a later one.
+  last_batch_ = last_batch;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,174 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/store.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Decides which actors must be started on other nodes because their own has left or has failed, and
+// where.
+//
+// It needs no state that would have to survive: an actor is missing while its record names a
+// session that has ended, and whoever starts it replaces the record. So any member can begin or
+// continue at any time, and an actor that was started twice keeps running once. What this class
+// remembers are open requests and failed attempts.
+//
+// A start that fails keeps the record. The actor is tried again, on another member if possible,
+// when update() has found that record again; so the caller's intervals between reads are the
+// back-off, and an actor whose name has been used meanwhile does not return.
+//
+// Pure: the caller reads the store, asks the members and sends the requests. Not thread-safe.
+class GOAKT_API Relocation {
+ public:
+  // Maximum number of actors in one request.
+  static constexpr std::size_t kMaxBatch = 500;
+  // Maximum size of the records in one request. A larger record has a request of its own.
+  static constexpr std::size_t kMaxBatchBytes = std::size_t{1024} * 1024;
+  // So many requests are made to a member at the same time.
+  static constexpr std::size_t kParallelBatches = 4;
+  // A request stops counting towards that limit after this time, because a pre_start may hang.
+  static constexpr Duration kSlowRequest = std::chrono::seconds(2);
+  // A failure is reported when the starts of an actor have failed for this time.
+  static constexpr Duration kReportDelay = std::chrono::milliseconds(1500);
+  // A node that is present although its session has ended may only have lost the store for a
+  // moment.
+  static constexpr Duration kGracePeriod = std::chrono::seconds(5);
+
+  // A request to a member: start these actors.
+  struct Batch {
+    std::uint64_t id = 0;
+    std::string target;    // HOST:PORT of remoting
+    std::string departed;  // the node that ran them
+    std::vector<std::string> names;
+    std::vector<std::string> records;  // encoded
+  };
+
+  struct Failure {
+    std::string name;
+    std::string reason;
+  };
+
+  // The actors of one node that has left, when all of them have been started or have failed.
+  struct Summary {
+    std::string departed;
+    std::size_t relocated = 0;
+    std::vector<Failure> failures = {};
+  };
+
+  Relocation() = default;
+
+  // For requests that must be smaller than kMaxBatchBytes.
+  explicit Relocation(std::size_t max_bytes) : max_bytes_(std::min(max_bytes, kMaxBatchBytes)) {}
+
+  // Takes the entries of the store. `records` must have been read before `sessions`: an owner whose
+  // session is missing has ended then. `present` has the remoting addresses of all members that are
+  // present. Returns the nodes that have left with actors, and their number.
+  std::map<std::string, std::size_t> update(const std::vector<StoreEntry>& records,
+                                            const std::vector<StoreEntry>& sessions,
+                                            const std::vector<std::string>& present, TimePoint now);
+
+  // Returns true while actors are missing, or will be when the session of an absent node ends.
+  bool is_busy() const { return is_busy_; }
+
+  // Returns true while a member without a session has its grace period.
+  bool is_in_grace_period() const { return !ended_.empty(); }
+
+  // Returns true if actors are missing, including those whose failure has been reported.
+  bool has_missing() const { return !missing_.empty(); }
+
+  // Returns true if update() has found actors for which members must be chosen.
+  bool is_due() const { return !due_.empty(); }
+
+  // Returns true if requests wait until their members have answered earlier ones.
+  bool has_backlog() const { return !backlog_.empty(); }
+
+  // Chooses the members for the actors that are due, and returns next(now). Of the members that
+  // have the role and the kind, it is the one with the lowest load or, for a singleton, the first
+  // one. `targets` begin with the oldest member. The rules are preferences here: an actor runs on
+  // an excluded member if no other one starts it.
+  std::vector<Batch> next(std::vector<Host> targets, const PlacementRules& rules, TimePoint now);
+  // Returns the requests to send now.
+  std::vector<Batch> next(TimePoint now);
+  // The request has ended. `failures` are the actors that were not started. Returns the names of
+  // the actors that this request has relocated.
+  std::vector<std::string> finish(const Batch& batch, const std::vector<Failure>& failures,
+                                  TimePoint now);
+  // Returns the failures that are to be reported since the last call, by node that has left. The
+  // summary has them too, but a start that hangs delays it. Call this before take_summaries().
+  std::map<std::string, std::vector<Failure>> take_failures();
+  // Returns the nodes whose actors have been dealt with since the last call.
+  std::vector<Summary> take_summaries();
+  // Forgets all actors, because another member is responsible. Open requests may still finish().
+  void clear();
+
+ private:
+  // An actor that must be started.
+  struct Missing {
+    std::string departed;
+    std::string kind = {};
+    std::string role = {};
+    bool is_singleton = false;
+    std::string value = {};
+    Version version = 0;
+    // The last batch that had the actor, or 0 after it has failed there.
+    std::uint64_t batch = 0;
+    std::optional<TimePoint> failing_since = {};
+    std::unordered_set<std::string> refused_by = {};
+    bool is_reported = false;
+    // It has failed since the last update(), so its record may not have been given back yet.
+    bool has_just_failed = false;
+  };
+
+  // A batch that has been sent.
+  struct Request {
+    std::string target;
+    TimePoint sent_at;
+  };
+
+  // The relocation of one node's actors.
+  struct Progress {
+    Summary summary = {};
+    std::vector<Failure> new_failures = {};
+    // The number of its missing actors whose failure has not been reported.
+    std::size_t pending = 0;
+  };
+
+  // Returns null if no target can run the actor.
+  static Host* choose(const std::string& name, Missing& actor, std::vector<Host>& targets,
+                      const PlacementRules& rules);
+  void fail(const std::string& name, Missing& actor, std::string reason, TimePoint now);
+  // The actor is no longer missing.
+  void count_out(const Missing& actor, bool is_relocated);
+
+  std::size_t max_bytes_ = kMaxBatchBytes;
+  std::unordered_map<std::string, Missing> missing_;
+  // The names of the missing actors that are in no batch, in the order of their records.
+  std::vector<std::string> due_;
+  // The batches that have not been sent, by target. No queue is empty.
+  std::map<std::string, std::deque<Batch>> backlog_;
+  // By the id of the batch.
+  std::unordered_map<std::uint64_t, Request> requests_;
+  std::uint64_t last_batch_ = 0;
+  // By node that has left.
+  std::map<std::string, Progress> progress_;
+  // Sessions that have ended while their node was present, and since when.
+  std::unordered_map<std::string, TimePoint> ended_;
+  bool is_busy_ = false;
+};
+
+}  // namespace goakt::cluster

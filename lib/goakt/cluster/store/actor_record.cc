@@ -1,0 +1,73 @@
+#include "goakt/cluster/store/actor_record.h"
+
+#include <charconv>
+#include <internal/actor.pb.h>
+#include <system_error>
+
+namespace goakt::cluster {
+
+std::string NodeSession::to_string() const {
+  return node + "/" + std::to_string(birthdate) + "/" + std::to_string(number);
+}
+
+std::optional<NodeSession> NodeSession::parse(std::string_view text) {
+  const auto take_number = [&](auto& number) {
+    const auto slash = text.rfind('/');
+    if (slash == std::string_view::npos) return false;
+    const std::string_view digits = text.substr(slash + 1);
+    text = text.substr(0, slash);
+    const auto [end, error] = std::from_chars(digits.begin(), digits.end(), number);
+    return error == std::errc() && end == digits.end();
+  };
+  NodeSession session;
+  if (!take_number(session.number) || !take_number(session.birthdate)) return std::nullopt;
+  session.node = text;
+  return session;
+}
+
+std::string ActorRecord::encode() const {
+  internalpb::Actor record;
+  record.ParseFromString(options);
+  // GoAkt stops an actor without a strategy after two minutes without messages.
+  if (!record.has_passivation_strategy())
+    record.mutable_passivation_strategy()->mutable_long_lived();
+  record.set_address(address.text());
+  record.set_incarnation_id(address.incarnation().to_string());
+  record.set_type(kind);
+  record.set_relocatable(relocatable);
+  if (role) record.set_role(*role);
+  record.set_owner_birthdate(owner.birthdate);
+  record.set_owner_session(owner.number);
+  return record.SerializeAsString();
+}
+
+std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
+  internalpb::Actor from;
+  if (!from.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return std::nullopt;
+  auto address =
+      Address::parse(from.address(), Uuid::parse(from.incarnation_id()).value_or(Uuid()));
+  if (!address || address->name().empty()) return std::nullopt;
+  ActorRecord record{.address = *std::move(address), .kind = from.type()};
+  record.owner = {.node = std::string(record.address.host_port()),
+                  .birthdate = from.owner_birthdate(),
+                  .number = from.owner_session()};
+  record.relocatable = from.relocatable();
+  if (from.has_role()) record.role = from.role();
+  record.is_singleton = from.has_singleton();
+  from.clear_address();
+  from.clear_incarnation_id();
+  from.clear_type();
+  from.clear_relocatable();
+  from.clear_role();
+  from.clear_owner_birthdate();
+  from.clear_owner_session();
+  record.options = from.SerializeAsString();
+  return record;
+}
+
+bool ActorRecord::is_of_singleton(const std::string& bytes) {
+  internalpb::Actor record;
+  return record.ParseFromString(bytes) && record.has_singleton();
+}
+
+}  // namespace goakt::cluster

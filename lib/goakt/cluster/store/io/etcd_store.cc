@@ -1,0 +1,217 @@
+#include "goakt/cluster/store/io/etcd_store.h"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+Version version_of(etcd::Revision revision) {
+  return static_cast<Version>(revision);
+}
+
+etcd::Revision revision_of(Version version) {
+  return static_cast<etcd::Revision>(version);
+}
+
+}  // namespace
+
+class EtcdStore::Watch final : public StoreWatch, private etcd::WatchListener {
+ public:
+  Watch(EtcdStore& store, const std::string& prefix, WatchedChanges changes,
+        std::function<void(const StoreChange&)> on_change)
+      : store_(store),
+        on_change_(std::move(on_change)),
+        watch_(store.client_.watch(store.prefix_ + prefix, changes == WatchedChanges::removals,
+                                   *this)) {}
+
+ private:
+  void on_reset() override { on_change_({}); }
+
+  void on_put(const etcd::KeyValue& entry) override {
+    on_change_({StoreChange::Kind::written, store_.entry_of(entry)});
+  }
+
+  void on_delete(const std::string& key, etcd::Revision revision) override {
+    on_change_({StoreChange::Kind::removed,
+                store_.entry_of({.key = key, .value = {}, .revision = revision})});
+  }
+
+  EtcdStore& store_;
+  std::function<void(const StoreChange&)> on_change_;
+  etcd::Watch watch_;
+};
+
+EtcdStore::EtcdStore(etcd::Options options, std::string prefix)
+    : prefix_(std::move(prefix)), client_(std::move(options)) {}
+
+EtcdStore::~EtcdStore() = default;
+
+StoreEntry EtcdStore::entry_of(const etcd::KeyValue& entry) const {
+  return {entry.key.substr(prefix_.size()), entry.value, version_of(entry.revision)};
+}
+
+void EtcdStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
+  client_.get(prefix_ + key,
+              [this, done = std::move(done)](Result<std::optional<etcd::KeyValue>> found) {
+                if (!found) return done(unexpected(std::move(found).error()));
+                done(*found ? std::optional(entry_of(**found)) : std::nullopt);
+              });
+}
+
+void EtcdStore::write(std::string key, std::optional<std::string> value, Expected expected,
+                      etcd::LeaseId lease, Callback<StoreWrite> done) {
+  const std::string full_key = prefix_ + key;
+  etcd::Transaction transaction{
+      .conditions = {{full_key, revision_of(expected.version), std::move(expected.value)}},
+      .writes = {{full_key, value, lease, value && expected.version != 0}}};
+  client_.commit(std::move(transaction), [this, key = std::move(key), value = std::move(value),
+                                          done = std::move(done)](
+                                             Result<etcd::TransactionResult> result) {
+    if (!result) return done(unexpected(std::move(result).error()));
+    if (result->succeeded)
+      return done(StoreWrite{
+          true, {key, value.value_or(std::string()), value ? version_of(result->revision) : 0}});
+    if (result->current.empty()) return done(StoreWrite{!value, {key, {}, 0}});
+    const etcd::KeyValue& current = result->current.front();
+    done(StoreWrite{result->is_repeated && current.value == value, entry_of(current)});
+  });
+}
+
+void EtcdStore::create(std::string key, std::string value, Duration ttl,
+                       Callback<StoreWrite> done) {
+  if (ttl == Duration::zero())
+    return write(std::move(key), std::move(value), 0, 0, std::move(done));
+  client_.grant(
+      std::chrono::ceil<std::chrono::seconds>(ttl), [=, this](Result<etcd::LeaseId> lease) {
+        if (!lease) return done(unexpected(std::move(lease).error()));
+        write(key, value, 0, *lease, [this, key, lease = *lease, done](Result<StoreWrite> written) {
+          if (written && written->applied) {
+            MutexLock lock(mutex_);
+            leases_[key] = lease;
+          } else {
+            // Also removes the entry if it was written although the response was lost.
+            client_.revoke(lease, [](const Status&) {});
+          }
+          done(std::move(written));
+        });
+      });
+}
+
+void EtcdStore::replace(std::string key, std::string value, Expected expected,
+                        Callback<StoreWrite> done) {
+  write(std::move(key), std::move(value), std::move(expected), 0, std::move(done));
+}
+
+void EtcdStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
+  const etcd::LeaseId lease = lease_of(key);
+  write(key, std::nullopt, std::move(expected), 0,
+        [this, key, lease, done = std::move(done)](auto written) {
+          if (lease != 0 && written && written->applied) {
+            forget_lease(key, lease);
+            client_.revoke(lease, [](const Status&) {});
+          }
+          done(std::move(written));
+        });
+}
+
+void EtcdStore::renew(std::string key, Callback<bool> done) {
+  const etcd::LeaseId lease = lease_of(key);
+  if (lease == 0) return done(false);
+  client_.keep_key_alive(prefix_ + key, lease,
+                         [this, key, lease, done = std::move(done)](auto exists) {
+                           if (exists && !*exists) forget_lease(key, lease);
+                           done(std::move(exists));
+                         });
+}
+
+etcd::LeaseId EtcdStore::lease_of(const std::string& key) {
+  MutexLock lock(mutex_);
+  const auto found = leases_.find(key);
+  return found == leases_.end() ? 0 : found->second;
+}
+
+void EtcdStore::forget_lease(const std::string& key, etcd::LeaseId lease) {
+  MutexLock lock(mutex_);
+  const auto found = leases_.find(key);
+  if (found != leases_.end() && found->second == lease) leases_.erase(found);
+}
+
+void EtcdStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
+  client_.list(prefix_ + prefix,
+               [this, done = std::move(done)](Result<std::vector<etcd::KeyValue>> found) {
+                 if (!found) return done(unexpected(std::move(found).error()));
+                 std::vector<StoreEntry> entries;
+                 for (const etcd::KeyValue& entry : *found) entries.push_back(entry_of(entry));
+                 done(std::move(entries));
+               });
+}
+
+void EtcdStore::increment(std::string key, Callback<std::uint64_t> done) {
+  std::vector<Callback<std::uint64_t>> calls;
+  {
+    MutexLock lock(mutex_);
+    Counter& counter = counters_[key];
+    counter.waiting.push_back(std::move(done));
+    if (std::exchange(counter.is_busy, true)) return;
+    calls = std::exchange(counter.waiting, {});
+  }
+  add(key, std::move(calls));
+}
+
+void EtcdStore::add(const std::string& key, std::vector<Callback<std::uint64_t>> calls) {
+  etcd::Transaction transaction;
+  {
+    MutexLock lock(mutex_);
+    const Counter& counter = counters_[key];
+    transaction.conditions = {{prefix_ + key, counter.revision}};
+    transaction.writes = {{prefix_ + key, std::to_string(counter.value + calls.size())}};
+  }
+  client_.commit(std::move(transaction), [this, key, calls = std::move(calls)](auto result) {
+    on_added(key, calls, std::move(result));
+  });
+}
+
+void EtcdStore::on_added(const std::string& key, std::vector<Callback<std::uint64_t>> calls,
+                         Result<etcd::TransactionResult> result) {
+  std::uint64_t value = 0;
+  std::vector<Callback<std::uint64_t>> next;
+  {
+    MutexLock lock(mutex_);
+    Counter& counter = counters_[key];
+    value = counter.value;
+    if (result && result->succeeded) {
+      counter.value += calls.size();
+      counter.revision = result->revision;
+    } else if (result) {
+      // Another node has changed the counter.
+      counter.value = 0;
+      counter.revision = 0;
+      for (const etcd::KeyValue& current : result->current) {
+        const std::string& text = current.value;
+        std::from_chars(text.data(), text.data() + text.size(), counter.value);
+        counter.revision = current.revision;
+      }
+      next = std::move(calls);
+    }
+    if (next.empty()) next = std::exchange(counter.waiting, {});
+    if (next.empty()) counter.is_busy = false;
+  }
+  if (!next.empty()) add(key, std::move(next));
+  for (const auto& done : calls) {
+    if (result)
+      done(++value);
+    else
+      done(unexpected(result.error().clone()));
+  }
+}
+
+std::unique_ptr<StoreWatch> EtcdStore::watch(std::string prefix, WatchedChanges changes,
+                                             std::function<void(const StoreChange&)> on_change) {
+  return std::make_unique<Watch>(*this, prefix, changes, std::move(on_change));
+}
+
+}  // namespace goakt::cluster

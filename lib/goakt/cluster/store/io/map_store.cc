@@ -1,0 +1,268 @@
+#include "goakt/cluster/store/io/map_store.h"
+
+#include "goakt/dmap/entry.h"
+#include "goakt/dmap/io/map_service.h"
+#include "goakt/dmap/member.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// The number of partitions that list() asks at the same time.
+constexpr std::size_t kParallelRequests = 32;
+
+struct ReplyError {
+  std::string_view prefix;
+  ErrorCode code;
+};
+
+// Nothing was changed by a request with one of these replies, except after OPERATIONTIMEOUT.
+constexpr ReplyError kReplyErrors[] = {
+    {"KEYTOOLARGE", ErrorCode::invalid_argument},
+    {"ENTRYTOOLARGE", ErrorCode::invalid_argument},
+    {"INVALIDARGUMENT", ErrorCode::invalid_argument},
+    {"WRITEQUORUM", ErrorCode::write_quorum},
+    {"READQUORUM", ErrorCode::read_quorum},
+    {"CLUSTERQUORUM", ErrorCode::cluster_quorum},
+    {"ERR failed to find enough peers to create quorum", ErrorCode::cluster_quorum},
+    {"OPERATIONTIMEOUT", ErrorCode::request_timeout},
+    {"SERVERGONE", ErrorCode::unreachable},
+};
+
+Error error_of(const dmap::Reply& reply) {
+  const auto known =
+      std::find_if(std::begin(kReplyErrors), std::end(kReplyErrors), [&](const ReplyError& error) {
+        return std::string_view(reply.text).starts_with(error.prefix);
+      });
+  if (known != std::end(kReplyErrors)) return Error(known->code, "distributed map: " + reply.text);
+  // The member could not connect to the owner.
+  if (reply.text.ends_with("connection refused"))
+    return Error(ErrorCode::unreachable, "distributed map: " + reply.text);
+  return Error(ErrorCode::internal, "distributed map: " + reply.text);
+}
+
+Error invalid_reply() {
+  return Error(ErrorCode::invalid_response, "distributed map: invalid reply of a member");
+}
+
+// Returns nothing if the bytes are not an entry.
+std::optional<StoreEntry> decode_entry(const std::string& bytes) {
+  const auto entry = dmap::Entry::decode(bytes);
+  if (!entry) return std::nullopt;
+  return StoreEntry{std::string(entry->key), std::string(entry->value),
+                    static_cast<Version>(entry->timestamp)};
+}
+
+// Reads the reply to goaktd.write and goaktd.remove.
+Result<StoreWrite> decode_write(const std::string& key, const dmap::Reply& reply) {
+  if (reply.items.size() != 2) return unexpected(invalid_reply());
+  const bool applied = reply.items[0].integer == 1;
+  if (reply.items[1].kind == dmap::Reply::Kind::null) return StoreWrite{applied, {key, {}, 0}};
+  auto entry = decode_entry(reply.items[1].text);
+  if (!entry) return unexpected(invalid_reply());
+  return StoreWrite{applied, *std::move(entry)};
+}
+
+std::string milliseconds(Duration time) {
+  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count());
+}
+
+}  // namespace
+
+// Asks all partitions for their entries, several at a time.
+class MapStore::Listing : public std::enable_shared_from_this<Listing> {
+ public:
+  Listing(MapStore& store, std::string prefix, Callback<std::vector<StoreEntry>> done)
+      : store_(store), prefix_(std::move(prefix)), done_(std::move(done)) {}
+
+  void start() {
+    for (std::size_t i = 0; i < kParallelRequests; ++i) ask_next();
+  }
+
+ private:
+  void ask_next() {
+    std::string partition;
+    {
+      MutexLock lock(mutex_);
+      if (!done_ || next_ == store_.options_.partitions) return;
+      partition = std::to_string(next_++);
+    }
+    ask(partition, {});
+  }
+
+  void ask(const std::string& partition, const std::string& after) {
+    store_.call({"goaktd.list", kMapName, partition, prefix_, after}, store_.options_.read_timeout,
+                [self = shared_from_this(), partition, after](Result<dmap::Reply> reply) {
+                  self->on_reply(partition, after, std::move(reply));
+                });
+  }
+
+  void on_reply(const std::string& partition, const std::string& after, Result<dmap::Reply> reply) {
+    Callback<std::vector<StoreEntry>> done;
+    Result<std::vector<StoreEntry>> result;
+    {
+      MutexLock lock(mutex_);
+      if (!done_) return;
+      if (const auto bytes = add(std::move(reply)); !bytes) {
+        result = unexpected(bytes.error().clone());
+      } else if (*bytes >= dmap::kListPageBytes && entries_.back().key <= after) {
+        result = unexpected(invalid_reply());  // The list would never end.
+      } else if (*bytes >= dmap::kListPageBytes) {
+        const std::string last = entries_.back().key;
+        lock.unlock();
+        return ask(partition, last);
+      } else if (++answered_ == store_.options_.partitions) {
+        std::sort(entries_.begin(), entries_.end(),
+                  [](const StoreEntry& a, const StoreEntry& b) { return a.key < b.key; });
+        result = std::move(entries_);
+      } else {
+        lock.unlock();
+        return ask_next();
+      }
+      done = std::exchange(done_, nullptr);
+    }
+    done(std::move(result));
+  }
+
+  // Returns the size of the page.
+  Result<std::size_t> add(Result<dmap::Reply> reply) GOAKT_REQUIRES(mutex_) {
+    if (!reply) return unexpected(std::move(reply).error());
+    std::size_t bytes = 0;
+    for (const dmap::Reply& item : reply->items) {
+      auto entry = decode_entry(item.text);
+      if (!entry) return unexpected(invalid_reply());
+      entries_.push_back(*std::move(entry));
+      bytes += item.text.size();
+    }
+    return bytes;
+  }
+
+  MapStore& store_;
+  const std::string prefix_;
+  Mutex mutex_;
+  // Null when the result is known.
+  Callback<std::vector<StoreEntry>> done_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t next_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::size_t answered_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::vector<StoreEntry> entries_ GOAKT_GUARDED_BY(mutex_);
+};
+
+MapStore::MapStore(std::shared_ptr<dmap::MapService> service, MapStoreOptions options)
+    : MapStore(std::bind_front(&dmap::MapService::call, std::move(service)), std::move(options)) {}
+
+MapStore::MapStore(Send send, MapStoreOptions options)
+    : send_(std::move(send)), options_(std::move(options)) {}
+
+MapStore::~MapStore() = default;
+
+void MapStore::call(std::initializer_list<std::string_view> request, Duration timeout,
+                    Callback<dmap::Reply> done) {
+  if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
+  send_(dmap::encode_request(request), timeout,
+        [done = std::move(done)](Result<dmap::Reply> reply) {
+          if (reply && reply->is_error()) return done(unexpected(error_of(*reply)));
+          done(std::move(reply));
+        });
+}
+
+void MapStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
+  if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
+  send_(dmap::encode_request({"dm.get", kMapName, key, "RW"}), options_.read_timeout,
+        [done = std::move(done)](Result<dmap::Reply> reply) {
+          if (!reply) return done(unexpected(std::move(reply).error()));
+          if (reply->is_error("KEYNOTFOUND") || reply->is_error("DMAPNOTFOUND"))
+            return done(std::nullopt);
+          if (reply->is_error()) return done(unexpected(error_of(*reply)));
+          auto entry = decode_entry(reply->text);
+          if (!entry) return done(unexpected(invalid_reply()));
+          done(std::move(entry));
+        });
+}
+
+void MapStore::finish_write(const std::string& key, const Callback<StoreWrite>& done,
+                            Result<dmap::Reply> reply) {
+  if (!reply) return done(unexpected(std::move(reply).error()));
+  done(decode_write(key, *reply));
+}
+
+void MapStore::create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) {
+  if (ttl == Duration::zero())
+    return call({"goaktd.write", kMapName, key, "0", value}, options_.write_timeout,
+                [key, done = std::move(done)](Result<dmap::Reply> reply) {
+                  finish_write(key, done, std::move(reply));
+                });
+  const auto on_created = [this, key, ttl, done = std::move(done)](Result<StoreWrite> written) {
+    if (written && written->applied) {
+      MutexLock lock(mutex_);
+      ttls_[key] = ttl;
+    }
+    done(std::move(written));
+  };
+  call({"goaktd.write", kMapName, key, "0", value, "PX", milliseconds(ttl)}, options_.write_timeout,
+       [key, on_created](Result<dmap::Reply> reply) {
+         finish_write(key, on_created, std::move(reply));
+       });
+}
+
+void MapStore::replace(std::string key, std::string value, Expected expected,
+                       Callback<StoreWrite> done) {
+  call({"goaktd.write", kMapName, key, std::to_string(expected.version), value},
+       options_.write_timeout, [key, done = std::move(done)](Result<dmap::Reply> reply) {
+         finish_write(key, done, std::move(reply));
+       });
+}
+
+void MapStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
+  const auto on_removed = [this, key, done = std::move(done)](Result<StoreWrite> written) {
+    if (written && written->applied) {
+      MutexLock lock(mutex_);
+      ttls_.erase(key);
+    }
+    done(std::move(written));
+  };
+  call({"goaktd.remove", kMapName, key, std::to_string(expected.version)}, options_.write_timeout,
+       [key, on_removed](Result<dmap::Reply> reply) {
+         finish_write(key, on_removed, std::move(reply));
+       });
+}
+
+void MapStore::renew(std::string key, Callback<bool> done) {
+  Duration ttl{};
+  {
+    MutexLock lock(mutex_);
+    if (const auto found = ttls_.find(key); found != ttls_.end()) ttl = found->second;
+  }
+  if (ttl == Duration::zero()) return done(false);
+  call({"goaktd.renew", kMapName, key, "PX", milliseconds(ttl)}, options_.write_timeout,
+       [this, key, done = std::move(done)](Result<dmap::Reply> reply) {
+         if (!reply) return done(unexpected(std::move(reply).error()));
+         const bool exists = reply->integer == 1;
+         if (!exists) {
+           MutexLock lock(mutex_);
+           ttls_.erase(key);
+         }
+         done(exists);
+       });
+}
+
+void MapStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
+  std::make_shared<Listing>(*this, std::move(prefix), std::move(done))->start();
+}
+
+void MapStore::increment(std::string key, Callback<std::uint64_t> done) {
+  call({"dm.incr", kMapName, key, "1"}, options_.write_timeout,
+       [done = std::move(done)](Result<dmap::Reply> reply) {
+         if (!reply) return done(unexpected(std::move(reply).error()));
+         done(static_cast<std::uint64_t>(reply->integer));
+       });
+}
+
+std::unique_ptr<StoreWatch> MapStore::watch(std::string, WatchedChanges,
+                                            std::function<void(const StoreChange&)>) {
+  return nullptr;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,84 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/store/store.h"
+#include "goakt/dmap/resp.h"
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+namespace goakt::dmap {
+class MapService;
+}
+
+namespace goakt::cluster {
+
+// The map that contains all data of a cluster. GoAkt's nodes use the same one.
+inline constexpr std::string_view kMapName = "goakt.dmap";
+
+struct MapStoreOptions {
+  // The number of partitions of the map.
+  std::size_t partitions = 271;
+  Duration read_timeout = std::chrono::seconds(1);
+  Duration write_timeout = std::chrono::seconds(1);
+  // While this fails, so do all calls. What the losing side of a split wrote would replace the
+  // entries of the winning side when the map merges.
+  std::function<Status()> check = [] { return Status(); };
+};
+
+// A Store in the distributed map that the members of the cluster have in their memory. The version
+// of an entry is its timestamp.
+//
+// The member that owns a partition decides about its entries, so reads return the latest write and
+// conditional writes are atomic, as long as all members agree about the owners. They do not while
+// the network is partitioned; entries can then be lost, or have two values. It cannot watch.
+class GOAKT_API MapStore final : public Store {
+ public:
+  // Sends an encoded request to the own member, as dmap::MapService::call does.
+  using Send = std::function<void(std::string request, Duration timeout, Callback<dmap::Reply>)>;
+
+  MapStore(Send send, MapStoreOptions options);
+  // Stop the service before the store is destroyed, which ends the open calls.
+  MapStore(std::shared_ptr<dmap::MapService> service, MapStoreOptions options);
+  ~MapStore() override;
+
+  void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
+  void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
+  void replace(std::string key, std::string value, Expected expected,
+               Callback<StoreWrite> done) override;
+  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
+  void renew(std::string key, Callback<bool> done) override;
+  void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
+  void increment(std::string key, Callback<std::uint64_t> done) override;
+  std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
+                                    std::function<void(const StoreChange&)> on_change) override;
+
+ private:
+  class Listing;
+
+  // Sends a request to the own member. `done` gets error replies as errors.
+  void call(std::initializer_list<std::string_view> request, Duration timeout,
+            Callback<dmap::Reply> done);
+  // Passes the reply to a conditional write on.
+  static void finish_write(const std::string& key, const Callback<StoreWrite>& done,
+                           Result<dmap::Reply> reply);
+
+  const Send send_;
+  const MapStoreOptions options_;
+  Mutex mutex_;
+  // Of the keys that were created with a ttl.
+  std::unordered_map<std::string, Duration> ttls_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "goakt/cluster/store/actor_record.h"
+
+#include <string>
+#include <string_view>
+
+// The keys of the actor registry in the store.
+namespace goakt::cluster {
+
+// Followed by the name of an actor, as in GoAkt. The value is an ActorRecord.
+inline constexpr std::string_view kActorPrefix = "actors::";
+// Followed by a NodeSession. The entry exists while that session lasts.
+inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
+// The value identifies the store. The entry is missing if the store is new or has lost its data.
+inline constexpr std::string_view kStoreIdentityKey = "goaktd.store";
+
+inline std::string actor_key(const std::string& name) {
+  return std::string(kActorPrefix) + name;
+}
+
+inline std::string session_key(const NodeSession& session) {
+  return std::string(kSessionPrefix) + session.to_string();
+}
+
+}  // namespace goakt::cluster
