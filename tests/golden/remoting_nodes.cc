@@ -3,7 +3,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/type_names.h"
-#include "goakt/cluster/remote_topics.h"
+#include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/net/connect.h"
 #include "goakt/wire/frame.h"
 #include "tests/golden/remoting_orders.h"

@@ -18,4 +18,10 @@ std::future<Result<T>> begin_call(const Start& start) {
   return result;
 }
 
+// Makes such a call, and blocks until it has its result.
+template <class T, class Start>
+Result<T> await_call(const Start& start) {
+  return begin_call<T>(start).get();
+}
+
 }  // namespace goakt

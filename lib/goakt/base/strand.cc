@@ -1,5 +1,7 @@
 #include "goakt/base/strand.h"
 
+#include "goakt/base/assert.h"
+
 namespace goakt::coro {
 
 void Strand::close() {
@@ -13,6 +15,18 @@ void Strand::close() {
   MutexLock lock(output_mutex_);
   while (output_thread_ != std::thread::id() && output_thread_ != std::this_thread::get_id())
     outputs_done_.wait(lock);
+}
+
+void Strand::after(Duration delay, std::function<void()> input) {
+  GOAKT_ASSERT(post_ != nullptr);
+  post_(delay, [weak = weak_from_this(), input = std::move(input)] {
+    if (const auto self = weak.lock()) self->run(input);
+  });
+}
+
+Task<> Strand::sleep(Duration duration) {
+  Wakeup never(*this);
+  co_await never.wait_for(duration);
 }
 
 void Strand::output(std::function<void()> call) {
@@ -34,6 +48,23 @@ void Strand::run_outputs() {
   }
   output_thread_ = {};
   outputs_done_.notify_all();
+}
+
+void Wakeup::set() {
+  state_->is_set = true;
+  state_->signal.notify(strand_.executor());
+}
+
+Task<> Wakeup::wait_for(Duration timeout) {
+  const std::uint64_t wait = ++state_->waits;
+  if (!state_->is_set) {
+    strand_.after(timeout, [&executor = strand_.executor(), state = state_, wait] {
+      if (state->waits == wait) state->signal.notify(executor);
+    });
+    Signal& signal = state_->signal;
+    co_await signal;
+  }
+  state_->is_set = false;
 }
 
 }  // namespace goakt::coro

@@ -4,9 +4,11 @@
 #include "goakt/base/executor.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/base/task_thread.h"
 
 #include <atomic>
 #include <coroutine>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -72,12 +74,17 @@ class Waiters {
 // Inputs from any thread run one at a time, each followed by the coroutines that it has woken, so
 // the code inside needs no mutex. Outputs (requests and callbacks) run afterwards, in their order
 // and outside the strand, so they may enter it again. The strand has no thread of its own.
+//
+// Without a PostTask, the result of a call runs on the thread that delivers it, and time passes by
+// tick(). With one, results and timers run as its tasks. The code inside may then take long, and
+// may call objects that have a strand of their own.
 class Strand : public std::enable_shared_from_this<Strand> {
  public:
   template <class T>
   using Callback = std::function<void(Result<T>)>;
 
-  explicit Strand(Clock& clock) : clock_(clock), executor_(clock) {}
+  explicit Strand(Clock& clock, PostTask post = {})
+      : clock_(clock), post_(std::move(post)), executor_(clock) {}
 
   // -- From outside. Thread-safe.
 
@@ -93,6 +100,9 @@ class Strand : public std::enable_shared_from_this<Strand> {
     run_outputs();
     return true;
   }
+
+  // As run(), after a delay. Requires a PostTask. May also be called from inside.
+  void after(Duration delay, std::function<void()> input);
 
   // Runs a function that wakes no coroutine and has no output, so its caller may hold any mutex.
   template <class Function>
@@ -128,12 +138,13 @@ class Strand : public std::enable_shared_from_this<Strand> {
     auto state = std::make_shared<typename Pending<Result<T>>::State>();
     output([self = shared_from_this(), state, begin = std::move(begin)] {
       if (self->is_closed_) return;  // What `begin` refers to may be gone.
-      begin([self, state](Result<T> result) {
-        self->run([&] { self->executor_.complete<Result<T>>(*state, std::move(result)); });
-      });
+      begin([self, state](Result<T> result) { self->deliver<T>(state, std::move(result)); });
     });
     return Pending<Result<T>>(std::move(state));
   }
+
+  // Requires a PostTask.
+  Task<> sleep(Duration duration);
 
   // `co_await next_tick()` continues after the next call of tick().
   Task<> next_tick() { co_await tick_; }
@@ -170,10 +181,22 @@ class Strand : public std::enable_shared_from_this<Strand> {
     reply.send(co_await task);
   }
 
+  template <class T>
+  void deliver(const std::shared_ptr<typename Pending<Result<T>>::State>& state, Result<T> result) {
+    if (!post_) {
+      run([&] { executor_.complete<Result<T>>(*state, std::move(result)); });
+      return;
+    }
+    after(Duration::zero(), [this, state, shared = std::make_shared<Result<T>>(std::move(result))] {
+      executor_.complete<Result<T>>(*state, std::move(*shared));
+    });
+  }
+
   // Returns at once if another thread, or a caller further up, is running them.
   void run_outputs();
 
   Clock& clock_;
+  const PostTask post_;
 
   // Guards everything inside, including the state of the objects whose coroutines run here.
   Mutex mutex_;
@@ -187,6 +210,28 @@ class Strand : public std::enable_shared_from_this<Strand> {
   std::thread::id output_thread_ GOAKT_GUARDED_BY(output_mutex_);
 
   Executor executor_;
+};
+
+// Lets one coroutine wait, for a limited time, until something has happened. Is used inside a
+// strand that has a PostTask.
+class Wakeup {
+ public:
+  explicit Wakeup(Strand& strand) : strand_(strand) {}
+
+  // Ends the current wait or, if there is none, the next one.
+  void set();
+  Task<> wait_for(Duration timeout);
+
+ private:
+  // Shared with the timers, which cannot be cancelled.
+  struct State {
+    Signal signal;
+    bool is_set = false;
+    std::uint64_t waits = 0;
+  };
+
+  Strand& strand_;
+  const std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
 }  // namespace goakt::coro

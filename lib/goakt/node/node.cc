@@ -20,9 +20,9 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
-#include "goakt/cluster/placement/io/relocator.h"
-#include "goakt/cluster/remote_topics.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/remoting.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/discovery/peer_finder.h"
@@ -246,7 +246,9 @@ Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
   if (maintenance_) maintenance_->shut_down();
   if (datacenters_) datacenters_->stop();
-  if (relocator_) relocator_->close();
+  // Their threads report to the event log.
+  if (relocator_) relocator_->stop();
+  mover_.reset();
   // The split-brain resolver reports to the event log until then.
   if (cluster_) cluster_->stop();
 }
@@ -359,7 +361,7 @@ Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
 }
 
 void Node::start_relocator() {
-  cluster::RelocatorOptions options;
+  cluster::RelocationService::Cluster options;
   options.membership = cluster_;
   options.client = remoting_->shared_client();
   options.store = names_->store();
@@ -373,7 +375,7 @@ void Node::start_relocator() {
     events_->add({0, SystemClock::instance().wall(), std::string(type), std::move(subject),
                   std::move(text)});
   };
-  relocator_ = std::make_unique<cluster::Relocator>(*system_, std::move(options));
+  relocator_ = std::make_unique<cluster::RelocationService>(*system_, std::move(options));
   SubscribeOptions changes;
   changes.filter = only_events<NodeLeft, NodeFailed, LeaderChanged>();
   changes.callback = [this](const Event&) { relocator_->wake(); };
@@ -402,7 +404,6 @@ Status Node::stop() {
   if (cluster_) cluster_->leave(kLeaveTimeout);
   if (store_ && store_->map) store_->map->stop();
   if (remoting_) remoting_->close(kRemotingCloseTimeout);
-  if (relocator_) relocator_->close();
   return stopped;
 }
 

@@ -37,7 +37,7 @@ class ActorPlacer;
 class DepartedGoNodes;
 class Membership;
 class PlacementService;
-class Relocator;
+class RelocationService;
 }  // namespace goakt::cluster
 
 namespace goakt::datacenter {
@@ -188,7 +188,7 @@ class GOAKT_API Node {
   discovery::PeerFinder* peer_finder() const { return peer_finder_.get(); }
 
   // Starts the actors of nodes that have left again. Null if the cluster has no actor registry.
-  cluster::Relocator* relocator() const { return relocator_.get(); }
+  cluster::RelocationService* relocator() const { return relocator_.get(); }
 
   // The connection to the clusters of other datacenters. Null unless datacenter.enabled is set.
   datacenter::Datacenters* datacenters() const { return datacenters_.get(); }
@@ -308,8 +308,8 @@ class GOAKT_API Node {
   std::shared_ptr<cluster::Membership> cluster_;        // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
   std::unique_ptr<ActorNames> names_;  // set by start() if the cluster has an actor registry
-  std::shared_ptr<cluster::ActorMover> mover_;     // the same
-  std::unique_ptr<cluster::Relocator> relocator_;  // the same
+  std::shared_ptr<cluster::ActorMover> mover_;             // the same
+  std::unique_ptr<cluster::RelocationService> relocator_;  // the same
   std::atomic<bool> started_{false};
   std::chrono::nanoseconds ask_timeout_;
   const WallTime birthdate_;

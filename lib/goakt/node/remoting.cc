@@ -3,6 +3,7 @@
 #include "goakt/actor/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/run_blocking.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
@@ -210,7 +211,9 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
                                              const auto& grains) -> Status {
       const auto store = directory->store();
       if (!store) return fail(ErrorCode::cluster_quorum, "this node has not joined the cluster");
-      return cluster::release_go_records(*store, node, actors, grains);
+      return coro::run_blocking<void>([&](coro::Strand& strand) {
+        return cluster::release_go_records({strand, *store}, node, actors, grains);
+      });
     };
   options.on_change = [&audit_log](const remoting::ChangeRecord& change) {
     write_audit_line(audit_log, change);

@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/metadata.h"
@@ -23,34 +24,9 @@ ClientOptions complete(ClientOptions options) {
   return options;
 }
 
-// The result that a blocked caller waits for. If it is destroyed without a result, which happens to
-// all callbacks when the loops stop, the caller gets the error system_shutting_down.
-class BlockingCall {
- public:
-  BlockingCall() = default;
-
-  BlockingCall(BlockingCall&& other) noexcept
-      : promise_(std::move(other.promise_)), is_set_(std::exchange(other.is_set_, true)) {}
-
-  BlockingCall& operator=(BlockingCall&&) = delete;
-
-  ~BlockingCall() {
-    if (!is_set_) promise_.set_value(fail(ErrorCode::system_shutting_down));
-  }
-
-  std::future<Result<std::string>> future() { return promise_.get_future(); }
-
-  void set(Result<std::string> response) {
-    is_set_ = true;
-    promise_.set_value(std::move(response));
-  }
-
- private:
-  std::promise<Result<std::string>> promise_;
-  bool is_set_ = false;
-};
-
-// The same for a callback. Only the first result counts. Thread-safe.
+// The callback of a request. Only the first result counts. If it is destroyed without one, which
+// happens to all callbacks when the loops stop, it gets the error system_shutting_down.
+// Thread-safe.
 class CallbackCall {
  public:
   explicit CallbackCall(std::function<void(Result<std::string>)> done) : done_(std::move(done)) {}
@@ -102,25 +78,22 @@ std::shared_ptr<RemoteEndpoint> Client::endpoint_of(const std::string& host, std
 std::future<Result<std::string>> Client::send(const std::string& host, std::uint16_t port,
                                               const google::protobuf::MessageLite& request,
                                               Duration timeout) {
+  return begin_call<std::string>(
+      [&](auto done) { send(host, port, request, timeout, std::move(done)); });
+}
+
+void Client::send(const std::string& host, std::uint16_t port,
+                  const google::protobuf::MessageLite& request, Duration timeout,
+                  std::function<void(Result<std::string>)> done) {
   wire::Metadata metadata;
   metadata.remaining = timeout;
   wire::Buffer bytes;
-  BlockingCall pending;
-  auto future = pending.future();
-  if (Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);
-      !written) {
-    pending.set(unexpected(std::move(written).error()));
-    return future;
-  }
+  Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);
+  if (!written) return done(unexpected(std::move(written).error()));
   endpoint_of(host, port)
       ->call(net::Bytes::own(std::move(bytes)), time_after(runtime_.clock().now(), timeout),
-             [pending = std::move(pending)](Result<std::string_view> result) mutable {
-               if (result)
-                 pending.set(std::string(*result));
-               else
-                 pending.set(unexpected(std::move(result).error()));
-             });
-  return future;
+             [pending = std::make_shared<CallbackCall>(std::move(done))](
+                 Result<std::string_view> result) { pending->set(std::move(result)); });
 }
 
 void Client::send(const std::string& host, std::uint16_t port,

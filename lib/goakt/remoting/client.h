@@ -90,6 +90,10 @@ class GOAKT_API Client {
   [[nodiscard]] std::future<Result<std::string>> send(const std::string& host, std::uint16_t port,
                                                       const google::protobuf::MessageLite& request,
                                                       Duration timeout);
+  // The same with a callback, which is called once, on any thread.
+  void send(const std::string& host, std::uint16_t port,
+            const google::protobuf::MessageLite& request, Duration timeout,
+            std::function<void(Result<std::string>)> done);
 
   // Sends a request with one header, and returns at once. Calls `done` once with the frame of the
   // response, on any thread. `timeout` includes the time to connect.

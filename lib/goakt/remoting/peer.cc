@@ -10,10 +10,12 @@
 
 #include <google/protobuf/message_lite.h>
 
+#include <atomic>
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
+#include <memory>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
@@ -47,22 +49,14 @@ Status write_spawn(const RemoteSpawn& spawn, Request& request) {
   return write_options(options, request);
 }
 
-// Returns the result of a request that has been sent: get() waits for the response and converts it.
-template <class Response, class Received, class F>
-auto convert_later(std::future<Received> received, F convert) {
-  using Value = decltype(convert(std::declval<const Response&>()));
-  return std::async(
-      std::launch::deferred,
-      [received = std::move(received), convert = std::move(convert)]() mutable -> Result<Value> {
-        Response response;
-        GOAKT_CHECK(read_response(received.get(), response));
-        return convert(response);
-      });
+Status ignore_response(const google::protobuf::MessageLite&) {
+  return {};
 }
 
-// Appends whether each of the actors of one request has started.
-void read_moves(const Result<std::string>& received, const std::vector<std::string_view>& names,
-                std::vector<Status>& outcomes) {
+// Returns whether each of the actors of one request has started.
+std::vector<Status> read_moves(const Result<std::string>& received,
+                               const std::vector<std::string>& names) {
+  std::vector<Status> outcomes;
   RelocateBatchResponse response;
   const Status read = read_response(received, response);
   // Null for an actor that has started.
@@ -81,13 +75,44 @@ void read_moves(const Result<std::string>& received, const std::vector<std::stri
     else if (answer->second != nullptr)
       outcome = fail(ErrorCode::init_failure, answer->second->message());
   }
+  return outcomes;
 }
+
+// Collects the outcomes of the requests of one take_over(). Thread-safe.
+class MoveOutcomes {
+ public:
+  MoveOutcomes(std::size_t actors, Peer::Callback<std::vector<Status>> done)
+      : done_(std::move(done)), outcomes_(actors), missing_(actors) {}
+
+  // `first` is the index of the request's first actor.
+  void add(std::size_t first, std::vector<Status> outcomes) {
+    for (Status& outcome : outcomes) outcomes_[first++] = std::move(outcome);
+    if ((missing_ -= outcomes.size()) == 0) done_(std::move(outcomes_));
+  }
+
+ private:
+  const Peer::Callback<std::vector<Status>> done_;
+  std::vector<Status> outcomes_;
+  std::atomic<std::size_t> missing_;
+};
 
 }  // namespace
 
 Status Peer::call(const google::protobuf::MessageLite& request,
                   google::protobuf::MessageLite& response) const {
   return client_.call(host_, port_, request, response, timeout_);
+}
+
+template <class Response, class T, class Convert>
+void Peer::send(const google::protobuf::MessageLite& request, Callback<T> done,
+                Convert convert) const {
+  client_.send(host_, port_, request, timeout_,
+               [done = std::move(done), convert](const Result<std::string>& received) {
+                 Response response;
+                 Status read = read_response(received, response);
+                 if (!read) return done(unexpected(std::move(read).error()));
+                 done(convert(response));
+               });
 }
 
 template <class Response, class Request>
@@ -151,46 +176,43 @@ Result<Address> Peer::spawn(const RemoteSpawn& spawn) const {
   return address_in(made.address());
 }
 
-std::future<Result<std::uint64_t>> Peer::load() const {
+void Peer::load(Callback<std::uint64_t> done) const {
   GetNodeMetricRequest request;
   request.set_node_address(join_host_port(host_, port_));
-  return convert_later<GetNodeMetricResponse>(
-      client_.send(host_, port_, request, timeout_),
-      [](const auto& response) { return std::uint64_t{response.load()}; });
+  send<GetNodeMetricResponse>(request, std::move(done),
+                              [](const auto& response) { return std::uint64_t{response.load()}; });
 }
 
-std::future<Result<std::vector<std::string>>> Peer::kinds() const {
+void Peer::kinds(Callback<std::vector<std::string>> done) const {
   GetKindsRequest request;
   request.set_node_address(join_host_port(host_, port_));
-  return convert_later<GetKindsResponse>(
-      client_.send(host_, port_, request, timeout_), [](const auto& response) {
-        return std::vector<std::string>(response.kinds().begin(), response.kinds().end());
-      });
+  send<GetKindsResponse>(request, std::move(done), [](const auto& response) {
+    return std::vector<std::string>(response.kinds().begin(), response.kinds().end());
+  });
 }
 
-std::future<Result<std::vector<Peer::NotRelocated>>> Peer::relocate(
-    const std::string& departed, const std::vector<std::string>& records) const {
+void Peer::relocate(const std::string& departed, const std::vector<std::string>& records,
+                    Callback<std::vector<NotRelocated>> done) const {
   RelocateBatchRequest request;
   request.set_departed_node(departed);
   for (const std::string& record : records) request.add_actors()->ParseFromString(record);
-  return convert_later<RelocateBatchResponse>(
-      client_.send(host_, port_, request, timeout_), [](const auto& response) {
-        std::vector<NotRelocated> failures;
-        for (const RelocationFailure& failure : response.failures())
-          failures.push_back({failure.id(), failure.message()});
-        return failures;
-      });
+  send<RelocateBatchResponse>(request, std::move(done), [](const auto& response) {
+    std::vector<NotRelocated> failures;
+    for (const RelocationFailure& failure : response.failures())
+      failures.push_back({failure.id(), failure.message()});
+    return failures;
+  });
 }
 
-std::vector<Status> Peer::take_over(const std::string& source,
-                                    const std::vector<Moving>& actors) const {
+void Peer::take_over(const std::string& source, const std::vector<Moving>& actors,
+                     Callback<std::vector<Status>> done) const {
   struct Part {
     RelocateBatchRequest request;
-    std::vector<std::string_view> names;
+    std::vector<std::string> names;
     std::size_t bytes = 0;
-    std::future<Result<std::string>> received;
   };
 
+  if (actors.empty()) return done(std::vector<Status>());
   std::vector<Part> parts;
   for (const Moving& actor : actors) {
     MovingActor moving;
@@ -205,13 +227,17 @@ std::vector<Status> Peer::take_over(const std::string& source,
     parts.back().names.push_back(actor.name);
     parts.back().bytes += bytes;
   }
-  for (Part& part : parts) part.received = client_.send(host_, port_, part.request, timeout_);
-  std::vector<Status> outcomes;
-  for (Part& part : parts) read_moves(part.received.get(), part.names, outcomes);
-  return outcomes;
+  const auto outcomes = std::make_shared<MoveOutcomes>(actors.size(), std::move(done));
+  for (std::size_t first = 0; const Part& part : parts) {
+    client_.send(host_, port_, part.request, timeout_,
+                 [outcomes, first, names = part.names](const Result<std::string>& received) {
+                   outcomes->add(first, read_moves(received, names));
+                 });
+    first += part.names.size();
+  }
 }
 
-void Peer::has_actor(std::string_view name, std::function<void(Result<bool>)> done) const {
+void Peer::has_actor(std::string_view name, Callback<bool> done) const {
   RemoteStateRequest request;
   request.set_host(host_);
   request.set_port(port_);
@@ -229,18 +255,14 @@ void Peer::has_actor(std::string_view name, std::function<void(Result<bool>)> do
                Client::Connection::of_tells);
 }
 
-std::future<Status> Peer::forget_names(const std::vector<std::string>& names) const {
+void Peer::forget_names(const std::vector<std::string>& names, Callback<void> done) const {
   goaktd::v1::ForgetNamesRequest request;
   for (const std::string& name : names) request.add_names(name);
-  return std::async(std::launch::deferred,
-                    [received = client_.send(host_, port_, request, timeout_)]() mutable {
-                      goaktd::v1::ForgetNamesResponse response;
-                      return read_response(received.get(), response);
-                    });
+  send<goaktd::v1::ForgetNamesResponse>(request, std::move(done), &ignore_response);
 }
 
-std::future<Result<std::string>> Peer::spawn_again(const std::string& record,
-                                                   bool may_run_elsewhere) const {
+void Peer::spawn_again(const std::string& record, bool may_run_elsewhere,
+                       Callback<void> done) const {
   internalpb::Actor actor;
   actor.ParseFromString(record);
   RemoteSpawnRequest request;
@@ -257,22 +279,19 @@ std::future<Result<std::string>> Peer::spawn_again(const std::string& record,
   if (actor.has_supervisor()) *request.mutable_supervisor() = actor.supervisor();
   if (actor.has_reentrancy()) *request.mutable_reentrancy() = actor.reentrancy();
   if (actor.has_init_timeout()) *request.mutable_init_timeout() = actor.init_timeout();
-  if (actor.has_singleton() && may_run_elsewhere) {
-    // GoAkt passes a singleton on to the oldest member, which may lack the kind, and 4.2.13 allows
-    // one of each kind. Then it is better to have an ordinary actor than none.
-    RemoteSpawnRequest singleton = request;
-    *singleton.mutable_singleton() = actor.singleton();
-    return std::async(std::launch::deferred,
-                      [peer = *this, singleton, request]() -> Result<std::string> {
-                        RemoteSpawnResponse response;
-                        if (!peer.call(singleton, response))
-                          GOAKT_CHECK(peer.call(request, response));
-                        return response.address();
-                      });
-  }
-  return convert_later<RemoteSpawnResponse>(
-      client_.send(host_, port_, request, timeout_),
-      [](const auto& response) { return response.address(); });
+  if (!actor.has_singleton() || !may_run_elsewhere)
+    return send<RemoteSpawnResponse>(request, std::move(done), &ignore_response);
+  // GoAkt passes a singleton on to the oldest member, which may lack the kind, and 4.2.13 allows
+  // one of each kind. Then it is better to have an ordinary actor than none.
+  Callback<void> or_ordinary = [peer = *this, request, done = std::move(done)](Status spawned) {
+    // After these errors the client is closing, and may no longer exist.
+    if (spawned || spawned.error().is(ErrorCode::system_shutting_down) ||
+        spawned.error().is(ErrorCode::remoting_disabled))
+      return done(std::move(spawned));
+    peer.send<RemoteSpawnResponse>(request, done, &ignore_response);
+  };
+  *request.mutable_singleton() = actor.singleton();
+  send<RemoteSpawnResponse>(request, std::move(or_ordinary), &ignore_response);
 }
 
 Status Peer::announce_leave(const LeavingNode& node) const {

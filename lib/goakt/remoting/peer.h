@@ -11,7 +11,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -56,13 +55,16 @@ enum class RemoteState : std::uint8_t {
 };
 
 // Queries and commands about the actors of another node, C++ or Go. Actors are identified by name,
-// a child by PARENT/NAME; guardians are included. All calls block, so do not call them in an actor.
-// Thread-safe.
+// a child by PARENT/NAME; guardians are included. Calls without a callback block, so do not make
+// them in an actor. The others return at once, and call `done` once, on any thread. Thread-safe.
 //
 // Errors: address_not_found if the actor does not exist, and other errors of the node, converted by
 // wire::from_remote(); unreachable, connection_lost, request_timeout, invalid_response.
 class GOAKT_API Peer {
  public:
+  template <class T>
+  using Callback = std::function<void(Result<T>)>;
+
   // `host` and `port` must be those of the node's configuration: it rejects requests that name
   // another address, even if they reach it.
   Peer(Client& client, std::string host, std::uint16_t port, Duration timeout)
@@ -76,21 +78,18 @@ class GOAKT_API Peer {
   [[nodiscard]] Result<Duration> ping() const;
 
   [[nodiscard]] Result<Address> find(std::string_view name) const;
-  // The same for a member of the datacenter with that id. Does not block: calls `done` once, on any
-  // thread. Error: also datacenter_record_not_found if the node is a goaktd outside of it.
+  // The same for a member of the datacenter with that id. Error: also datacenter_record_not_found
+  // if the node is a goaktd outside of it.
   void find_in(std::string_view datacenter, std::string_view name,
                std::function<void(Result<Address>)> done) const;
   // Returns the address of the new actor, or that of the actor that is running on that node under
   // the same name. Errors: type_not_registered, actor_already_exists.
   [[nodiscard]] Result<Address> spawn(const RemoteSpawn& spawn) const;
 
-  // Returns the number of actors on a member of a cluster. Does not block: get() of the result
-  // does.
-  [[nodiscard]] std::future<Result<std::uint64_t>> load() const;
-
-  // Returns the kinds of actors that a member of a cluster can run, in lower case. Does not block:
-  // get() of the result does.
-  [[nodiscard]] std::future<Result<std::vector<std::string>>> kinds() const;
+  // Gets the number of actors on a member of a cluster.
+  void load(Callback<std::uint64_t> done) const;
+  // Gets the kinds of actors that a member of a cluster can run, in lower case.
+  void kinds(Callback<std::vector<std::string>> done) const;
 
   struct NotRelocated {
     std::string name;
@@ -98,10 +97,10 @@ class GOAKT_API Peer {
   };
 
   // Lets a member start actors of `departed`, HOST:PORT, again. The records are encoded messages
-  // internalpb.Actor. Returns those that it could not start; an actor that already runs, on any
-  // node, counts as started. Does not block: get() of the result does.
-  [[nodiscard]] std::future<Result<std::vector<NotRelocated>>> relocate(
-      const std::string& departed, const std::vector<std::string>& records) const;
+  // internalpb.Actor. Gets those that it could not start; an actor that already runs, on any node,
+  // counts as started.
+  void relocate(const std::string& departed, const std::vector<std::string>& records,
+                Callback<std::vector<NotRelocated>> done) const;
 
   // An actor that this node has stopped so that a member continues it.
   struct Moving {
@@ -109,22 +108,20 @@ class GOAKT_API Peer {
     Arrival arrival;  // its record is an encoded internalpb.Actor
   };
 
-  // Lets a goaktd member take over actors of `source`, HOST:PORT. Returns for each of them whether
-  // it has started there. Sends as many requests as their size requires, at the same time.
-  [[nodiscard]] std::vector<Status> take_over(const std::string& source,
-                                              const std::vector<Moving>& actors) const;
+  // Lets a goaktd member take over actors of `source`, HOST:PORT. Gets for each of them whether it
+  // has started there. Sends as many requests as their size requires, at the same time.
+  void take_over(const std::string& source, const std::vector<Moving>& actors,
+                 Callback<std::vector<Status>> done) const;
   // Gets RemoteAccess::has_actor of the node. For GoAkt (Go), an actor that is suspended counts as
-  // paused. Takes the connection of tells. Does not block: calls `done` once, on any thread.
-  void has_actor(std::string_view name, std::function<void(Result<bool>)> done) const;
-  // Lets a goaktd member look up these names again. Does not block: get() of the result does.
-  [[nodiscard]] std::future<Status> forget_names(const std::vector<std::string>& names) const;
+  // paused. Takes the connection of tells.
+  void has_actor(std::string_view name, Callback<bool> done) const;
+  // Lets a goaktd member look up these names again.
+  void forget_names(const std::vector<std::string>& names, Callback<void> done) const;
 
-  // Lets a GoAkt (Go) member start an actor of a node that has left, from its encoded record.
-  // Returns the new address. The store must not have a record of the name. Does not block: get() of
-  // the result does. GoAkt chooses the member of a singleton itself, so a singleton remains one
+  // Lets a GoAkt (Go) member start an actor from its encoded record. The store must not have a
+  // record of the name. GoAkt chooses the member of a singleton itself, so a singleton remains one
   // only with `may_run_elsewhere`.
-  [[nodiscard]] std::future<Result<std::string>> spawn_again(const std::string& record,
-                                                             bool may_run_elsewhere = false) const;
+  void spawn_again(const std::string& record, bool may_run_elsewhere, Callback<void> done) const;
 
   // A node of the cluster that is about to leave.
   struct LeavingNode {
@@ -168,6 +165,9 @@ class GOAKT_API Peer {
  private:
   [[nodiscard]] Status call(const google::protobuf::MessageLite& request,
                             google::protobuf::MessageLite& response) const;
+  // Passes the result of `convert` for the response to `done`.
+  template <class Response, class T, class Convert>
+  void send(const google::protobuf::MessageLite& request, Callback<T> done, Convert convert) const;
   template <class Response, class Request>
   [[nodiscard]] Result<Response> ask(Request request) const;
   template <class Response, class Request>

@@ -6,12 +6,12 @@ goakt_simulation(moves LINK gossip cluster/placement base SWEEP 60)
 
 goakt_planted_fault(record-not-given-back cluster/names/claims.cc 1
   "claim.release == Reason::start_failed" "false")
-goakt_planted_fault(resumed-without-the-name cluster/names/uncertain_move.cc 1
+goakt_planted_fault(resumed-without-the-name cluster/placement/mover.cc 1
   "taken.has_value()" "true")
-goakt_planted_fault(failed-start-ignored cluster/names/uncertain_move.cc 1
-  "!has_started.value_or(false)" "false")
-goakt_planted_fault(settling-given-up cluster/names/uncertain_move.cc 1
-  "!taken.error().is(ErrorCode::system_shutting_down)" "false")
+goakt_planted_fault(failed-start-ignored cluster/placement/mover.cc 1
+  "has_started.value_or(false)" "true")
+goakt_planted_fault(settling-given-up cluster/placement/mover.cc 1
+  "taken.error().is(ErrorCode::system_shutting_down)" "true")
 goakt_planted_fault(record-trusted cluster/names/actor_locator.cc 1
   "actor == last_confirmed() && is_confirmed()" "true")
 goakt_planted_fault(confirmation-never-expires cluster/names/actor_locator.cc 1

@@ -1,5 +1,6 @@
 #include "goakt/cluster/go/go_records.h"
 
+#include "goakt/base/run_blocking.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "tests/unit/cluster_core/memory_store.h"
@@ -8,6 +9,7 @@
 
 #include <internal/grain.pb.h>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -30,6 +32,40 @@ std::string grain_on(const std::string& host) {
   grain.set_port(1);
   return grain.SerializeAsString();
 }
+
+// A store, and starts on a Go node whose responses a test gives.
+struct GoStarts {
+  ~GoStarts() { strand->close(); }
+
+  void put(const std::string& host, const std::string& name) {
+    store.create("actors::" + name, actor(host, name).encode(), {}, [](const auto&) {});
+  }
+
+  void begin(const std::string& name) {
+    const auto spawn = [this, name](Store::Callback<void> done) {
+      respond[name] = std::move(done);
+    };
+    strand->serve<void>(
+        [this, name](const Status& started) { results[name] = started.has_value(); },
+        [&] {
+          return start_on_go_node({*strand, store}, name, actor("gone", name).encode(), spawn);
+        });
+  }
+
+  std::map<std::string, std::string> contents() {
+    std::map<std::string, std::string> all;
+    store.list("", [&](const auto& listed) {
+      for (const StoreEntry& entry : *listed) all[entry.key] = entry.value;
+    });
+    return all;
+  }
+
+  FakeClock clock;
+  MemoryStore store{clock};
+  std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock);
+  std::map<std::string, Store::Callback<void>> respond;
+  std::map<std::string, bool> results;
+};
 
 }  // namespace
 
@@ -57,7 +93,10 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   for (const char* name : {"crashed", "moved", "left"})
     batch.push_back(actor("gone", name).encode());
   batch.emplace_back("garbage");
-  CHECK(release_go_records(store, "gone:1", batch, {"kind/crashed", "kind/moved", "kind/left"}));
+  CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
+    return release_go_records({strand, store}, "gone:1", batch,
+                              {"kind/crashed", "kind/moved", "kind/left"});
+  }));
   CHECK(claims("crashed"));
   CHECK_FALSE(claims("moved"));
   // An actor that this node does not start is not forgotten.
@@ -74,48 +113,42 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
 }
 
 TEST_CASE("a record that was removed for a spawn on a Go node returns, unless the actor runs") {
-  FakeClock clock;
-  MemoryStore store(clock);
-  const auto contents = [&] {
-    std::map<std::string, std::string> all;
-    store.list("", [&](const auto& listed) {
-      for (const StoreEntry& entry : *listed) all[entry.key] = entry.value;
-    });
-    return all;
-  };
-  const auto put = [&](const std::string& host, const std::string& name) {
-    store.create("actors::" + name, actor(host, name).encode(), {}, [](const auto&) {});
-  };
-  for (const std::string name : {"interrupted", "started", "ended"}) {
-    put("gone", name);
-    CHECK(set_record_aside(store, name, actor("gone", name).encode()));
-    CHECK_FALSE(contents().contains("actors::" + name));
+  GoStarts f;
+  for (const std::string name : {"interrupted", "unanswered", "refused", "ended"}) {
+    f.put("gone", name);
+    f.begin(name);
+    CHECK_FALSE(f.contents().contains("actors::" + name));
   }
-  put("go", "started");
-  CHECK(discard_record_copy(store, actor("gone", "ended").encode()));
+  f.put("go", "unanswered");
+  f.respond.at("refused")(fail(ErrorCode::type_not_registered));
+  f.put("go", "ended");
+  f.respond.at("ended")({});
+  CHECK(f.results == std::map<std::string, bool>{{"ended", true}, {"refused", false}});
+  f.store.get("actors::ended", [&](const auto& entry) {
+    f.store.remove("actors::ended", (*entry)->version, [](const auto&) {});
+  });
   // The next leader.
-  CHECK(restore_record_copies(store).value_or(0) == 2);
-  CHECK(contents() == std::map<std::string, std::string>{
-                          {"actors::interrupted", actor("gone", "interrupted").encode()},
-                          {"actors::started", actor("go", "started").encode()}});
+  const auto copies = coro::run_blocking<std::size_t>([&](coro::Strand& strand) {
+    return restore_record_copies({strand, f.store});
+  });
+  CHECK(copies.value_or(0) == 2);
+  CHECK(f.contents() == std::map<std::string, std::string>{
+                            {"actors::interrupted", actor("gone", "interrupted").encode()},
+                            {"actors::refused", actor("gone", "refused").encode()},
+                            {"actors::unanswered", actor("go", "unanswered").encode()}});
 }
 
 TEST_CASE("a record is not removed while the copy of another one has the key of its copy") {
-  FakeClock clock;
-  MemoryStore store(clock);
-  const auto list = [&](const std::string& prefix) {
-    std::vector<StoreEntry> entries;
-    store.list(prefix, [&](const auto& listed) { entries = *listed; });
-    return entries;
-  };
-  const std::string record = actor("gone", "x").encode();
-  REQUIRE(set_record_aside(store, "x", record));
-  CHECK(set_record_aside(store, "x", record));
-  const StoreEntry copy = list("goaktd.").at(0);
-  store.replace(copy.key, actor("gone", "y").encode(), copy.version, [](const auto&) {});
-  store.create("actors::x", record, {}, [](const auto&) {});
-  CHECK_FALSE(set_record_aside(store, "x", record));
-  CHECK(list("actors::").size() == 1);
+  GoStarts f;
+  f.begin("x");
+  f.store.list("goaktd.", [&](const auto& copies) {
+    f.store.replace(copies->at(0).key, actor("gone", "y").encode(), copies->at(0).version,
+                    [](const auto&) {});
+  });
+  f.put("gone", "x");
+  f.begin("x");
+  CHECK_FALSE(f.results.at("x"));
+  CHECK(f.contents().contains("actors::x"));
 }
 
 }  // namespace go_records_test

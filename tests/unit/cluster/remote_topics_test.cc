@@ -1,4 +1,4 @@
-#include "goakt/cluster/remote_topics.h"
+#include "goakt/cluster/topics/remote_topics.h"
 
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"

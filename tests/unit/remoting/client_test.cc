@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/remoting/peer.h"
 #include "goakt/remoting/server.h"
 #include "goakt/remoting/socket_dialer.h"
@@ -193,9 +194,9 @@ TEST_CASE("a singleton is started again as a singleton, or else as an ordinary a
     internalpb::Actor record;
     record.set_address("goakt://sys@10.0.0.9:1/" + name);
     record.mutable_singleton();
-    CHECK(Peer(*f.a.client, "127.0.0.1", 9002, kTimeout)
-              .spawn_again(record.SerializeAsString(), true)
-              .get());
+    const Peer peer(*f.a.client, "127.0.0.1", 9002, kTimeout);
+    CHECK(await_call<void>(
+        [&](auto done) { peer.spawn_again(record.SerializeAsString(), true, done); }));
   }
   CHECK(requests.read() == "first:singleton second:singleton second:ordinary");
 }

@@ -3,6 +3,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/inspect.h"
 #include "goakt/base/names.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
@@ -189,12 +190,12 @@ TEST_CASE("a node starts the actors of another one again, with their options") {
   REQUIRE(f.peer.spawn({.name = "runs", .kind = "test.echo"}));
   KindOptions options{.passivation = Passivation::messages_count_based(7), .role = "web"};
   options.dependencies = {std::make_shared<Label>("red")};
-  const auto failures =
-      f.peer
-          .relocate("10.0.0.9:1",
+  const auto failures = await_call<std::vector<Peer::NotRelocated>>([&](auto done) {
+    f.peer.relocate("10.0.0.9:1",
                     {record_of("one", options), record_of("two", {}, "test.ghost"),
-                     record_of("runs", {}), record_of("bound", {.relocatable = false})})
-          .get();
+                     record_of("runs", {}), record_of("bound", {.relocatable = false})},
+                    done);
+  });
   REQUIRE(failures);
   REQUIRE(failures->size() == 1);
   CHECK(failures->front().name == "two");
@@ -204,7 +205,8 @@ TEST_CASE("a node starts the actors of another one again, with their options") {
   CHECK(f.peer.dependencies("one")->front().bytes == "red");
   CHECK(*f.peer.is("one", RemoteState::relocatable));
   CHECK_FALSE(f.peer.find("bound"));
-  CHECK(f.peer.kinds().get() == std::vector<std::string>{"test.echo"});
+  const auto kinds = await_call<std::vector<std::string>>([&](auto done) { f.peer.kinds(done); });
+  CHECK(kinds == std::vector<std::string>{"test.echo"});
 }
 
 TEST_CASE("a remote actor is restarted and stopped, and only a stop reports that it is missing") {

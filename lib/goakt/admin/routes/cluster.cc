@@ -4,6 +4,7 @@
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/node.h"
@@ -81,12 +82,15 @@ void check_remoting(ClusterCheck& check, const std::vector<cluster::MemberInfo>&
                     const node::Node& node) {
   constexpr std::chrono::seconds kTimeout{3};
   std::vector<std::pair<std::string, std::future<Result<std::uint64_t>>>> responses;
-  for (const cluster::MemberInfo& member : members)
-    if (!member.self && member.state == State::alive && member.node &&
-        member.node->remoting_port != 0)
-      responses.emplace_back(member.id, remoting::Peer(node.remoting()->client(), member.node->host,
-                                                       member.node->remoting_port, kTimeout)
-                                            .load());
+  for (const cluster::MemberInfo& member : members) {
+    if (member.self || member.state != State::alive || !member.node ||
+        member.node->remoting_port == 0)
+      continue;
+    const remoting::Peer peer(node.remoting()->client(), member.node->host,
+                              member.node->remoting_port, kTimeout);
+    responses.emplace_back(member.id,
+                           begin_call<std::uint64_t>([&](auto done) { peer.load(done); }));
+  }
   for (auto& [id, response] : responses)
     if (const auto load = response.get(); !load)
       check.expect(false, "responds",

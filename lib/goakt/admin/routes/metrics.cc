@@ -6,7 +6,7 @@
 #include "goakt/base/cpu_time.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/cluster/placement/io/relocator.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/gossip/packet.h"
@@ -198,7 +198,7 @@ void membership(Exposition& out, node::Node& node) {
   out.gauge("goakt_cluster_leader", "1 if this member is the leader.", cluster.is_leader() ? 1 : 0);
   out.gauge("goakt_cluster_quorum", "1 if the quorum of members is present.",
             cluster.has_quorum() ? 1 : 0);
-  if (const cluster::Relocator* const relocator = node.relocator()) {
+  if (const cluster::RelocationService* const relocator = node.relocator()) {
     out.counter("goakt_relocated_total",
                 "Actors of nodes that have left, started on other nodes by this one as the leader.",
                 static_cast<double>(relocator->relocated()));

@@ -1,13 +1,12 @@
 #include "goakt/cluster/go/go_records.h"
 
 #include "goakt/base/hash.h"
-#include "goakt/base/pending_call.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/cluster/store/store.h"
+#include "goakt/cluster/timing.h"
 
-#include <future>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 namespace goakt::cluster {
@@ -21,34 +20,29 @@ std::string copy_key(const std::string& record) {
   return std::string(kCopyPrefix) + stable_hash_text(record, 16);
 }
 
-Status remove_if_equal(Store& store, const std::string& key, const std::string& value) {
-  auto read =
-      begin_call<std::optional<StoreEntry>>([&](auto done) { store.get(key, std::move(done)); });
-  GOAKT_TRY(const auto entry, read.get());
-  if (!entry || entry->value != value) return {};
-  return write_changes(store, {{.key = key, .value = {}, .version = entry->version}});
+// GoAkt may write the record of an actor after it has responded to the spawn.
+coro::Task<> await_record(StoreClient store, std::string key) {
+  const TimePoint deadline = store.strand().now() + kGoRecordTimeout;
+  for (Duration delay = kGoRecordInterval; store.strand().now() < deadline; delay *= 2) {
+    const auto entry = co_await store.get(key);
+    if (entry && *entry) break;
+    co_await store.strand().sleep(delay);
+  }
 }
 
 }  // namespace
 
-Status write_changes(Store& store, const std::vector<DepartedGoNodes::Change>& changes) {
-  std::vector<std::future<Result<StoreWrite>>> writes;
-  for (const DepartedGoNodes::Change& change : changes)
-    writes.push_back(begin_call<StoreWrite>([&](auto done) {
-      if (change.version == 0)
-        store.create(change.key, change.value, {}, std::move(done));
-      else if (change.value.empty())
-        store.remove(change.key, change.version, std::move(done));
-      else
-        store.replace(change.key, change.value, change.version, std::move(done));
-    }));
-  for (auto& write : writes) GOAKT_CHECK(write.get());
-  return {};
+coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes::Change> changes) {
+  std::vector<coro::Pending<Result<StoreWrite>>> writes;
+  for (const auto& [key, value, version] : changes)
+    writes.push_back(value.empty() ? store.remove(key, version) : store.put(key, value, version));
+  for (auto& write : writes) GOAKT_CO_CHECK(co_await write);
+  co_return Status();
 }
 
-Status release_go_records(Store& store, const std::string& departed,
-                          const std::vector<std::string>& actors,
-                          const std::vector<std::string>& grains) {
+coro::Task<Status> release_go_records(StoreClient store, std::string departed,
+                                      std::vector<std::string> actors,
+                                      std::vector<std::string> grains) {
   // A node that was shut down has removed its records, so those of the batch stand in for them.
   std::vector<StoreEntry> sent;
   for (const std::string& actor : actors)
@@ -57,55 +51,56 @@ Status release_go_records(Store& store, const std::string& departed,
   for (const std::string& grain : grains)
     sent.push_back({std::string(kGrainPrefix) + grain, {}, 0});
 
-  std::vector<std::future<Result<std::optional<StoreEntry>>>> reads;
-  for (const StoreEntry& entry : sent)
-    reads.push_back(begin_call<std::optional<StoreEntry>>(
-        [&](auto done) { store.get(entry.key, std::move(done)); }));
+  std::vector<coro::Pending<Result<std::optional<StoreEntry>>>> reads;
+  for (const StoreEntry& entry : sent) reads.push_back(store.get(entry.key));
   std::vector<DepartedGoNodes::Change> changes;
   for (std::size_t i = 0; i < sent.size(); ++i) {
-    GOAKT_TRY(const std::optional<StoreEntry> stored, reads[i].get());
+    auto& read = reads[i];
+    GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await read);
     const StoreEntry& entry = stored ? *stored : sent[i];
     if (DepartedGoNodes::owner_of(entry) == departed)
       changes.push_back(DepartedGoNodes::release(entry));
   }
-  return write_changes(store, changes);
+  co_return co_await write_changes(store, std::move(changes));
 }
 
-Status set_record_aside(Store& store, const std::string& name, const std::string& record) {
-  auto copied = begin_call<StoreWrite>(
-      [&](auto done) { store.create(copy_key(record), record, {}, std::move(done)); });
-  GOAKT_TRY(const StoreWrite copy, copied.get());
+coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
+                                    std::function<void(Store::Callback<void>)> spawn) {
+  const std::string key = actor_key(name);
+  auto read = store.get(key);
+  GOAKT_CO_TRY(const StoreWrite copy,
+               co_await store.create(copy_key(record), record, Duration::zero()));
   if (copy.entry.value != record)
-    return fail(ErrorCode::relocation_in_progress,
-                "the record of " + name + " has the same hash as that of another actor");
-  return remove_if_equal(store, std::string(kActorPrefix) + name, record);
+    co_return fail(ErrorCode::relocation_in_progress,
+                   "the record of " + name + " has the same hash as that of another actor");
+  GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await read);
+  if (stored && stored->value == record)
+    GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
+
+  auto response = store.strand().call<void>(std::move(spawn));
+  Status started = co_await response;
+  if (started) {
+    co_await await_record(store, key);
+  } else if (!started.error().is(ErrorCode::actor_already_exists)) {
+    const auto restored = co_await store.create(key, record, Duration::zero());
+    if (!restored) co_return std::move(started);
+  }
+  [[maybe_unused]] const auto removed =
+      co_await store.remove(copy_key(record), unchanged(copy.entry));
+  co_return std::move(started);
 }
 
-Status discard_record_copy(Store& store, const std::string& record) {
-  return remove_if_equal(store, copy_key(record), record);
-}
-
-Status restore_record_copy(Store& store, const std::string& name, const std::string& record) {
-  GOAKT_CHECK(write_changes(
-      store, {{.key = std::string(kActorPrefix) + name, .value = record, .version = 0}}));
-  return discard_record_copy(store, record);
-}
-
-Result<std::size_t> restore_record_copies(Store& store) {
-  auto listed = begin_call<std::vector<StoreEntry>>(
-      [&](auto done) { store.list(std::string(kCopyPrefix), std::move(done)); });
-  GOAKT_TRY(const auto copies, listed.get());
+coro::Task<Result<std::size_t>> restore_record_copies(StoreClient store) {
+  GOAKT_CO_TRY(const auto copies, co_await store.list(kCopyPrefix));
   std::vector<DepartedGoNodes::Change> records, removals;
   for (const StoreEntry& copy : copies) {
     if (const auto record = ActorRecord::decode(copy.value))
-      records.push_back({.key = std::string(kActorPrefix).append(record->address.name()),
-                         .value = copy.value,
-                         .version = 0});
-    removals.push_back({.key = copy.key, .value = {}, .version = copy.version});
+      records.push_back({actor_key(std::string(record->address.name())), copy.value});
+    removals.push_back({.key = copy.key, .version = copy.version});
   }
-  GOAKT_CHECK(write_changes(store, records));
-  GOAKT_CHECK(write_changes(store, removals));
-  return copies.size();
+  GOAKT_CO_CHECK(co_await write_changes(store, std::move(records)));
+  GOAKT_CO_CHECK(co_await write_changes(store, std::move(removals)));
+  co_return copies.size();
 }
 
 }  // namespace goakt::cluster

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/strand.h"
-#include "goakt/cluster/names/timing.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/timing.h"
 
 #include <cstdint>
 #include <functional>

@@ -2,9 +2,9 @@
 
 #include "goakt/base/strand.h"
 #include "goakt/cluster/names/lease.h"
-#include "goakt/cluster/names/timing.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/timing.h"
 
 #include <cstddef>
 #include <cstdint>

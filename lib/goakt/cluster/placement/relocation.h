@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
 
@@ -58,10 +59,7 @@ class GOAKT_API Relocation {
     std::vector<std::string> records;  // encoded
   };
 
-  struct Failure {
-    std::string name;
-    std::string reason;
-  };
+  using Failure = Peers::Failure;
 
   // The actors of one node that has left, when all of them have been started or have failed.
   struct Summary {

@@ -18,6 +18,8 @@ class StoreClient {
   // `store` must exist until the strand is closed.
   StoreClient(coro::Strand& strand, Store& store) : strand_(strand), store_(store) {}
 
+  coro::Strand& strand() const { return strand_; }
+
   // Is true if the store reports removals. Otherwise it must be polled.
   bool has_watch = false;
 

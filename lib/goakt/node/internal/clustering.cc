@@ -5,7 +5,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/remote_topics.h"
+#include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 

@@ -83,7 +83,8 @@ void hand_over_to_go_members(const Membership& membership, remoting::Client& cli
       successors.push_back(&*member.node);
   }
   if (self == nullptr || successors.empty()) return;
-  const auto kinds = peer_of(client, *successors.front()).kinds().get();
+  const auto kinds = await_call<std::vector<std::string>>(
+      [&](auto done) { peer_of(client, *successors.front()).kinds(std::move(done)); });
   if (!kinds)
     return log.warn("the actors are not relocated", {{"reason", kinds.error().message()}});
   const remoting::Peer::LeavingNode leaving{

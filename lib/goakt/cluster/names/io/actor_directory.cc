@@ -87,7 +87,6 @@ class ActorDirectory::Names {
 
   std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
     const std::string name(address.name());
-    resolver_->registry().end_move(name);
     if (const auto route = routes_->route_of(name)) (*route)->follow(actor);
     return forwarder_route(actor, address);
   }

@@ -3,10 +3,12 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/placement/io/remote_peers.h"
+#include "goakt/cluster/placement/mover.h"
 
 #include <atomic>
-#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -16,26 +18,12 @@ namespace goakt {
 class ActorSystem;
 }
 
-namespace goakt::remoting {
-class Client;
-}
-
 namespace goakt::cluster {
 
 class ActorDirectory;
-class Store;
 
-struct MoveOptions {
-  // How long an actor may take to finish its work and to stop.
-  Duration grace = std::chrono::seconds(10);
-  // How long the target may take to start the actors.
-  Duration start_timeout = std::chrono::seconds(10);
-  // Polled while actors finish their work. If it returns true, those that have not stopped stay.
-  std::function<bool()> is_cancelled = [] { return false; };
-};
-
-// Moves running actors of this node to other members, with their snapshots and without losing a
-// message (docs/design/010-live-moves.md). Thread-safe.
+// Connects the Mover of a node to its actors and the network, and runs it on a thread of its own.
+// Thread-safe.
 class GOAKT_API ActorMover {
  public:
   struct Cluster {
@@ -49,17 +37,11 @@ class GOAKT_API ActorMover {
         [](const std::string&, const std::string&) {};
   };
 
-  // `system` must outlive it.
+  // `system` must outlive it. The directory must be open.
   ActorMover(ActorSystem& system, Cluster cluster);
+  ~ActorMover();
 
-  // Moves top-level actors of this node to the member `target`, which may run GoAkt (Go), and
-  // returns a result for each name, in order. Blocks for a bounded time. The actors share their
-  // requests, so small batches (about 32) keep their pauses short.
-  //
-  // After an error the actor runs here, unless the message says otherwise. Errors: actor_not_found,
-  // invalid_argument (it is not relocatable), type_not_registered, relocation_in_progress (it is
-  // moving already), request_timeout, request_canceled, suspended, and those of the store and the
-  // target.
+  // As Mover::move(), but blocks.
   std::vector<Status> move(const std::vector<std::string>& names, const NodeMeta& target,
                            const MoveOptions& options = {});
 
@@ -68,12 +50,13 @@ class GOAKT_API ActorMover {
   bool close(Duration timeout);
 
  private:
-  class Batch;
-
   ActorSystem& system_;
   const Cluster cluster_;
   std::atomic<bool> is_closed_{false};
   std::atomic<int> running_{0};
+  RemotePeers peers_;
+  TaskThread thread_;
+  Mover mover_;
 };
 
 }  // namespace goakt::cluster

@@ -128,7 +128,8 @@ std::size_t find_least_loaded(const std::vector<Candidate>& candidates, bool is_
                               const ActorPlacer::Cluster& cluster) {
   std::vector<std::future<Result<std::uint64_t>>> loads;
   for (const Candidate& member : candidates)
-    loads.push_back(peer_of(member, *cluster.client, kLoadTimeout).load());
+    loads.push_back(begin_call<std::uint64_t>(
+        [&](auto done) { peer_of(member, *cluster.client, kLoadTimeout).load(done); }));
   std::size_t best = 0;
   std::optional<double> lowest;
   for (std::size_t i = 0; i < loads.size(); ++i) {

@@ -4,12 +4,13 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/base/run_blocking.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
+#include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
-#include "goakt/cluster/placement/io/survey.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
@@ -77,13 +78,17 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
     std::this_thread::sleep_for(kRecordPollInterval);
   cluster.directory.forget_node(from.remoting_address());
 
-  auto started = target.spawn_again(entries[0].value).get();
-  if (started) return {};
-  if (source.spawn_again(entries[0].value).get()) return unexpected(std::move(started).error());
+  const auto spawn_on = [&](const remoting::Peer& node) {
+    return await_call<void>([&](auto done) { node.spawn_again(entries[0].value, false, done); });
+  };
+  Status started = spawn_on(target);
+  if (started || spawn_on(source)) return started;
   // With a session that has ended, the record lets the leader try again.
   if (record->relocatable)
-    GOAKT_CHECK(write_changes(cluster.store,
-                              {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})}));
+    GOAKT_CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
+      return write_changes({strand, cluster.store},
+                           {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})});
+    }));
   return unexpected(std::move(started).error().while_doing(
       "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
 }
@@ -134,7 +139,8 @@ std::vector<MemberStatus> PlacementService::others() const {
 std::vector<Host> PlacementService::survey() const {
   const auto cluster = this->cluster();
   if (!cluster) return {};
-  return survey_hosts(cluster->membership.members(), *states_, cluster->client, kSurveyTimeout);
+  return RemotePeers(cluster->client)
+      .survey(known_members(cluster->membership, *states_), kSurveyTimeout);
 }
 
 Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {

@@ -5,8 +5,10 @@
 #include <chrono>
 #include <cstddef>
 
-// The durations of sessions, claims and lookups, and the relations on which they depend.
+// The durations of the cluster's protocols, and the relations on which they depend.
 namespace goakt::cluster {
+
+// -- Sessions, claims and lookups
 
 // The durations that follow from the ttl of a session. Those of the lease count from the moment at
 // which the last successful renewal was sent.
@@ -64,5 +66,54 @@ inline constexpr std::size_t kComparisonsPerTick = 100'000;
 // by their source and not by the store, and an announcement can be lost.
 inline constexpr Duration kCacheTime = std::chrono::seconds(5);
 inline constexpr Duration kWatchedCacheTime = std::chrono::minutes(10);
+
+// -- Relocation
+
+// How often the relocator reads the sessions, while actors are missing and otherwise.
+inline constexpr Duration kBusyRelocatorInterval = std::chrono::milliseconds(250);
+inline constexpr Duration kIdleRelocatorInterval = std::chrono::seconds(5);
+// How often it asks the split-brain resolver while that holds up the relocation.
+inline constexpr Duration kUnsettledRelocatorInterval = std::chrono::milliseconds(50);
+
+// The records are read after each change of the sessions or members, and then at intervals that
+// double. This is the back-off of failed starts. It also finds the entries that a distributed map
+// was moving during a list, and those that requests of a failed node have written late.
+inline constexpr Duration kMinReadInterval = std::chrono::milliseconds(500);
+// The longest interval during a grace period, while actors are missing, and otherwise.
+inline constexpr Duration kGraceReadInterval = std::chrono::seconds(1);
+inline constexpr Duration kRetryReadInterval = std::chrono::seconds(10);
+inline constexpr Duration kIdleReadInterval = std::chrono::seconds(60);
+static_assert(kBusyRelocatorInterval <= kMinReadInterval &&
+              kMinReadInterval <= kGraceReadInterval && kGraceReadInterval <= kRetryReadInterval &&
+              kRetryReadInterval <= kIdleReadInterval);
+
+// A member that does not tell its kinds and its load within this time gets no actors.
+inline constexpr Duration kRelocationSurveyTimeout = std::chrono::seconds(1);
+// For the start of a batch, whose actors may have slow start hooks.
+inline constexpr Duration kRelocationStartTimeout = std::chrono::seconds(30);
+// A node that stops waits for so long until the store has the record of a singleton that it offers.
+inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
+
+// -- Moves
+
+// For the announcement of a move, and for an actor to report that its grace period has ended.
+inline constexpr Duration kMoveQuestionTimeout = std::chrono::seconds(2);
+// How long actors that have stopped wait for more, to share a request.
+inline constexpr Duration kMoveGatherTime = std::chrono::milliseconds(3);
+// How often a move checks whether it has been cancelled.
+inline constexpr Duration kMoveCancelInterval = std::chrono::milliseconds(50);
+// An uncertain move is tried to settle at this interval. Its caller waits for so long, which is
+// longer than the session of a target that has failed lasts by default.
+inline constexpr Duration kMoveSettleInterval = std::chrono::milliseconds(100);
+inline constexpr Duration kMoveSettleTime = std::chrono::seconds(15);
+static_assert(kMoveSettleTime > kExampleTimes.ttl + kMoveSettleInterval);
+// A node stops when it has forwarded no message for this time.
+inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500);
+
+// -- GoAkt (Go) members
+
+// After a spawn, the record of the actor is awaited for so long, at intervals that double.
+inline constexpr Duration kGoRecordTimeout = std::chrono::seconds(2);
+inline constexpr Duration kGoRecordInterval = std::chrono::milliseconds(3);
 
 }  // namespace goakt::cluster

@@ -1,0 +1,135 @@
+#include "goakt/cluster/placement/io/relocation_service.h"
+
+#include "goakt/actor/move.h"
+#include "goakt/actor/publish.h"
+#include "goakt/actor/remote.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/address.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/relocator.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/remoting/client.h"
+
+#include <algorithm>
+#include <future>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+
+namespace {
+
+// So many failures are named in one event. The log has all.
+constexpr std::size_t kMaxNamed = 20;
+
+std::string describe_failures(const std::vector<Peers::Failure>& failures) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(failures.size(), kMaxNamed); ++i)
+    text += (i == 0 ? "" : "; ") + failures[i].name + ": " + failures[i].reason;
+  return text;
+}
+
+}  // namespace
+
+RelocationService::RelocationService(ActorSystem& system, Cluster cluster)
+    : system_(system),
+      cluster_(std::move(cluster)),
+      peers_(*cluster_.client),
+      relocator_(std::make_unique<Relocator>(SystemClock::instance(), thread_.poster(),
+                                             *cluster_.store, peers_, relocator_options())) {}
+
+RelocationService::~RelocationService() = default;
+
+RelocatorOptions RelocationService::relocator_options() {
+  RelocatorOptions options;
+  options.view = [this] {
+    const Membership& membership = *cluster_.membership;
+    const SplitBrainResolver* const resolver = membership.resolver();
+    return ClusterView{known_members(membership, *cluster_.states), membership.has_quorum(),
+                       resolver == nullptr || resolver->is_settled()};
+  };
+  options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
+  options.trusts_gossip = cluster_.trusts_gossip;
+  options.max_batch_bytes = cluster_.client->max_batch_bytes();
+  options.departed_go_nodes = cluster_.departed_go_nodes;
+  options.log = cluster_.log;
+  options.on_begun = [this](const std::string& departed, std::size_t actors) {
+    publish(system_, RelocationStarted{departed, SystemClock::instance().wall(), actors, 0, false});
+  };
+  options.on_relocated = [this](const std::string& name, const std::string& target) {
+    cluster_.on_event("actor.relocated", name, "to " + target);
+  };
+  options.on_failed = [this](std::size_t actors) { failed_ += actors; };
+  options.on_finished = [this](const Relocation::Summary& summary) {
+    const auto& [departed, relocated, failures] = summary;
+    relocated_ += relocated;
+    if (!failures.empty())
+      publish(system_, RelocationFailed{departed, SystemClock::instance().wall(), failures.size(),
+                                        0, describe_failures(failures)});
+    cluster_.on_event("relocation.finished", departed,
+                      std::to_string(relocated) + " actors relocated, " +
+                          std::to_string(failures.size()) + " failed");
+  };
+  return options;
+}
+
+void RelocationService::wake() {
+  relocator_->wake();
+}
+
+void RelocationService::stop() {
+  relocator_->close();
+}
+
+void RelocationService::hand_over_singletons() {
+  std::vector<Pid> singletons = system_.actors();
+  // One whose move has no result yet may run on another node, and a stop would follow it there.
+  std::erase_if(singletons,
+                [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
+  if (singletons.empty()) return;
+  std::vector<KnownMember> others = known_members(*cluster_.membership, *cluster_.states);
+  std::erase_if(others,
+                [](const auto& member) { return member.is_self || !member.host.is_goaktd; });
+  std::vector<Host> targets = peers_.survey(std::move(others), kRelocationSurveyTimeout);
+  // At the same time, so that a slow start delays no other. If the process cannot have another
+  // thread, a call is deferred.
+  std::vector<std::future<void>> transfers;
+  for (const Pid& actor : singletons) {
+    const auto host = std::find_if(targets.begin(), targets.end(), [&](const auto& target) {
+      return target.can_run(actor.kind(), RemoteAccess::role_of(actor));
+    });
+    if (host == targets.end()) continue;
+    transfers.push_back(std::async(std::launch::async | std::launch::deferred,
+                                   &RelocationService::hand_over, this, actor, *host));
+  }
+  for (const auto& transfer : transfers) transfer.wait();
+}
+
+void RelocationService::hand_over(const Pid& actor, const Host& target) {
+  const std::string name(actor.name());
+  const std::string self(Address::parse(actor.path())->host_port());
+  auto offered = begin_call<std::optional<std::string>>(
+      [&](auto done) { cluster_.directory->offer_when_stopped(name, std::move(done)); });
+  static_cast<void>(actor.stop_blocking());
+  if (offered.wait_for(kOfferTimeout) != std::future_status::ready) return;
+  const auto record = offered.get();
+  if (!record || !*record) return;
+  const auto failures = await_call<std::vector<Peers::Failure>>([&](auto done) {
+    peers_.relocate(target.status.remoting, self, {**record}, kRelocationStartTimeout, done);
+  });
+  if (failures && failures->empty()) {
+    cluster_.log.info("a singleton continues on another node",
+                      {{"actor", name}, {"node", target.id()}});
+    return cluster_.on_event("actor.relocated", name, "to " + target.id());
+  }
+  cluster_.log.warn("a singleton could not be handed over; the leader will start it",
+                    {{"actor", name},
+                     {"node", target.id()},
+                     {"reason", failures ? failures->front().reason : failures.error().message()}});
+}
+
+}  // namespace goakt::cluster

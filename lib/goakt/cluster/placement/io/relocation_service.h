@@ -1,0 +1,78 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/cluster/placement/io/remote_peers.h"
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace goakt {
+class ActorSystem;
+class Pid;
+}  // namespace goakt
+
+namespace goakt::cluster {
+
+class ActorDirectory;
+class DepartedGoNodes;
+class Relocator;
+class SharedRules;
+struct RelocatorOptions;
+
+// Runs the Relocator of a node on a thread of its own, and publishes what it does. Thread-safe.
+class GOAKT_API RelocationService {
+ public:
+  struct Cluster {
+    std::shared_ptr<const Membership> membership;
+    std::shared_ptr<remoting::Client> client;
+    // Has the names of the actors.
+    std::shared_ptr<Store> store;
+    // See RelocatorOptions.
+    bool trusts_gossip = false;
+    std::shared_ptr<ActorDirectory> directory;
+    std::shared_ptr<const MemberStates> states;
+    std::shared_ptr<const SharedRules> rules;
+    std::shared_ptr<DepartedGoNodes> departed_go_nodes;
+    Logger log;
+    // Called for "actor.relocated" with the name and the new node, and for "relocation.finished"
+    // with the node that has left and the numbers. The other events are on the system's stream.
+    std::function<void(std::string_view type, std::string subject, std::string text)> on_event;
+  };
+
+  // `system` must outlive it.
+  RelocationService(ActorSystem& system, Cluster cluster);
+  ~RelocationService();
+
+  // Looks for missing actors at once, because the members have changed.
+  void wake();
+  // Ends the relocation, which the next member continues.
+  void stop();
+  // Moves the singletons of this node to other members, because it is about to stop. Those that no
+  // other member can run stay. Blocks.
+  void hand_over_singletons();
+
+  // The numbers of actors since the start of this node.
+  std::uint64_t relocated() const { return relocated_; }
+
+  std::uint64_t failed() const { return failed_; }
+
+ private:
+  RelocatorOptions relocator_options();
+  void hand_over(const Pid& actor, const Host& target);
+
+  ActorSystem& system_;
+  const Cluster cluster_;
+  std::atomic<std::uint64_t> relocated_{0};
+  std::atomic<std::uint64_t> failed_{0};
+  RemotePeers peers_;
+  TaskThread thread_;
+  const std::unique_ptr<Relocator> relocator_;  // last: uses everything above
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,94 @@
+#include "goakt/cluster/placement/io/remote_peers.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/base/run_blocking.h"
+#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/remoting/peer.h"
+#include "goakt/remoting/placement_requests.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+remoting::Peer peer_at(remoting::Client& client, const std::string& node, Duration timeout) {
+  const HostPort address = parse_host_port(node).value_or(HostPort());
+  return remoting::Peer(client, address.host, address.port, timeout);
+}
+
+}  // namespace
+
+void RemotePeers::load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) {
+  peer_at(client_, node, timeout).load([done = std::move(done)](Result<std::uint64_t> actors) {
+    if (actors && *actors >= remoting::kCordonedLoad)
+      return done(fail(ErrorCode::no_eligible_node, "the node is cordoned"));
+    done(std::move(actors));
+  });
+}
+
+void RemotePeers::kinds(const std::string& node, Duration timeout,
+                        Callback<std::vector<std::string>> done) {
+  peer_at(client_, node, timeout).kinds(std::move(done));
+}
+
+void RemotePeers::relocate(const std::string& node, const std::string& departed,
+                           const std::vector<std::string>& records, Duration timeout,
+                           Callback<std::vector<Failure>> done) {
+  peer_at(client_, node, timeout)
+      .relocate(departed, records, [done = std::move(done)](auto refused) {
+        if (!refused) return done(unexpected(std::move(refused).error()));
+        std::vector<Failure> failures;
+        for (auto& [name, reason] : *refused)
+          failures.push_back({std::move(name), std::move(reason)});
+        done(std::move(failures));
+      });
+}
+
+void RemotePeers::take_over(const std::string& node, const std::vector<MovingActor>& actors,
+                            Duration timeout, Callback<std::vector<Status>> done) {
+  std::vector<remoting::Peer::Moving> moving;
+  for (const auto& [name, snapshot] : actors)
+    moving.push_back({std::string(name.record.address.name()),
+                      {snapshot, name.encoded, name.store, name.version}});
+  peer_at(client_, node, timeout)
+      .take_over(actors.at(0).name.record.owner.node, moving, std::move(done));
+}
+
+void RemotePeers::forget_names(const std::string& node, const std::vector<std::string>& names,
+                               Duration timeout, Callback<void> done) {
+  peer_at(client_, node, timeout).forget_names(names, std::move(done));
+}
+
+void RemotePeers::spawn_on_go_node(const std::string& node, const std::string& record,
+                                   bool may_run_elsewhere, Duration timeout, Callback<void> done) {
+  peer_at(client_, node, timeout).spawn_again(record, may_run_elsewhere, std::move(done));
+}
+
+std::vector<Host> RemotePeers::survey(std::vector<KnownMember> members, Duration timeout) {
+  return *coro::run_blocking<std::vector<Host>>([&](coro::Strand& strand) {
+    return survey_hosts(strand, *this, std::move(members), timeout);
+  });
+}
+
+std::vector<KnownMember> known_members(const Membership& membership, const MemberStates& states) {
+  const std::vector<MemberInfo> members = membership.members();
+  const StoreUsers users = find_store_users(members);
+  std::vector<KnownMember> known;
+  for (const MemberInfo& member : members) {
+    if (!member.node) continue;
+    known.push_back({.host = {.status = states.of(member),
+                              .roles = member.node->roles,
+                              .is_goaktd = member.node->goaktd.has_value()},
+                     .birthdate = member.birthdate,
+                     .is_present = member.is_present(),
+                     .is_self = member.self,
+                     .shares_store = std::ranges::count(users.another, member.id) == 0 &&
+                                     std::ranges::count(users.none, member.id) == 0});
+  }
+  return known;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "goakt/cluster/placement/peers.h"
+#include "goakt/cluster/placement/survey.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::cluster {
+
+class MemberStates;
+class Membership;
+
+// Sends the requests of placement through remoting. Thread-safe.
+class RemotePeers final : public Peers {
+ public:
+  // `client` must outlive it.
+  explicit RemotePeers(remoting::Client& client) : client_(client) {}
+
+  void load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) override;
+  void kinds(const std::string& node, Duration timeout,
+             Callback<std::vector<std::string>> done) override;
+  void relocate(const std::string& node, const std::string& departed,
+                const std::vector<std::string>& records, Duration timeout,
+                Callback<std::vector<Failure>> done) override;
+  void take_over(const std::string& node, const std::vector<MovingActor>& actors, Duration timeout,
+                 Callback<std::vector<Status>> done) override;
+  void forget_names(const std::string& node, const std::vector<std::string>& names,
+                    Duration timeout, Callback<void> done) override;
+  void spawn_on_go_node(const std::string& node, const std::string& record, bool may_run_elsewhere,
+                        Duration timeout, Callback<void> done) override;
+
+  // As survey_hosts(), but blocks.
+  std::vector<Host> survey(std::vector<KnownMember> members, Duration timeout);
+
+ private:
+  remoting::Client& client_;
+};
+
+// Returns the members with valid metadata, the oldest first. Blocks until the gossip thread
+// responds.
+std::vector<KnownMember> known_members(const Membership& membership, const MemberStates& states);
+
+}  // namespace goakt::cluster

@@ -1,0 +1,272 @@
+#include "goakt/cluster/placement/mover.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/base/errors.h"
+#include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/timing.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Snapshots are not added to a request beyond this size.
+constexpr std::size_t kSnapshotBytesPerRequest = std::size_t{256} * 1024;
+
+}  // namespace
+
+// One call of move(). An actor whose move is uncertain keeps it after the call has ended.
+struct Mover::Batch {
+  // An actor that waits for the next request.
+  struct Waiting {
+    Peers::MovingActor actor;
+    coro::Waiters<void> started = {};
+  };
+
+  Batch(coro::Strand& strand, Host to, const MoveOptions& options, std::size_t size)
+      : target(std::move(to)),
+        grace(options.grace),
+        start_timeout(options.start_timeout),
+        outcomes(size),
+        undecided(size),
+        all_stopped(strand),
+        all_decided(strand) {}
+
+  // Returns the actors of the next request.
+  std::vector<Waiting> take_waiting() {
+    std::vector<Waiting> taken;
+    for (std::size_t bytes = 0; !waiting.empty(); waiting.pop_front()) {
+      if (const auto& snapshot = waiting.front().actor.snapshot) bytes += snapshot->size();
+      if (bytes > kSnapshotBytesPerRequest && !taken.empty()) break;
+      taken.push_back(std::move(waiting.front()));
+    }
+    return taken;
+  }
+
+  const std::string& node() const { return target.status.remoting; }
+
+  Host target;
+  // An error if the target has not told its kinds.
+  Status surveyed;
+  const Duration grace;
+  const Duration start_timeout;
+
+  // The actors that are finishing their work.
+  std::vector<MovableActor*> stopping;
+  std::deque<Waiting> waiting;
+  bool is_sending = false;
+  // The number of actors whose request has not been answered.
+  std::size_t transferring = 0;
+
+  std::vector<std::optional<Status>> outcomes;
+  std::size_t undecided;
+  coro::Wakeup all_stopped;
+  coro::Wakeup all_decided;
+};
+
+Mover::Mover(PostTask post, Store& store, Peers& peers, Node node)
+    : node_(std::move(node)),
+      strand_(std::make_shared<coro::Strand>(node_.names->clock, std::move(post))),
+      store_(*strand_, store),
+      peers_(peers) {}
+
+Mover::~Mover() {
+  close();
+}
+
+void Mover::close() {
+  strand_->close();
+}
+
+void Mover::move(std::vector<std::string> names, Host target, MoveOptions options,
+                 Peers::Callback<std::vector<Status>> done) {
+  strand_->serve<std::vector<Status>>(std::move(done), [&] {
+    return move_batch(std::move(names), std::move(target), std::move(options));
+  });
+}
+
+// -- A batch
+
+coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::string> names,
+                                                          Host target, MoveOptions options) {
+  const auto batch = std::make_shared<Batch>(*strand_, std::move(target), options, names.size());
+  auto response = strand_->call<std::vector<std::string>>(
+      std::bind_front(&Peers::kinds, &peers_, batch->node(), options.start_timeout));
+  if (auto kinds = co_await response)
+    batch->target.kinds = *std::move(kinds);
+  else
+    batch->surveyed = unexpected(std::move(kinds).error());
+
+  for (std::size_t i = 0; i < names.size(); ++i)
+    strand_->start(record_outcome(batch, names[i], batch->outcomes[i]));
+  co_await await_outcomes(*batch, options.is_cancelled);
+  co_await announce(std::move(names));
+
+  std::vector<Status> outcomes;
+  for (std::optional<Status>& known : batch->outcomes) {
+    if (known)
+      outcomes.push_back(*std::move(known));
+    else
+      outcomes.push_back(fail(ErrorCode::request_timeout,
+                              "it is not known yet whether the actor has moved; its messages wait "
+                              "until the target or the store of names responds"));
+  }
+  co_return std::move(outcomes);
+}
+
+coro::Task<> Mover::await_outcomes(Batch& batch, const std::function<bool()>& is_cancelled) {
+  const TimePoint stop_deadline = time_after(strand_->now() + kMoveQuestionTimeout, batch.grace);
+  while (batch.transferring != 0 || (!batch.stopping.empty() && strand_->now() < stop_deadline)) {
+    co_await batch.all_decided.wait_for(kMoveCancelInterval);
+    if (!batch.stopping.empty() && is_cancelled())
+      for (MovableActor* const actor : batch.stopping) actor->cancel_stop();
+  }
+  if (batch.undecided != 0) co_await batch.all_decided.wait_for(kMoveSettleTime);
+}
+
+coro::Task<> Mover::record_outcome(BatchPtr batch, std::string name,
+                                   std::optional<Status>& outcome) {
+  outcome = co_await move_actor(batch, name);
+  if (--batch->undecided == 0) batch->all_decided.set();
+}
+
+coro::Task<> Mover::send_waiting(BatchPtr batch) {
+  batch->is_sending = true;
+  while (!batch->waiting.empty()) {
+    // Those that have stopped do not wait long for slower ones.
+    if (!batch->stopping.empty()) co_await batch->all_stopped.wait_for(kMoveGatherTime);
+    std::vector<Batch::Waiting> sent = batch->take_waiting();
+    std::vector<Peers::MovingActor> actors;
+    for (Batch::Waiting& one : sent) actors.push_back(std::move(one.actor));
+    auto response = strand_->call<std::vector<Status>>(std::bind_front(
+        &Peers::take_over, &peers_, batch->node(), std::move(actors), batch->start_timeout));
+    const auto started = co_await response;
+    for (std::size_t i = 0; i < sent.size(); ++i) {
+      if (started)
+        sent[i].started.finish(strand_->executor(), started->at(i));
+      else
+        sent[i].started.finish(strand_->executor(), unexpected(started.error().clone()));
+    }
+  }
+  batch->is_sending = false;
+}
+
+coro::Task<> Mover::announce(std::vector<std::string> names) {
+  std::vector<coro::Pending<Status>> responses;
+  for (const std::string& node : node_.goaktd_peers())
+    responses.push_back(strand_->call<void>(
+        std::bind_front(&Peers::forget_names, &peers_, node, names, kMoveQuestionTimeout)));
+  for (auto& response : responses) {
+    [[maybe_unused]] const Status told = co_await response;
+  }
+}
+
+// -- One actor
+
+coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
+  GOAKT_CO_TRY(const auto actor, find_movable(*batch, name));
+  auto snapshot = co_await stop(*batch, *actor);
+  if (!snapshot && snapshot.error().is(ErrorCode::dead))  // It has ended by itself.
+    co_return unexpected(errors::actor_not_found(name));
+  if (!snapshot) co_return unexpected(std::move(snapshot).error());
+  const bool has_snapshot = snapshot->has_value();
+
+  auto moving = registry().begin_move(name);
+  if (!moving) {
+    actor->resume();
+    co_return unexpected(std::move(moving).error());
+  }
+
+  Address address = moving->record.address.on_node(batch->node()).value_or(Address());
+  ++batch->transferring;
+  Status started = co_await transfer(batch, *moving, *std::move(snapshot));
+  --batch->transferring;
+  if (!started) {
+    GOAKT_CO_TRY(const std::optional<Address> elsewhere, co_await settle(*moving));
+    strand_->start(announce({name}));
+    if (!elsewhere) {
+      actor->resume();
+      co_return std::move(started);
+    }
+    address = *elsewhere;
+  }
+
+  const bool is_on_target = address.host_port() == batch->node();
+  std::string text = "to " + (is_on_target ? batch->target.id() : std::string(address.host_port()));
+  if (has_snapshot && !(is_on_target && batch->target.is_goaktd)) text += ", without its snapshot";
+  node_.on_moved(name, std::move(text));
+  registry().end_move(name);
+  auto forwarded =
+      strand_->call<void>(std::bind_front(&MovableActor::forward, actor.get(), address));
+  co_return co_await forwarded;
+}
+
+Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
+                                                          const std::string& name) {
+  auto actor = node_.find(name);
+  if (!actor) return unexpected(errors::actor_not_found(name));
+  if (Status movable = registry().check_move(name); !movable) {
+    if (movable.error().is(ErrorCode::actor_not_found) && actor->is_running())
+      return fail(ErrorCode::relocation_in_progress, "the actor is moving already");
+    return unexpected(std::move(movable).error());
+  }
+  if (!batch.surveyed) return unexpected(batch.surveyed.error().clone());
+  if (!batch.target.can_run(actor->kind(), {}))
+    return fail(ErrorCode::type_not_registered,
+                batch.target.id() + " does not have the kind " + actor->kind());
+  return actor;
+}
+
+coro::Task<Result<MovableActor::Snapshot>> Mover::stop(Batch& batch, MovableActor& actor) {
+  batch.stopping.push_back(&actor);
+  auto stopped = strand_->call<MovableActor::Snapshot>(
+      std::bind_front(&MovableActor::stop, &actor, batch.grace));
+  auto snapshot = co_await stopped;
+  std::erase(batch.stopping, &actor);
+  if (batch.stopping.empty()) batch.all_stopped.set();
+  co_return std::move(snapshot);
+}
+
+coro::Task<Status> Mover::transfer(BatchPtr batch, const MovingName& moving,
+                                   MovableActor::Snapshot snapshot) {
+  if (!batch->target.is_goaktd) {
+    auto start = start_on_go_node(
+        store_, std::string(moving.record.address.name()), moving.encoded,
+        std::bind_front(&Peers::spawn_on_go_node, &peers_, batch->node(), moving.encoded,
+                        /*may_run_elsewhere=*/false, batch->start_timeout));
+    co_return co_await start;
+  }
+  batch->waiting.push_back({{moving, std::move(snapshot)}});
+  auto started = batch->waiting.back().started.add();
+  if (!batch->is_sending) strand_->start(send_waiting(batch));
+  co_return co_await started;
+}
+
+coro::Task<Result<std::optional<Address>>> Mover::settle(const MovingName& moving) {
+  const std::string name(moving.record.address.name());
+  for (;;) {
+    auto attempt = strand_->call<void>(std::bind_front(&Registry::take_back, &registry(), moving));
+    Status taken = co_await attempt;
+    if (taken.has_value()) co_return std::optional<Address>();
+    if (taken.error().is(ErrorCode::system_shutting_down))
+      co_return unexpected(std::move(taken).error());
+    if (taken.error().is(ErrorCode::actor_already_exists)) {
+      // Another node has the name, but its start of the actor may still fail.
+      registry().forget_name(name);
+      auto lookup = strand_->call<Address>(std::bind_front(&Registry::resolve, &registry(), name));
+      const auto owner = co_await lookup;
+      if (owner && owner->host_port() != moving.record.address.host_port()) {
+        auto question = strand_->call<bool>(std::bind_front(node_.names->has_actor, *owner));
+        const auto has_started = co_await question;
+        if (has_started.value_or(false)) co_return std::optional<Address>(*owner);
+      }
+    }
+    co_await strand_->sleep(kMoveSettleInterval);
+  }
+}
+
+}  // namespace goakt::cluster

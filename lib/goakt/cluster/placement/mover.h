@@ -1,0 +1,123 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/peers.h"
+#include "goakt/cluster/store/store_client.h"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+struct MoveOptions {
+  // How long an actor may take to finish its work and to stop.
+  Duration grace = std::chrono::seconds(10);
+  // How long the target may take to start the actors.
+  Duration start_timeout = std::chrono::seconds(10);
+  // Polled while actors finish their work. If it returns true, those that have not stopped stay.
+  std::function<bool()> is_cancelled = [] { return false; };
+};
+
+// A top-level actor of this node, for the duration of one move. actor/move.h describes the steps.
+// No function blocks, and callbacks may come on any thread.
+class MovableActor {
+ public:
+  using Snapshot = std::optional<std::string>;
+
+  virtual ~MovableActor() = default;
+
+  virtual std::string kind() const = 0;
+  virtual bool is_running() const = 0;
+  // After a snapshot, resume() or forward() must follow. After an error, the actor stays.
+  virtual void stop(Duration grace, Peers::Callback<Snapshot> done) = 0;
+  // Lets stop() fail, unless it has ended.
+  virtual void cancel_stop() = 0;
+  // The actor continues on this node.
+  virtual void resume() = 0;
+  // The actor runs at that address now, where its messages must go.
+  virtual void forward(const Address& address, Peers::Callback<void> done) = 0;
+};
+
+// Moves running actors of this node to other members, with their snapshots and without losing a
+// message (docs/design/010-live-moves.md). Each actor has a coroutine, move_actor(), which shows
+// the whole protocol. Call move() only in a task of `post`; the functions of Node are called there
+// too.
+class Mover {
+ public:
+  struct Node {
+    std::shared_ptr<const ActorLocator::Environment> names;
+    // Returns null if this node has no such actor.
+    std::function<std::unique_ptr<MovableActor>(const std::string& name)> find;
+    // Returns the remoting addresses of the other goaktd that are present.
+    std::function<std::vector<std::string>()> goaktd_peers;
+    // `text` says where the actor has moved to.
+    std::function<void(const std::string& name, std::string text)> on_moved =
+        [](const std::string&, const std::string&) {};
+  };
+
+  // `store` and `peers` must exist until close().
+  Mover(PostTask post, Store& store, Peers& peers, Node node);
+  // Calls close().
+  ~Mover();
+  Mover(const Mover&) = delete;
+  Mover& operator=(const Mover&) = delete;
+
+  // Moves actors to `target`, which may run GoAkt (Go) and whose kinds need not be known. Gets a
+  // result for each name, in order, within a bounded time. The actors share their requests, so
+  // small batches (about 32) keep their pauses short.
+  //
+  // After an error the actor runs here, unless the message says otherwise. Errors: actor_not_found,
+  // invalid_argument (it is not relocatable), type_not_registered, relocation_in_progress (it is
+  // moving already), request_timeout, request_canceled, suspended, and those of the store and the
+  // target.
+  void move(std::vector<std::string> names, Host target, MoveOptions options,
+            Peers::Callback<std::vector<Status>> done);
+
+  // Abandons the moves. For a node whose actors have stopped.
+  void close();
+
+ private:
+  struct Batch;
+  using BatchPtr = std::shared_ptr<Batch>;
+
+  coro::Task<Result<std::vector<Status>>> move_batch(std::vector<std::string> names, Host target,
+                                                     MoveOptions options);
+  // Returns when the outcomes are known, or when it is no longer worth waiting for them.
+  coro::Task<> await_outcomes(Batch& batch, const std::function<bool()>& is_cancelled);
+  coro::Task<> record_outcome(BatchPtr batch, std::string name, std::optional<Status>& outcome);
+
+  coro::Task<Status> move_actor(BatchPtr batch, std::string name);
+  // Checks whatever can be known before the actor stops, because one without a snapshot loses its
+  // state then.
+  Result<std::unique_ptr<MovableActor>> find_movable(const Batch& batch, const std::string& name);
+  coro::Task<Result<MovableActor::Snapshot>> stop(Batch& batch, MovableActor& actor);
+  // Lets the target start the actor.
+  coro::Task<Status> transfer(BatchPtr batch, const MovingName& moving,
+                              MovableActor::Snapshot snapshot);
+  // Sends the actors that wait for a goaktd, one request at a time, until there are no more.
+  coro::Task<> send_waiting(BatchPtr batch);
+  // After a refusal or a timeout, the request may still arrive at the target, so only the store can
+  // tell where the actor continues. Takes the name back, which also invalidates the request, or
+  // returns the address of the actor on another node. Fails only if the registry has stopped.
+  coro::Task<Result<std::optional<Address>>> settle(const MovingName& moving);
+  // Until a member has looked up the names again, this node forwards its messages.
+  coro::Task<> announce(std::vector<std::string> names);
+
+  Registry& registry() const { return *node_.names->registry; }
+
+  const Node node_;
+  const std::shared_ptr<coro::Strand> strand_;
+  StoreClient store_;
+  Peers& peers_;
+};
+
+}  // namespace goakt::cluster

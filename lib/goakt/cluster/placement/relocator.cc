@@ -1,0 +1,253 @@
+#include "goakt/cluster/placement/relocator.h"
+
+#include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/placement/ended_sessions.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+Relocator::Relocator(Clock& clock, PostTask post, Store& store, Peers& peers,
+                     RelocatorOptions options)
+    : strand_(std::make_shared<coro::Strand>(clock, std::move(post))),
+      store_(*strand_, store),
+      peers_(peers),
+      options_(std::move(options)),
+      relocation_(options_.max_batch_bytes),
+      wakeup_(*strand_) {
+  strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
+}
+
+Relocator::~Relocator() {
+  close();
+}
+
+void Relocator::wake() {
+  strand_->after(Duration::zero(), [this] {
+    have_members_changed_ = true;
+    wakeup_.set();
+  });
+}
+
+void Relocator::close() {
+  strand_->close();
+}
+
+coro::Task<> Relocator::run() {
+  for (;;) {
+    const Duration interval = co_await step();
+    co_await wakeup_.wait_for(interval);
+  }
+}
+
+coro::Task<Duration> Relocator::step() {
+  view_ = options_.view();
+  // A session may have begun and ended since the last look.
+  if (std::exchange(have_members_changed_, false)) note_change();
+  take_responses();
+  if (!view_.is_settled) {
+    note_change();
+    co_return kUnsettledRelocatorInterval;
+  }
+  if (!is_responsible()) {
+    options_.departed_go_nodes->forget_departed(present_nodes());
+    relocation_.clear();
+    note_change();
+    co_return kIdleRelocatorInterval;
+  }
+  if (const Status looked = co_await look(); !looked) co_return kBusyRelocatorInterval;
+  co_await start_missing();
+  report();
+  const bool is_busy = relocation_.is_busy() || relocation_.is_due() || relocation_.has_backlog();
+  const TimePoint now = strand_->now();
+  co_return std::min(now + (is_busy ? kBusyRelocatorInterval : kIdleRelocatorInterval),
+                     next_read()) -
+      now;
+}
+
+// -- The members
+
+bool Relocator::is_responsible() const {
+  const auto oldest = std::ranges::find_if(view_.members, [](const KnownMember& member) {
+    return member.is_present && member.host.is_goaktd;
+  });
+  return view_.has_quorum && oldest != view_.members.end() && oldest->is_self;
+}
+
+std::vector<std::string> Relocator::present_nodes() const {
+  std::vector<std::string> present;
+  for (const KnownMember& member : view_.members)
+    if (member.is_present) present.push_back(member.address());
+  return present;
+}
+
+bool Relocator::is_goaktd(const std::string& node) const {
+  return std::ranges::any_of(view_.members, [&](const KnownMember& member) {
+    return member.host.is_goaktd && member.address() == node;
+  });
+}
+
+std::string Relocator::id_of(const std::string& node) const {
+  const auto member = std::ranges::find(view_.members, node, &KnownMember::address);
+  return member == view_.members.end() ? node : member->host.id();
+}
+
+// -- Finding the missing actors
+
+void Relocator::note_change() {
+  changed_at_ = strand_->now();
+  read_at_.reset();
+}
+
+TimePoint Relocator::next_read() const {
+  if (!read_at_) return changed_at_;
+  // A list of many records would keep the members waiting for their next requests.
+  if (relocation_.has_backlog()) return TimePoint::max();
+  Duration longest = relocation_.has_missing() ? kRetryReadInterval : kIdleReadInterval;
+  if (relocation_.is_in_grace_period() || options_.departed_go_nodes->is_waiting())
+    longest = kGraceReadInterval;
+  return *read_at_ + std::clamp<Duration>(*read_at_ - changed_at_, kMinReadInterval, longest);
+}
+
+coro::Task<Status> Relocator::look() {
+  // Responses end the wait more often than the sessions need to be read.
+  if (strand_->now() < std::min(looked_at_ + kBusyRelocatorInterval, next_read()))
+    co_return Status();
+  looked_at_ = strand_->now();
+  GOAKT_CO_TRY(const auto sessions, co_await store_.list(kSessionPrefix));
+  if (options_.trusts_gossip) co_await end_sessions(sessions);
+  if (sessions != sessions_ || present_nodes() != present_) note_change();
+  present_ = present_nodes();
+  if (strand_->now() < next_read()) co_return Status();
+  co_return co_await read_records();
+}
+
+coro::Task<> Relocator::end_sessions(const std::vector<StoreEntry>& sessions) {
+  std::vector<KnownNode> nodes;
+  for (const KnownMember& member : view_.members)
+    nodes.push_back({member.address(), member.birthdate, !member.is_present});
+  for (const StoreEntry& session : find_ended_sessions(sessions, nodes)) {
+    if (const auto removed = co_await store_.remove(session.key, session.version); !removed)
+      continue;
+    note_change();
+    options_.log.info("the names of a node are free, because its process has ended",
+                      {{"node", id_of(session.value)}});
+  }
+}
+
+coro::Task<Status> Relocator::read_records() {
+  // The copies that belong to open requests must remain. The first read after a change omits this
+  // rare case, so that the usual relocation does not wait for it.
+  if (read_at_ && open_requests_ == 0) GOAKT_CO_CHECK(co_await restore_record_copies(store_));
+  GOAKT_CO_TRY(auto records, co_await store_.list(kActorPrefix));
+  GOAKT_CO_CHECK(co_await adopt_go_actors(records));
+  // Again, because an owner's session may have begun after the first list.
+  GOAKT_CO_TRY(sessions_, co_await store_.list(kSessionPrefix));
+  for (const auto& [node, count] :
+       relocation_.update(records, sessions_, present_, strand_->now())) {
+    options_.log.info("the actors of a node that has left are being started on other nodes",
+                      {{"node", id_of(node)}, {"actors", count}});
+    options_.on_begun(id_of(node), count);
+  }
+  read_at_ = strand_->now();
+  co_return Status();
+}
+
+coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) {
+  const bool has_go_leader = !is_goaktd(present_.front());
+  if (has_go_leader) options_.departed_go_nodes->forget_departed(present_);
+  // Only GoAkt nodes have grains.
+  std::vector<StoreEntry> with_grains;
+  if (!std::ranges::all_of(present_, std::bind_front(&Relocator::is_goaktd, this))) {
+    GOAKT_CO_TRY(with_grains, co_await store_.list(kGrainPrefix));
+    with_grains.insert(with_grains.end(), records.begin(), records.end());
+  }
+  auto changes = options_.departed_go_nodes->update(
+      with_grains.empty() ? records : with_grains, present_, strand_->now(),
+      has_go_leader ? DepartedGoNodes::kGoLeaderTime : Duration::zero());
+  if (changes.empty()) co_return Status();
+  GOAKT_CO_CHECK(co_await write_changes(store_, std::move(changes)));
+  GOAKT_CO_TRY(records, co_await store_.list(kActorPrefix));
+  co_return Status();
+}
+
+// -- Starting them
+
+coro::Task<> Relocator::start_missing() {
+  std::vector<Host> targets;
+  if (relocation_.is_due()) {
+    auto hosts = co_await survey_hosts(*strand_, peers_, view_.members, kRelocationSurveyTimeout);
+    targets = *std::move(hosts);
+  }
+  // Without targets, the actors remain due.
+  auto batches = targets.empty()
+                     ? relocation_.next(strand_->now())
+                     : relocation_.next(std::move(targets), *options_.rules(), strand_->now());
+  for (Relocation::Batch& batch : batches) strand_->start(send(std::move(batch)));
+}
+
+coro::Task<> Relocator::send(Relocation::Batch batch) {
+  ++open_requests_;
+  auto request = is_goaktd(batch.target) ? send_to_goaktd(batch) : send_to_go_node(batch);
+  auto failures = co_await request;
+  --open_requests_;
+  responses_.push_back({std::move(batch), std::move(failures)});
+  wakeup_.set();
+}
+
+coro::Task<std::vector<Peers::Failure>> Relocator::send_to_goaktd(const Relocation::Batch& batch) {
+  auto response = strand_->call<std::vector<Peers::Failure>>(
+      std::bind_front(&Peers::relocate, &peers_, batch.target, batch.departed, batch.records,
+                      kRelocationStartTimeout));
+  auto answer = co_await response;
+  if (answer) co_return *std::move(answer);
+  std::vector<Peers::Failure> failures;
+  for (const std::string& name : batch.names) failures.push_back({name, answer.error().message()});
+  co_return std::move(failures);
+}
+
+coro::Task<std::vector<Peers::Failure>> Relocator::send_to_go_node(const Relocation::Batch& batch) {
+  std::vector<coro::Pending<Status>> starts;
+  for (std::size_t i = 0; i < batch.names.size(); ++i)
+    starts.push_back(strand_->executor().spawn(start_on_go_node(
+        store_, batch.names[i], batch.records[i],
+        std::bind_front(&Peers::spawn_on_go_node, &peers_, batch.target, batch.records[i],
+                        /*may_run_elsewhere=*/true, kRelocationStartTimeout))));
+  std::vector<Peers::Failure> failures;
+  for (std::size_t i = 0; i < starts.size(); ++i) {
+    auto& start = starts[i];
+    const Status started = co_await start;
+    if (!started && !started.error().is(ErrorCode::actor_already_exists))
+      failures.push_back({batch.names[i], started.error().message()});
+  }
+  co_return std::move(failures);
+}
+
+void Relocator::take_responses() {
+  for (const auto& [batch, failures] : std::exchange(responses_, {})) {
+    const std::string target = id_of(batch.target);
+    for (const std::string& name : relocation_.finish(batch, failures, strand_->now()))
+      options_.on_relocated(name, target);
+  }
+}
+
+void Relocator::report() {
+  for (const auto& [departed, failures] : relocation_.take_failures()) {
+    options_.on_failed(failures.size());
+    for (const auto& [name, reason] : failures)
+      options_.log.warn("an actor of a node that has left could not be started",
+                        {{"node", id_of(departed)}, {"actor", name}, {"reason", reason}});
+  }
+  for (Relocation::Summary& summary : relocation_.take_summaries()) {
+    summary.departed = id_of(summary.departed);
+    options_.log.info("relocation finished", {{"node", summary.departed},
+                                              {"relocated", summary.relocated},
+                                              {"failed", summary.failures.size()}});
+    options_.on_finished(summary);
+  }
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,137 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/log.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/go/departed_go_nodes.h"
+#include "goakt/cluster/placement/peers.h"
+#include "goakt/cluster/placement/relocation.h"
+#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/store/store_client.h"
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// The cluster as this node sees it at one moment. Plain value.
+struct ClusterView {
+  // The oldest first.
+  std::vector<KnownMember> members;
+  bool has_quorum = true;
+  // False while the split-brain resolver cannot rule out that absent members still run actors.
+  bool is_settled = true;
+};
+
+// The functions are called by the tasks of the relocator's PostTask.
+struct RelocatorOptions {
+  std::function<ClusterView()> view;
+  std::function<std::shared_ptr<const PlacementRules>()> rules;
+  // Ends the session of a node that gossip has declared dead, which requires the split-brain
+  // resolver. Otherwise only its lease decides: even a refused connection may be a firewall.
+  bool trusts_gossip = false;
+  std::size_t max_batch_bytes = Relocation::kMaxBatchBytes;
+  // Has what GoAkt nodes have sent before they left.
+  std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
+  Logger log = {};
+
+  // Nodes are named by their ids.
+  std::function<void(const std::string& departed, std::size_t actors)> on_begun =
+      [](const std::string&, std::size_t) {};
+  std::function<void(const std::string& name, const std::string& target)> on_relocated =
+      [](const std::string&, const std::string&) {};
+  // So many actors have not started for Relocation::kReportDelay. They are tried again.
+  std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
+  std::function<void(const Relocation::Summary&)> on_finished = [](const Relocation::Summary&) {};
+};
+
+// Frees the names of nodes that have failed, and starts the actors of nodes that have left or
+// failed on other members, while this node is the oldest goaktd and the quorum is present. The
+// leader of the cluster can be a GoAkt (Go) node, which then does this for the other nodes of
+// GoAkt; what it has left after a minute is done here.
+//
+// One coroutine reads the store and lets Relocation plan. Each request has another one, so a slow
+// start delays no other. They run as tasks of `post`, which take long if there are many records.
+// The member functions are thread-safe.
+class Relocator {
+ public:
+  // `store` and `peers` must exist until close().
+  Relocator(Clock& clock, PostTask post, Store& store, Peers& peers, RelocatorOptions options);
+  // Calls close().
+  ~Relocator();
+  Relocator(const Relocator&) = delete;
+  Relocator& operator=(const Relocator&) = delete;
+
+  // Looks for missing actors at once, because the members have changed.
+  void wake();
+  // Waits for the running task. Requests that have been sent remain valid.
+  void close();
+
+ private:
+  // The outcome of a request to start actors.
+  struct Response {
+    Relocation::Batch batch;
+    std::vector<Peers::Failure> failures;
+  };
+
+  coro::Task<> run();
+  // Returns the time until the next step.
+  coro::Task<Duration> step();
+
+  // Returns true if this node is the oldest goaktd and the quorum is present.
+  bool is_responsible() const;
+  // Returns the remoting addresses of the members that are present.
+  std::vector<std::string> present_nodes() const;
+  bool is_goaktd(const std::string& node) const;
+  std::string id_of(const std::string& node) const;
+
+  // Lets the records be read at once, and at short intervals again.
+  void note_change();
+  // Returns when the records must be read again although the sessions and members are the same.
+  TimePoint next_read() const;
+  // Reads the sessions and, if that is due, the records.
+  coro::Task<Status> look();
+  // Removes the sessions that have ended according to gossip.
+  coro::Task<> end_sessions(const std::vector<StoreEntry>& sessions);
+  coro::Task<Status> read_records();
+  // Lets the actors of GoAkt nodes that have left be relocated like all others.
+  coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
+
+  // Sends the requests that are due. Does not wait for their responses.
+  coro::Task<> start_missing();
+  coro::Task<> send(Relocation::Batch batch);
+  // These return the actors that the target has not started.
+  coro::Task<std::vector<Peers::Failure>> send_to_goaktd(const Relocation::Batch& batch);
+  coro::Task<std::vector<Peers::Failure>> send_to_go_node(const Relocation::Batch& batch);
+  void take_responses();
+  void report();
+
+  const std::shared_ptr<coro::Strand> strand_;
+  StoreClient store_;
+  Peers& peers_;
+  const RelocatorOptions options_;
+
+  Relocation relocation_;
+  // Of the current step.
+  ClusterView view_;
+  coro::Wakeup wakeup_;
+  bool have_members_changed_ = false;
+  std::size_t open_requests_ = 0;
+  // They wait for the next step, because records that are being read may be older than they are.
+  std::vector<Response> responses_;
+
+  // The sessions and the remoting addresses of the members at the last look, and when that was.
+  std::vector<StoreEntry> sessions_;
+  std::vector<std::string> present_;
+  TimePoint looked_at_{};
+  // When these have changed last.
+  TimePoint changed_at_{};
+  // When the records were read. Empty if that was before the last change.
+  std::optional<TimePoint> read_at_;
+};
+
+}  // namespace goakt::cluster

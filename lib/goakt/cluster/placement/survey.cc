@@ -1,0 +1,37 @@
+#include "goakt/cluster/placement/survey.h"
+
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+coro::Task<Result<Host>> survey_host(coro::Strand& strand, Peers& peers, Host host,
+                                     Duration timeout) {
+  const std::string& node = host.status.remoting;
+  auto load = strand.call<std::uint64_t>(std::bind_front(&Peers::load, &peers, node, timeout));
+  auto kinds =
+      strand.call<std::vector<std::string>>(std::bind_front(&Peers::kinds, &peers, node, timeout));
+  GOAKT_CO_TRY(host.actors, co_await load);
+  GOAKT_CO_TRY(host.kinds, co_await kinds);
+  co_return std::move(host);
+}
+
+}  // namespace
+
+coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& peers,
+                                                   std::vector<KnownMember> members,
+                                                   Duration timeout) {
+  std::vector<coro::Pending<Result<Host>>> answers;
+  for (const KnownMember& member : members)
+    if (member.is_present && member.shares_store && member.host.is_active())
+      answers.push_back(strand.executor().spawn(survey_host(strand, peers, member.host, timeout)));
+  std::vector<Host> hosts;
+  for (auto& answer : answers)
+    if (auto host = co_await answer) hosts.push_back(*std::move(host));
+  co_return std::move(hosts);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,34 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/peers.h"
+
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// What this node knows about a member without asking it. Plain value.
+struct KnownMember {
+  // Without its kinds and its number of actors.
+  Host host;
+  WallTime birthdate = {};
+  // False if it has left or was declared dead.
+  bool is_present = true;
+  bool is_self = false;
+  // False if it registers names in another store than this node, or in none at the moment.
+  bool shares_store = true;
+
+  // HOST:PORT of remoting.
+  const std::string& address() const { return host.status.remoting; }
+};
+
+// Asks the active members that share the store for their kinds and loads, and returns those that
+// respond in time, in the order of `members`. Does not fail.
+coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& peers,
+                                                   std::vector<KnownMember> members,
+                                                   Duration timeout);
+
+}  // namespace goakt::cluster
