@@ -28,8 +28,8 @@ goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc 26
   "message.name_use == NameUse::none" "true")
 goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc 1
   "mode == Mode::spawn" "false")
-goakt_planted_fault(singleton-on-youngest cluster/placement/relocation.cc 3
-  "able.front()" "able.back()")
+goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc 3
+  "preferred.front()" "preferred.back()")
 goakt_planted_fault(role-ignored cluster/placement/host.cc 2
   "has_role(roles, role)" "true")
 goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc 1

@@ -85,8 +85,8 @@ coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::st
     const auto restored = co_await store.create(key, record, Duration::zero());
     if (!restored) co_return std::move(started);
   }
-  [[maybe_unused]] const auto removed =
-      co_await store.remove(copy_key(record), unchanged(copy.entry));
+  // After an error the copy remains for restore_record_copies().
+  static_cast<void>(co_await store.remove(copy_key(record), unchanged(copy.entry)));
   co_return std::move(started);
 }
 

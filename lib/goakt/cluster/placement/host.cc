@@ -3,6 +3,8 @@
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/node_meta.h"
 
+#include <algorithm>
+
 namespace goakt::cluster {
 
 bool Host::can_run(const std::string& kind, const std::string& role) const {

@@ -1,11 +1,10 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/problem/problem.h"
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -14,18 +13,6 @@
 // any member. `hosts` are the members that respond, the oldest first.
 
 namespace goakt::cluster {
-
-// A top-level actor and its place.
-struct PlacedActor {
-  std::string name;
-  std::string kind;
-  std::string node;  // the id of a member
-  std::string role = {};
-  bool is_relocatable = true;
-  bool is_singleton = false;
-  // The members to which it could not be moved. They are chosen last.
-  std::set<std::string> failed_targets = {};
-};
 
 struct PlannedMove {
   std::string name;
@@ -57,9 +44,7 @@ struct EvacuationOptions {
   bool may_break_rules = false;
 };
 
-// Plans to move all `actors` away from their nodes. Of the active members that can run an actor and
-// that the rules allow, it prefers the one of its pin, then goaktd to GoAkt, then the newest
-// version, then the lowest load.
+// Plans to move all `actors` to other active members, as choose_node() decides.
 GOAKT_API MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
                                    const PlacementRules& rules, const EvacuationOptions& options);
 

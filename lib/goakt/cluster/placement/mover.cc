@@ -160,9 +160,7 @@ coro::Task<> Mover::announce(std::vector<std::string> names) {
   for (const std::string& node : node_.goaktd_peers())
     responses.push_back(strand_->call<void>(
         std::bind_front(&Peers::forget_names, &peers_, node, names, kMoveQuestionTimeout)));
-  for (auto& response : responses) {
-    [[maybe_unused]] const Status told = co_await response;
-  }
+  for (auto& response : responses) static_cast<void>(co_await response);
 }
 
 // -- One actor

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <unordered_set>
 #include <utility>
 
 namespace goakt::cluster {
@@ -40,14 +41,6 @@ class Sessions {
   std::unordered_set<std::string> nodes_;
 };
 
-// Keeps the hosts that the rules prefer, and at least one.
-void keep_preferred(std::vector<Host*>& hosts, std::string_view pin,
-                    const PlacementPolicy* policy) {
-  if (!pin.empty()) prefer(hosts, [&](const Host* host) { return host->id() == pin; });
-  prefer(hosts, [&](const Host* host) { return host->is_allowed_by(policy); });
-  remove_outdated(hosts, [](const Host* host) { return host->status.app_version; });
-}
-
 }  // namespace
 
 std::map<std::string, std::size_t> Relocation::update(
@@ -82,18 +75,18 @@ std::map<std::string, std::size_t> Relocation::update(
     } else {
       ++departed[owner.node];
       ++progress_[owner.node].pending;
-      missing.emplace(name, Missing{.departed = owner.node});
+      missing.emplace(name, Missing{.departed = owner.node, .placed = {name}});
     }
     Missing& actor = missing.at(name);
     if (const auto request = requests_.find(actor.batch); request != requests_.end()) {
       if (actor.version == entry.version) continue;
       // The target has given the record back, but another start delays its response.
-      actor.refused_by.insert(request->second.target);
+      actor.placed.failed_targets.insert(request->second.target);
       fail(name, actor, "its start has failed on " + request->second.target, now);
     }
-    actor.kind = std::move(record->kind);
-    actor.role = record->role.value_or("");
-    actor.is_singleton = record->is_singleton;
+    actor.placed.kind = std::move(record->kind);
+    actor.placed.role = record->role.value_or("");
+    actor.placed.is_singleton = record->is_singleton;
     actor.value = entry.value;
     actor.version = entry.version;
     due_.push_back(name);
@@ -103,7 +96,7 @@ std::map<std::string, std::size_t> Relocation::update(
     if (requests_.contains(actor.batch) || actor.has_just_failed)
       missing.emplace(name, std::move(actor));
     else  // A request that has timed out may have started it.
-      count_out(actor, /*is_relocated=*/!actor.refused_by.empty());
+      count_out(actor, /*is_relocated=*/!actor.placed.failed_targets.empty());
   }
   missing_ = std::move(missing);
   for (auto& [name, actor] : missing_) actor.has_just_failed = false;
@@ -115,23 +108,6 @@ std::map<std::string, std::size_t> Relocation::update(
   return departed;
 }
 
-Host* Relocation::choose(const std::string& name, Missing& actor, std::vector<Host>& targets,
-                         const PlacementRules& rules) {
-  std::vector<Host*> able;
-  for (Host& target : targets)
-    if (target.can_run(actor.kind, actor.role)) able.push_back(&target);
-  if (able.empty()) return nullptr;
-  const auto has_refused = [&](const Host* host) {
-    return actor.refused_by.contains(host->status.remoting);
-  };
-  if (std::ranges::all_of(able, has_refused)) actor.refused_by.clear();
-  std::erase_if(able, has_refused);
-  if (actor.is_singleton) return able.front();
-  keep_preferred(able, rules.pin_of(name), rules.policy_of(actor.kind));
-  return std::ranges::min(able, {},
-                          [](const Host* host) { return host->load_with(host->actors + 1); });
-}
-
 std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
                                                 const PlacementRules& rules, TimePoint now) {
   struct Filling {
@@ -140,20 +116,23 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
   };
 
   // By target and node that has left.
-  std::map<std::pair<const Host*, std::string_view>, Filling> filling;
+  std::map<std::pair<std::size_t, std::string_view>, Filling> filling;
   for (const std::string& name : std::exchange(due_, {})) {
     Missing& actor = missing_.at(name);
-    Host* const target = choose(name, actor, targets, rules);
-    if (target == nullptr) {
-      const std::string role = actor.role.empty() ? "" : " and the role " + actor.role;
-      fail(name, actor, "no other node has the kind " + actor.kind + role, now);
+    PlacedActor& placed = actor.placed;
+    const NodeChoice choice = choose_node(placed, targets, rules, {UseExcluded::if_others_fail});
+    if (choice.eligible.empty()) {
+      const std::string role = placed.role.empty() ? "" : " and the role " + placed.role;
+      fail(name, actor, "no other node has the kind " + placed.kind + role, now);
       continue;
     }
-    ++target->actors;
-    auto& [batch, bytes] = filling[{target, actor.departed}];
+    ++targets[choice.best].actors;
+    const std::string& node = targets[choice.best].status.remoting;
+    // All eligible members have failed, so each of them gets another attempt.
+    if (placed.failed_targets.contains(node)) placed.failed_targets.clear();
+    auto& [batch, bytes] = filling[{choice.best, actor.departed}];
     bytes += actor.value.size();
     if (batch == nullptr || batch->names.size() == kMaxBatch || bytes > max_bytes_) {
-      const std::string& node = target->status.remoting;
       batch = &backlog_[node].emplace_back(Batch{++last_batch_, node, actor.departed, {}, {}});
       bytes = actor.value.size();
     }
@@ -190,7 +169,7 @@ std::vector<std::string> Relocation::finish(const Batch& batch,
   for (const Failure& failure : failures) {
     const auto actor = find_in_batch(failure.name);
     if (actor == missing_.end()) continue;
-    actor->second.refused_by.insert(batch.target);
+    actor->second.placed.failed_targets.insert(batch.target);
     actor->second.has_just_failed = true;
     fail(failure.name, actor->second, failure.reason, now);
   }

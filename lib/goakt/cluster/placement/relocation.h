@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
@@ -16,7 +16,6 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 namespace goakt::cluster {
@@ -95,10 +94,8 @@ class GOAKT_API Relocation {
   // Returns true if requests wait until their members have answered earlier ones.
   bool has_backlog() const { return !backlog_.empty(); }
 
-  // Chooses the members for the actors that are due, and returns next(now). Of the members that
-  // have the role and the kind, it is the one with the lowest load or, for a singleton, the first
-  // one. `targets` begin with the oldest member. The rules are preferences here: an actor runs on
-  // an excluded member if no other one starts it.
+  // Chooses the members for the actors that are due with choose_node(), and returns next(now).
+  // `targets` begin with the oldest member.
   std::vector<Batch> next(std::vector<Host> targets, const PlacementRules& rules, TimePoint now);
   // Returns the requests to send now.
   std::vector<Batch> next(TimePoint now);
@@ -118,15 +115,12 @@ class GOAKT_API Relocation {
   // An actor that must be started.
   struct Missing {
     std::string departed;
-    std::string kind = {};
-    std::string role = {};
-    bool is_singleton = false;
+    PlacedActor placed = {};
     std::string value = {};
     Version version = 0;
     // The last batch that had the actor, or 0 after it has failed there.
     std::uint64_t batch = 0;
     std::optional<TimePoint> failing_since = {};
-    std::unordered_set<std::string> refused_by = {};
     bool is_reported = false;
     // It has failed since the last update(), so its record may not have been given back yet.
     bool has_just_failed = false;
@@ -146,9 +140,6 @@ class GOAKT_API Relocation {
     std::size_t pending = 0;
   };
 
-  // Returns null if no target can run the actor.
-  static Host* choose(const std::string& name, Missing& actor, std::vector<Host>& targets,
-                      const PlacementRules& rules);
   void fail(const std::string& name, Missing& actor, std::string reason, TimePoint now);
   // The actor is no longer missing.
   void count_out(const Missing& actor, bool is_relocated);

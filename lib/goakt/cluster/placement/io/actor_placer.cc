@@ -10,7 +10,7 @@
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/registry.h"
-#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/singleton.h"
 #include "goakt/cluster/store/cluster_name.h"
@@ -22,9 +22,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <future>
+#include <limits>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -65,11 +66,8 @@ std::vector<Candidate> find_candidates(const ActorPlacer::Cluster& cluster,
   std::vector<Candidate> candidates;
   const std::vector<MemberInfo> members = cluster.membership->members();
   const StoreUsers users = find_store_users(members);
-  const auto contains = [](const std::vector<std::string>& ids, const std::string& id) {
-    return std::find(ids.begin(), ids.end(), id) != ids.end();
-  };
   for (const MemberInfo& member : members) {
-    if (!member.is_present() || !member.node || contains(users.another, member.id) ||
+    if (!member.is_present() || !member.node || std::ranges::count(users.another, member.id) != 0 ||
         !has_role(member.node->roles, options.actor.role))
       continue;
     const bool is_wanted = options.actor.singleton ? true
@@ -82,10 +80,10 @@ std::vector<Candidate> find_candidates(const ActorPlacer::Cluster& cluster,
         cluster.states ? cluster.states->of(member) : MemberStatus{member.id};
     candidates.push_back({*member.node, member.self, {status, member.node->roles}});
   }
-  const auto is_ready = [&](const Candidate& member) {
-    return !contains(users.none, member.node.peers_address());
+  const auto would_refuse = [&](const Candidate& member) {
+    return std::ranges::count(users.none, member.node.peers_address()) != 0;
   };
-  prefer(candidates, is_ready);
+  if (!std::ranges::all_of(candidates, would_refuse)) std::erase_if(candidates, would_refuse);
   return candidates;
 }
 
@@ -109,13 +107,12 @@ Result<std::vector<Candidate>> find_active(const ActorPlacer::Cluster& cluster,
   if (candidates.empty()) return unexpected(no_candidate(options));
   // All members, also those of GoAkt, must choose the same node for a singleton.
   if (options.actor.singleton) return candidates;
-  prefer(candidates, [](const Candidate& member) { return member.host.is_active(); });
-  const Host& first = candidates.front().host;
-  if (first.is_active()) return candidates;
-  return unexpected(
-      Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + first.id() + " is " +
-                                             std::string(to_string(first.status.state)))
-          .with_hint("goaktctl members"));
+  const MemberStatus first = candidates.front().host.status;
+  std::erase_if(candidates, [](const Candidate& member) { return !member.host.is_active(); });
+  if (!candidates.empty()) return candidates;
+  const std::string example = first.id + " is " + std::string(to_string(first.state));
+  return unexpected(Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + example)
+                        .with_hint("goaktctl members"));
 }
 
 // Each kind and role has its own round-robin counter. With a single one, as in GoAkt, spawns that
@@ -124,24 +121,18 @@ std::string counter_of(std::string_view kind, const std::string& role) {
   return std::string(kCounterPrefix) + names::normalize_type(kind) + "/" + role;
 }
 
-std::size_t find_least_loaded(const std::vector<Candidate>& candidates, bool is_weighted,
+std::size_t find_least_loaded(std::span<const Candidate> candidates, bool is_weighted,
                               const ActorPlacer::Cluster& cluster) {
   std::vector<std::future<Result<std::uint64_t>>> loads;
   for (const Candidate& member : candidates)
     loads.push_back(begin_call<std::uint64_t>(
         [&](auto done) { peer_of(member, *cluster.client, kLoadTimeout).load(done); }));
-  std::size_t best = 0;
-  std::optional<double> lowest;
-  for (std::size_t i = 0; i < loads.size(); ++i) {
-    const auto actors = loads[i].get();
-    if (!actors) continue;
-    const double load =
-        is_weighted ? candidates[i].host.load_with(*actors + 1) : static_cast<double>(*actors);
-    if (lowest && load >= *lowest) continue;
-    best = i;
-    lowest = load;
-  }
-  return best;
+  std::vector<double> ranks(loads.size(), std::numeric_limits<double>::infinity());
+  for (std::size_t i = 0; i < loads.size(); ++i)
+    if (const auto actors = loads[i].get())
+      ranks[i] =
+          is_weighted ? candidates[i].host.load_with(*actors + 1) : static_cast<double>(*actors);
+  return static_cast<std::size_t>(std::ranges::min_element(ranks) - ranks.begin());
 }
 
 // A policy replaces only the default placement.
@@ -151,9 +142,8 @@ Strategy strategy_of(Placement placement, const PlacementPolicy* policy) {
   return policy != nullptr ? policy->strategy : Strategy::round_robin;
 }
 
-std::size_t apply_strategy(Strategy strategy, const std::vector<Candidate>& candidates,
+std::size_t apply_strategy(Strategy strategy, std::span<const Candidate> candidates,
                            const ActorPlacer::Cluster& cluster) {
-  if (candidates.size() == 1) return 0;
   if (strategy == Strategy::random) return Rng::local()() % candidates.size();
   for (std::size_t i = 0; i < candidates.size(); ++i)
     if (strategy == Strategy::local && candidates[i].is_self) return i;
@@ -164,37 +154,31 @@ std::size_t apply_strategy(Strategy strategy, const std::vector<Candidate>& cand
 Result<Choice> choose(const ActorPlacer::Cluster& cluster, std::string_view name,
                       std::string_view kind, const SpawnOnOptions& options) {
   GOAKT_TRY(auto candidates, find_active(cluster, options));
-  if (options.actor.singleton || !options.node.empty() || options.placement == Placement::local)
+  const bool is_singleton = options.actor.singleton.has_value();
+  if (!is_singleton && (!options.node.empty() || options.placement == Placement::local))
     return Choice{std::move(candidates)};
 
   const auto rules =
       cluster.rules ? cluster.rules->cached() : std::make_shared<const PlacementRules>();
-  const PlacementPolicy* const policy = rules->policy_of(kind);
-  const auto is_pinned = [pin = rules->pin_of(std::string(name))](const Candidate& member) {
-    return member.host.id() == pin;
-  };
-  std::erase_if(candidates, [&](const Candidate& member) {
-    return !is_pinned(member) && !member.host.is_allowed_by(policy);
-  });
-  if (candidates.empty())
+  const PlacedActor actor{
+      .name = std::string(name), .kind = std::string(kind), .is_singleton = is_singleton};
+  std::vector<Host> hosts;
+  // Members are not asked for their kinds: one that lacks the kind refuses, and the next is tried.
+  for (const Candidate& member : candidates) hosts.emplace_back(member.host).kinds = {actor.kind};
+  const NodeChoice nodes = choose_node(actor, hosts, *rules);
+  if (nodes.eligible.empty())
     return unexpected(Error(ErrorCode::no_eligible_node,
                             "all active nodes have the weight 0, or the policy excludes them")
                           .with_hint("goaktctl placement get"));
 
-  std::vector<Candidate> best = candidates;
-  prefer(best, is_pinned);
-  remove_outdated(best, [](const Candidate& member) { return member.host.status.app_version; });
-  const Strategy strategy = strategy_of(options.placement, policy);
-  if (strategy == Strategy::round_robin && best.size() > 1) {
-    std::stable_partition(candidates.begin(), candidates.end(), [&](const Candidate& member) {
-      return std::ranges::find(best, member.node, &Candidate::node) != best.end();
-    });
-    return Choice{std::move(candidates), best.size()};
-  }
-  const Candidate& first = best[apply_strategy(strategy, best, cluster)];
-  std::rotate(candidates.begin(), std::ranges::find(candidates, first.node, &Candidate::node),
-              candidates.end());
-  return Choice{std::move(candidates)};
+  std::vector<Candidate> members;
+  for (const std::size_t index : nodes.eligible) members.push_back(std::move(candidates[index]));
+  if (is_singleton || nodes.preferred == 1) return Choice{std::move(members)};
+  const Strategy strategy = strategy_of(options.placement, rules->policy_of(kind));
+  if (strategy == Strategy::round_robin) return Choice{std::move(members), nodes.preferred};
+  const std::span best(members.data(), nodes.preferred);
+  std::ranges::rotate(best, best.subspan(apply_strategy(strategy, best, cluster)).begin());
+  return Choice{std::move(members)};
 }
 
 // Returns true if the member has certainly not started the actor, and another one might.

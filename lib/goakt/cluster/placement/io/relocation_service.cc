@@ -91,20 +91,20 @@ void RelocationService::hand_over_singletons() {
   std::erase_if(singletons,
                 [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
-  std::vector<KnownMember> others = known_members(*cluster_.membership, *cluster_.states);
-  std::erase_if(others,
-                [](const auto& member) { return member.is_self || !member.host.is_goaktd; });
-  std::vector<Host> targets = peers_.survey(std::move(others), kRelocationSurveyTimeout);
+  const std::vector<Host> hosts = peers_.survey(
+      known_members(*cluster_.membership, *cluster_.states), kRelocationSurveyTimeout);
   // At the same time, so that a slow start delays no other. If the process cannot have another
   // thread, a call is deferred.
   std::vector<std::future<void>> transfers;
   for (const Pid& actor : singletons) {
-    const auto host = std::find_if(targets.begin(), targets.end(), [&](const auto& target) {
-      return target.can_run(actor.kind(), RemoteAccess::role_of(actor));
-    });
-    if (host == targets.end()) continue;
+    const PlacedActor singleton{.kind = actor.kind(),
+                                .node = cluster_.membership->id(),
+                                .role = RemoteAccess::role_of(actor),
+                                .is_singleton = true};
+    const NodeChoice choice = choose_node(singleton, hosts, {}, {.is_live_move = true});
+    if (choice.eligible.empty()) continue;
     transfers.push_back(std::async(std::launch::async | std::launch::deferred,
-                                   &RelocationService::hand_over, this, actor, *host));
+                                   &RelocationService::hand_over, this, actor, hosts[choice.best]));
   }
   for (const auto& transfer : transfers) transfer.wait();
 }

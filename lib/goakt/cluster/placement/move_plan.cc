@@ -1,5 +1,6 @@
-#include "goakt/base/type_names.h"
 #include "goakt/cluster/placement/move_plan.h"
+
+#include "goakt/base/type_names.h"
 
 #include <algorithm>
 #include <map>
@@ -15,13 +16,14 @@ class GroupBalancer {
   GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,
                 const PlacementRules& rules)
       : rules_(rules) {
-    const PlacementPolicy* const policy = rules.policy_of(example.kind);
-    for (const Host& host : hosts) {
-      if (!host.can_run(example.kind, example.role)) continue;
-      Share& share = shares_[host.id()] = {&host, host.is_allowed_by(policy)};
-      if (share.is_allowed) targets_.push_back(&share);
+    for (const Host& host : hosts)
+      if (host.can_run(example.kind, example.role)) shares_[host.id()] = {&host};
+    const auto choice = choose_node({.kind = example.kind, .role = example.role}, hosts, rules);
+    for (const std::size_t index : choice.eligible) {
+      Share& share = shares_.at(hosts[index].id());
+      share.is_allowed = true;
+      if (targets_.size() < choice.preferred) targets_.push_back(&share);
     }
-    remove_outdated(targets_, [](const Share* share) { return share->host->status.app_version; });
   }
 
   GroupBalancer(const GroupBalancer&) = delete;
@@ -118,6 +120,34 @@ class GroupBalancer {
 };
 
 }  // namespace
+
+MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
+                         const PlacementRules& rules, const EvacuationOptions& options) {
+  std::erase_if(hosts, [&](const Host& host) {
+    return !host.is_active() ||
+           (!options.to.empty() && std::ranges::count(options.to, host.id()) == 0);
+  });
+  ChoiceOptions how{.is_live_move = true, .moves_pinned = options.moves_pinned};
+  if (options.may_break_rules) how.use_excluded = UseExcluded::if_no_other;
+  if (!options.to.empty()) how.use_excluded = UseExcluded::like_any_other;
+  MovePlan plan;
+  for (const PlacedActor& actor : actors) {
+    if (actor.is_singleton && !options.moves_singletons) {
+      const char* const reason = "a singleton moves when its node leaves";
+      plan.staying.push_back({actor.name, actor.node, {}, reason, Problem::singleton_not_movable});
+    } else if (!actor.is_relocatable) {
+      plan.staying.push_back({actor.name, actor.node, {}, "it is not relocatable"});
+    } else if (const auto choice = choose_node(actor, hosts, rules, how); choice.eligible.empty()) {
+      // The leader, which may be a GoAkt node, starts a singleton that remains after the leave.
+      auto& list = actor.is_singleton ? plan.staying : plan.blocked;
+      list.push_back({actor.name, actor.node, {}, choice.reason, choice.problem});
+    } else {
+      ++hosts[choice.best].actors;
+      plan.moves.push_back({actor.name, actor.node, hosts[choice.best].id(), choice.reason});
+    }
+  }
+  return plan;
+}
 
 MovePlan plan_rebalance(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
                         const PlacementRules& rules, const RebalanceOptions& options) {

@@ -1,0 +1,75 @@
+#include "goakt/cluster/placement/choose_node.h"
+
+#include <algorithm>
+#include <numeric>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace goakt::cluster {
+
+NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
+                       const PlacementRules& rules, const ChoiceOptions& options) {
+  std::vector<std::size_t> eligible(hosts.size());
+  std::iota(eligible.begin(), eligible.end(), std::size_t{0});
+  std::span<std::size_t> preferred = eligible;
+  // Narrows `preferred` to the hosts that satisfy the rule, or returns false if none does.
+  const auto prefer = [&](const auto& rule) {
+    const auto satisfies = [&](std::size_t i) { return rule(hosts[i]); };
+    const auto end = std::stable_partition(preferred.begin(), preferred.end(), satisfies);
+    if (end == preferred.begin()) return false;
+    preferred = {preferred.begin(), end};
+    return true;
+  };
+  const auto choose = [&](std::size_t best, const char* reason) {
+    return NodeChoice{reason, {}, best, std::move(eligible), preferred.size()};
+  };
+  const bool needs_goaktd = actor.is_singleton && options.is_live_move;
+  const std::string_view pin = actor.is_singleton ? "" : rules.pin_of(actor.name);
+  const PlacementPolicy* const policy = rules.policy_of(actor.kind);
+  const auto is_target = [&](const Host& host) {
+    return (actor.node.empty() || host.id() != actor.node) && (host.is_goaktd || !needs_goaktd);
+  };
+  const auto is_pinned = [&](const Host& host) { return !pin.empty() && host.id() == pin; };
+  const auto is_allowed = [&](const Host& host) {
+    return actor.is_singleton || is_pinned(host) || host.is_allowed_by(policy);
+  };
+
+  if (!prefer(is_target)) return {"no target is active and responds"};
+  if (!prefer([&](const Host& host) { return host.can_run(actor.kind, {}); }))
+    return {"no target has the kind " + actor.kind, Problem::kind_not_registered};
+  if (!prefer([&](const Host& host) { return host.can_run(actor.kind, actor.role); }))
+    return {"no target has the kind " + actor.kind + " and the role " + actor.role};
+  if (!pin.empty() && pin == actor.node && !options.moves_pinned)
+    return {"it is pinned to its node", Problem::wrong_state};
+  if (options.use_excluded == UseExcluded::never && !prefer(is_allowed))
+    return {"all targets have the weight 0, or the policy excludes them"};
+  if (options.use_excluded == UseExcluded::if_no_other) prefer(is_allowed);
+  eligible.resize(preferred.size());
+
+  prefer([&failed = actor.failed_targets](const Host& host) {
+    return !failed.contains(host.id()) && !failed.contains(host.status.remoting);
+  });
+  if (actor.is_singleton)
+    return choose(preferred.front(), "the oldest member that can run the singleton");
+  if (prefer(is_pinned)) return choose(preferred[0], "it is pinned there");
+  if (eligible.size() == 1) return choose(preferred[0], "the only possible target");
+  if (options.use_excluded == UseExcluded::if_others_fail) prefer(is_allowed);
+  if (options.is_live_move) prefer([](const Host& host) { return host.is_goaktd; });
+
+  std::string_view newest;
+  for (const std::size_t i : preferred)
+    if (newest.empty() || compare_versions(hosts[i].status.app_version, newest) > 0)
+      newest = hosts[i].status.app_version;
+  const std::size_t of_all_versions = preferred.size();
+  prefer([&](const Host& host) {
+    const std::string& version = host.status.app_version;
+    return version.empty() || compare_versions(version, newest) >= 0;
+  });
+  const auto next_load = [&](std::size_t i) { return hosts[i].load_with(hosts[i].actors + 1); };
+  const std::size_t best = std::ranges::min(preferred, {}, next_load);
+  if (preferred.size() == of_all_versions) return choose(best, "the lowest load");
+  return choose(best, "the lowest load of the newest version");
+}
+
+}  // namespace goakt::cluster

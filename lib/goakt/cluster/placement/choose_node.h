@@ -1,0 +1,64 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/problem/problem.h"
+
+#include <cstddef>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// A top-level actor and its place.
+struct PlacedActor {
+  std::string name = {};
+  std::string kind = {};
+  std::string node = {};  // the id of a member; empty if the actor does not run
+  std::string role = {};
+  bool is_relocatable = true;
+  bool is_singleton = false;
+  // The ids or remoting addresses of the members on which it could not be started.
+  std::set<std::string> failed_targets = {};
+};
+
+// Whether a host that has the weight 0, or that the policy excludes, can be chosen.
+enum class UseExcluded {
+  never,
+  if_no_other,     // a forced drain
+  if_others_fail,  // a relocation
+  like_any_other,  // a move to nodes that the operator has named
+};
+
+struct ChoiceOptions {
+  UseExcluded use_excluded = UseExcluded::never;
+  bool is_live_move = false;  // only a goaktd can take over state and messages
+  bool moves_pinned = false;  // the actor may leave the node of its pin
+};
+
+struct NodeChoice {
+  // Why `best` was chosen or why no host is eligible; the latter also for programs.
+  std::string reason;
+  Problem problem = Problem::no_eligible_node;
+  std::size_t best = 0;  // an index of `hosts`
+  // The indexes of the hosts that satisfy rules 1 and 2; empty if the actor has no place. The first
+  // `preferred` are left after rule 4, the oldest first, for strategies that replace rule 5.
+  std::vector<std::size_t> eligible = {};
+  std::size_t preferred = 0;
+};
+
+// Chooses the node on which an actor starts. `hosts` accept actors and begin with the oldest. Pure.
+//
+// 1. The host has the kind and the role, and is not the actor's node.
+// 2. Its weight and the policy allow it, or the actor is pinned to it; see UseExcluded.
+// 3. Hosts on which the actor has not failed are preferred.
+// 4. Then, in this order: the host of the pin, allowed hosts, goaktd in a live move, and hosts
+//    whose version is not outdated, because a rolling update would move the actor again.
+// 5. The lowest load for the weight wins, and among equals the oldest host.
+//
+// A singleton skips rules 2 and 4 and gets the oldest host; in a live move, the oldest goaktd.
+GOAKT_API NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
+                                 const PlacementRules& rules, const ChoiceOptions& options = {});
+
+}  // namespace goakt::cluster

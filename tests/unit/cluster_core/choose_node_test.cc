@@ -1,0 +1,90 @@
+#include "goakt/cluster/placement/choose_node.h"
+
+#include <doctest/doctest.h>
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace choose_node_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+
+// The members a to f, the oldest first, which can all run the actor.
+struct Fleet {
+  Fleet() {
+    for (const char* id : {"a", "b", "c", "d", "e", "f"})
+      hosts.push_back({.status = {.id = id}, .kinds = {"cart"}});
+  }
+
+  // Returns the id of the chosen host, or why there is none.
+  std::string choose(const ChoiceOptions& options = {}) const {
+    const NodeChoice choice = choose_node(actor, hosts, rules, options);
+    return choice.eligible.empty() ? choice.reason : hosts[choice.best].id();
+  }
+
+  PlacedActor actor{.name = "x", .kind = "cart"};
+  std::vector<Host> hosts;
+  PlacementRules rules;
+};
+
+TEST_CASE_FIXTURE(Fleet, "each rule for the choice of a node overrides the later ones") {
+  const ChoiceOptions options{.use_excluded = UseExcluded::if_others_fail, .is_live_move = true};
+  CHECK(choose(options) == "a");
+  for (Host& host : hosts) host.actors = host.id() == "b" ? 0 : 1;
+  CHECK(choose(options) == "b");
+  for (Host& host : hosts) host.status.app_version = host.id() == "c" ? "1.10" : "1.9";
+  CHECK(choose(options) == "c");
+  for (Host& host : hosts) host.is_goaktd = host.id() == "d";
+  CHECK(choose(options) == "d");
+  rules.policies["cart"].exclude = {"a", "b", "c", "d", "f"};
+  CHECK(choose(options) == "e");
+  rules.pins["x"] = "f";
+  CHECK(choose(options) == "f");
+  actor.failed_targets = {"b", "c", "d", "e", "f"};
+  CHECK(choose(options) == "a");
+  actor.role = hosts[1].roles.emplace_back("gpu");
+  CHECK(choose(options) == "b");
+  hosts[1].kinds.clear();
+  CHECK(choose(options) == "no target has the kind cart and the role gpu");
+}
+
+TEST_CASE_FIXTURE(Fleet, "the caller decides when an excluded host is chosen") {
+  hosts.resize(2);
+  rules.policies["cart"].exclude = {"a"};
+  CHECK(choose({UseExcluded::like_any_other}) == "a");
+  CHECK(choose({UseExcluded::if_others_fail}) == "b");
+  actor.failed_targets = {"b"};
+  CHECK(choose({UseExcluded::if_others_fail}) == "a");
+  CHECK(choose({UseExcluded::if_no_other}) == "b");
+  hosts[1].status.weight = 0;
+  CHECK(choose({UseExcluded::if_no_other}) == "a");
+  CHECK(choose() == "all targets have the weight 0, or the policy excludes them");
+  rules.pins["x"] = "b";
+  CHECK(choose() == "b");
+}
+
+TEST_CASE_FIXTURE(Fleet, "a singleton gets the oldest host regardless of rules and load") {
+  actor.is_singleton = true;
+  hosts[0].actors = 100;
+  hosts[0].status.weight = 0;
+  hosts[0].is_goaktd = false;
+  rules.pins["x"] = "f";
+  CHECK(choose() == "a");
+  CHECK(choose({.is_live_move = true}) == "b");
+  actor.node = "b";
+  actor.failed_targets = {"c"};
+  CHECK(choose({.is_live_move = true}) == "d");
+}
+
+TEST_CASE_FIXTURE(Fleet, "the eligible hosts begin with the preferred ones, the oldest first") {
+  hosts[0].status.app_version = "1";
+  hosts[1].status.weight = 0;
+  hosts[3].status.app_version = "2";
+  const NodeChoice choice = choose_node(actor, hosts, rules);
+  CHECK(choice.eligible == std::vector<std::size_t>{2, 3, 4, 5, 0});
+  CHECK(choice.preferred == 4);
+}
+
+}  // namespace choose_node_test
