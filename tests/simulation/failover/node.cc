@@ -13,9 +13,6 @@ using goakt::Status;
 
 namespace {
 
-// Begins the request to start an actor, which replaces RelocateBatch.
-constexpr std::string_view kStartRequest = "start ";
-
 bool is_to_etcd(StreamId stream) {
   return names::StoreClient::owns(stream) && !map::Connections::owns(stream);
 }
@@ -37,7 +34,7 @@ Node::Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options o
                .random_seed = workload.world.random()(),
                .on_lost = [this](const auto& record) { registry().forget_node(record.name); },
                .on_event = [this](const auto& event) { on_event(event); },
-               .on_data = [this](const auto& bytes) { on_data(bytes); }}),
+               .on_data = [this](const auto& bytes) { resolver_.on_message(bytes); }}),
       etcd_(std::make_shared<names::StoreClient>(workload.world, id, kEtcd, disk, true)),
       resolver_(clock_, options_.split_brain, etcd_),
       map_(std::bind_front(&Node::call_map, this),
@@ -50,6 +47,7 @@ Node::Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options o
 }
 
 Node::~Node() {
+  relocator_.reset();
   runtime_.close();
   resolver_.close();
   etcd_->close();
@@ -106,7 +104,7 @@ std::set<std::string> Node::actors() const {
 }
 
 void Node::leave() {
-  is_stopping_ = true;
+  relocator_.reset();
   runtime_.hand_over_actors();
   registry().stop([this](const Status&) {
     posted_.push_back([this] {
@@ -133,18 +131,13 @@ void Node::on_event(const goakt::gossip::MemberEvent& event) {
   const auto record = *goakt::dmap::MemberRecord::decode(event.member.meta.bytes);
   const MachineId other = machine_at(record.name);
   known_[other] = {record.name, wall_time(record.birthdate), event.member.is_gone()};
-  next_look_ = {};
   if (other == id_) return;
+  if (relocator_ && event.member.is_gone()) relocator_->wake();
   log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
   const Presence absence =
       event.member.state == goakt::gossip::State::left ? Presence::left : Presence::failed;
   resolver_.on_member({record.birthdate, record.name, record.name},
                       event.member.is_present() ? Presence::present : absence, true);
-}
-
-void Node::on_data(const std::string& bytes) {
-  if (bytes.starts_with(kStartRequest)) return spawn(bytes.substr(kStartRequest.size()));
-  resolver_.on_message(bytes);
 }
 
 std::vector<MachineId> Node::members() const {
@@ -165,53 +158,26 @@ std::vector<std::string> Node::present_nodes() const {
 
 // -- the leader
 
-void Node::look() {
-  if (!has_started_ || is_stopping_ || is_looking_ || clock_.now() < next_look_) return;
-  if (!options_.uses_etcd && !resolver_.is_settled()) return;
-  next_look_ = clock_.now() + 5s;
-  if (members().front() != id_) {
-    relocation_ = {};
-    return;
-  }
-  list(cluster::kActorPrefix, [this](const Entries& records) {
-    list(cluster::kSessionPrefix, [this, records](const Entries& sessions) {
-      if (!options_.uses_etcd && !resolver_.is_settled()) return;
-      if (!options_.uses_etcd) end_sessions(sessions);
-      relocate(records, sessions);
-    });
-  });
+void Node::start_relocator() {
+  cluster::RelocatorOptions options;
+  options.view = [this] { return view(); };
+  options.rules = [] { return std::make_shared<const cluster::PlacementRules>(); };
+  options.trusts_gossip = !options_.uses_etcd;
+  relocator_.emplace(clock_, std::bind_front(&moves::Runtime::after, &runtime_), store_, runtime_,
+                     std::move(options));
 }
 
-void Node::list(std::string_view prefix, std::function<void(const Entries&)> next) {
-  is_looking_ = true;
-  store_.list(std::string(prefix), [this, next = std::move(next)](const auto& entries) {
-    is_looking_ = false;
-    if (entries) next(*entries);
-    if (!entries || relocation_.is_busy()) next_look_ = clock_.now() + 250ms;
-  });
-}
-
-void Node::end_sessions(const Entries& sessions) {
-  std::vector<cluster::KnownNode> nodes;
-  for (const auto& [id, node] : known_) nodes.push_back(node);
-  for (const auto& session : cluster::find_ended_sessions(sessions, nodes))
-    store_.remove(session.key, session.version, [this](const auto&) { next_look_ = {}; });
-}
-
-void Node::relocate(const Entries& records, const Entries& sessions) {
-  const TimePoint now = clock_.now();
-  std::vector<cluster::Host> targets;
-  for (const MachineId id : members())
-    targets.push_back(
-        {{.remoting = address_of(id)}, {moves::has_role(id) ? "role" : "other"}, {"kind"}});
-  relocation_.update(records, sessions, present_nodes(), now);
-  for (const auto& batch : relocation_.next(std::move(targets), {}, now)) {
-    for (const std::string& name : batch.names)
-      member_.gossip().send_reliably(now, machine_at(batch.target),
-                                     std::string(kStartRequest) + name, [] {});
-    // The next look finds the actors that have not started.
-    relocation_.finish(batch, {}, now);
-  }
+cluster::ClusterView Node::view() {
+  cluster::ClusterView result{.members = {},
+                              .is_settled = options_.uses_etcd || resolver_.is_settled()};
+  for (const auto& [id, node] : known_)
+    result.members.push_back({.host = {{.id = node.address, .remoting = node.address},
+                                       {moves::has_role(id) ? "role" : "other"}},
+                              .birthdate = node.birthdate,
+                              .is_present = !node.is_gone,
+                              .is_self = id == id_});
+  std::ranges::stable_sort(result.members, {}, &cluster::KnownMember::birthdate);
+  return result;
 }
 
 // -- the machine
@@ -229,6 +195,7 @@ void Node::continue_start() {
     log(started ? "has started" : "cannot start: " + started.error().message());
     has_started_ = started.has_value();
     is_starting_ = false;
+    if (has_started_) start_relocator();
   });
 }
 
@@ -246,7 +213,6 @@ void Node::run_timers(TimePoint now) {
     registry().tick();
   }
   if (!has_started_) continue_start();
-  look();
 }
 
 void Node::run_posted() {

@@ -3,7 +3,7 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/ended_sessions.h"
-#include "goakt/cluster/placement/relocation.h"
+#include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "tests/simulation/map/node.h"
 #include "tests/simulation/moves/runtime.h"
@@ -30,8 +30,8 @@ inline constexpr MachineId kEtcd = 0;
 // The time of a session in etcd.
 inline constexpr std::chrono::seconds kEtcdLease{10};
 
-// A node with the real cores of gossip, the map, the split-brain resolver, the registry, moves and
-// relocation. It connects them as node::ActorNames and cluster::Relocator do.
+// A node with the real cores of gossip, the map, the split-brain resolver, the registry, the mover
+// and the relocator. It connects them as node::Node and node::ActorNames do.
 class Node final : public Machine {
  public:
   struct Options {
@@ -81,7 +81,6 @@ class Node final : public Machine {
   void run(TimePoint now, const std::function<void()>& task) override;
 
  private:
-  using Entries = std::vector<cluster::StoreEntry>;
   using ReplyCallback = cluster::Store::Callback<goakt::dmap::Reply>;
 
   struct MapCall {
@@ -100,14 +99,10 @@ class Node final : public Machine {
   void continue_start();
 
   void on_event(const goakt::gossip::MemberEvent& event);
-  void on_data(const std::string& bytes);
   void on_resolver_state(const cluster::SplitBrainStatus& status);
 
-  // The steps of the leader's search for missing actors.
-  void look();
-  void list(std::string_view prefix, std::function<void(const Entries&)> next);
-  void end_sessions(const Entries& sessions);
-  void relocate(const Entries& records, const Entries& sessions);
+  void start_relocator();
+  cluster::ClusterView view();
   std::vector<std::string> present_nodes() const;
 
   void log(const std::string& text);
@@ -122,7 +117,7 @@ class Node final : public Machine {
   cluster::MapStore map_;
   cluster::Store& store_;
   moves::Runtime runtime_;
-  cluster::Relocation relocation_;
+  std::optional<cluster::Relocator> relocator_;
 
   std::map<MachineId, cluster::KnownNode> known_;
   std::vector<std::function<void()>> posted_;
@@ -130,12 +125,9 @@ class Node final : public Machine {
   std::uint64_t last_map_call_ = 0;
   TimePoint next_tick_{};
   TimePoint next_registry_tick_{};
-  TimePoint next_look_{};
   bool has_searched_ = false;
   bool is_starting_ = false;
   bool has_started_ = false;
-  bool is_looking_ = false;
-  bool is_stopping_ = false;
 };
 
 }  // namespace sim::failover

@@ -1,12 +1,13 @@
 #include "tests/simulation/moves/runtime.h"
 
-#include "goakt/cluster/names/uncertain_move.h"
+#include "goakt/base/errors.h"
 #include "tests/simulation/addresses.h"
 #include "tests/simulation/moves/actor_names.h"
 #include "tests/simulation/moves/workload.h"
 
 #include <algorithm>
 #include <chrono>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -14,6 +15,8 @@ namespace sim::moves {
 
 using namespace std::chrono_literals;
 using goakt::Address;
+using goakt::ErrorCode;
+using goakt::Result;
 using goakt::Status;
 using goakt::cluster::ActorLocator;
 
@@ -28,7 +31,77 @@ Address actor_address(MachineId node, const std::string& name, goakt::Uuid incar
   return *Address::parse("goakt://sys@" + address_of(node) + "/" + name, incarnation);
 }
 
+// Calls start(i, Callback<void>) for each of `count` operations, and `done` when all have ended.
+template <class Start>
+void start_all(std::size_t count, const Start& start, Runtime::Callback<std::vector<Status>> done) {
+  const auto results = std::make_shared<std::vector<Status>>(count);
+  const auto open = std::make_shared<std::size_t>(count);
+  for (std::size_t i = 0; i < count; ++i)
+    start(i, [=](Status result) {
+      (*results)[i] = std::move(result);
+      if (--*open == 0) done(std::move(*results));
+    });
+}
+
 }  // namespace
+
+// The snapshot of an actor is its life and its count.
+class Runtime::Movable final : public goakt::cluster::MovableActor {
+ public:
+  Movable(Runtime& runtime, std::string name) : runtime_(runtime), name_(std::move(name)) {}
+
+  std::string kind() const override { return "kind"; }
+
+  bool is_running() const override { return true; }
+
+  void stop(Duration, Callback<Snapshot> done) override {
+    runtime_.after(runtime_.world_.up_to(5ms), [&runtime = runtime_, name = name_, done] {
+      if (runtime.is_paused() || !runtime.runs(name))
+        return done(goakt::fail(ErrorCode::suspended));
+      Actor& actor = runtime.actors_.at(name);
+      actor.phase = Phase::moving;
+      done(std::to_string(*actor.life) + " " + std::to_string(actor.count));
+    });
+  }
+
+  void cancel_stop() override {}
+
+  void resume() override {
+    runtime_.log("keeps " + name_);
+    const Actor& actor = runtime_.actors_.at(name_);
+    runtime_.ledger_.on_return(*actor.life, actor.count);
+    runtime_.run(name_);
+  }
+
+  void forward(const Address& address, Callback<void> done) override {
+    runtime_.finish_move(name_, machine_at(address.host_port()));
+    done({});
+  }
+
+ private:
+  Runtime& runtime_;
+  const std::string name_;
+};
+
+template <class T, class Handler>
+void Runtime::call(MachineId to, Duration timeout, Handler handler, Callback<T> done) {
+  const Callback<T> once = [open =
+                                std::make_shared<Callback<T>>(std::move(done))](Result<T> result) {
+    if (*open) std::exchange(*open, nullptr)(std::move(result));
+  };
+  after(timeout, [once] { once(goakt::fail(ErrorCode::request_timeout)); });
+  send(to, [handler, once, from = id_, process = std::weak_ptr(registry_)](Runtime& peer) {
+    const Callback<T> respond = [&peer, once, from, process](Result<T> result) {
+      if (peer.workload_.has_trouble()) return;
+      peer.send(from, [once, process,
+                       shared = std::make_shared<Result<T>>(std::move(result))](Runtime& caller) {
+        if (process.lock() == caller.registry_) once(std::move(*shared));
+      });
+    };
+    peer.after(peer.workload_.has_trouble() ? peer.world_.up_to(8s) : 0s,
+               [&peer, handler, respond] { handler(peer, respond); });
+  });
+}
 
 Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
                  goakt::Clock& clock, goakt::cluster::RegistryOptions options,
@@ -40,15 +113,18 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
           registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
-          std::bind_front(&Runtime::has_actor, this), [&workload](const Address& actor) {
+          std::bind_front(&Runtime::has_actor, this),
+          [&workload](const Address& actor) {
             return workload.lost_connections[machine_at(actor.host_port())];
-          }})) {
+          }})),
+      mover_(std::bind_front(&Runtime::after, this), store, *this, mover_node()) {
   ledger_.on_exit(id_);
   workload_.runtimes[id_] = this;
 }
 
 void Runtime::close() {
   is_closed_ = true;
+  mover_.close();
   registry_->close();
   workload_.runtimes.erase(id_);
   report_failure();
@@ -95,14 +171,19 @@ goakt::cluster::ActorRecord Runtime::new_record(const std::string& name) {
   return record;
 }
 
-void Runtime::spawn(const std::string& name) {
-  if (is_cordoned_ || !actors_.try_emplace(name).second) return;
-  registry_->claim(new_record(name), [this, name](const Status& claimed) {
+void Runtime::spawn(const std::string& name, Callback<void> done) {
+  if (is_cordoned_) return done(goakt::fail(ErrorCode::no_eligible_node));
+  if (!actors_.try_emplace(name).second) return done(goakt::fail(ErrorCode::actor_already_exists));
+  registry_->claim(new_record(name), [this, name, done](Status claimed) {
     if (is_closed_) return;
-    if (!claimed) return discard(name);
-    log("starts " + name);
-    actors_.at(name).life = ledger_.on_spawn(name);
-    run(name);
+    if (claimed) {
+      log("starts " + name);
+      actors_.at(name).life = ledger_.on_spawn(name);
+      run(name);
+    } else {
+      discard(name);
+    }
+    done(std::move(claimed));
   });
 }
 
@@ -199,19 +280,17 @@ void Runtime::forward(const std::string& name, const ForwarderPtr& forwarder,
 
 // As cluster::ActorQueries and RemoteAccess::has_actor do.
 void Runtime::has_actor(const Address& actor, goakt::cluster::Registry::Callback<bool> done) {
-  const auto ask = [name = std::string(actor.name())](Runtime& node, const Answer& respond) {
+  const auto ask = [name = std::string(actor.name())](Runtime& node,
+                                                      const Callback<bool>& respond) {
     const auto local = node.actors_.find(name);
     if (local == node.actors_.end()) return respond(false);
-    if (local->second.phase == Phase::starting || node.is_paused()) return respond(std::nullopt);
+    if (local->second.phase == Phase::starting || node.is_paused())
+      return respond(goakt::fail(ErrorCode::relocation_in_progress));
     respond(true);
   };
-  const Answer on_answer = [done = std::move(done)](std::optional<bool> answer) {
-    if (!answer) return done(goakt::fail(goakt::ErrorCode::request_timeout));
-    done(*answer);
-  };
   const MachineId node = machine_at(actor.host_port());
-  if (node == id_) return ask(*this, on_answer);
-  call(node, 2s, ask, on_answer);
+  if (node == id_) return ask(*this, done);
+  call<bool>(node, 2s, ask, std::move(done));
 }
 
 // As cluster::NamedRoute does for other senders.
@@ -288,47 +367,41 @@ void Runtime::continue_operation() {
     return after(step.kind == Step::Kind::wait ? step.until - now + 1ms : 1ms,
                  [this] { continue_operation(); });
   const goakt::cluster::MoveBatch& batch = step.batch;
-  const auto results = std::make_shared<std::vector<Status>>(batch.names.size());
-  const auto open = std::make_shared<std::size_t>(batch.names.size());
-  for (std::size_t i = 0; i < batch.names.size(); ++i)
-    call(
-        machine_at(batch.from), 5s,
-        [batch, i](Runtime& source, const Answer& done) {
-          source.move(batch.names[i], machine_at(batch.to), done);
-        },
-        [=, this](std::optional<bool> has_moved) {
-          if (has_moved != true) (*results)[i] = goakt::fail(goakt::ErrorCode::request_timeout);
-          if (--*open != 0) return;
-          progress_->finish(batch, *results, world_.local_now(id_));
-          continue_operation();
-        });
+  const auto move = [batch](Runtime& source, const Callback<std::vector<Status>>& respond) {
+    source.mover_.move(batch.names, {{.id = batch.to, .remoting = batch.to}}, {.start_timeout = 2s},
+                       respond);
+  };
+  call<std::vector<Status>>(machine_at(batch.from), 5s, move, [this, batch](auto moved) {
+    std::vector<Status> results =
+        moved ? *std::move(moved) : std::vector<Status>(batch.names.size());
+    if (!moved)
+      for (Status& result : results) result = goakt::fail(ErrorCode::request_timeout);
+    progress_->finish(batch, results, world_.local_now(id_));
+    continue_operation();
+  });
 }
 
-void Runtime::move(const std::string& name, MachineId target, const Done& done) {
-  if (is_paused() || !runs(name)) return done(false);
-  const auto begun = registry_->begin_move(name);
-  if (!begun) return done(false);
-  log("moves " + name + " to " + std::to_string(target));
-  Actor& actor = actors_.at(name);
-  actor.phase = Phase::moving;
-  ledger_.on_move(*actor.life, target);
-  call(
-      target, 2s,
-      [name, moving = *begun, snapshot = Actor{.life = actor.life, .count = actor.count}](
-          Runtime& there, const Answer& respond) {
-        there.take_over(name, moving, snapshot, respond);
-      },
-      [=, this, moving = *begun](std::optional<bool> has_started) {
-        if (has_started != true) return settle(name, moving, done);
-        finish_move(name, target);
-        done(true);
-      });
+goakt::cluster::Mover::Node Runtime::mover_node() {
+  const auto find = [this](const std::string& name) -> std::unique_ptr<Movable> {
+    const auto actor = actors_.find(name);
+    if (actor == actors_.end() || actor->second.phase == Phase::starting) return nullptr;
+    return std::make_unique<Movable>(*this, name);
+  };
+  const auto others = [this] {
+    std::vector<std::string> nodes = locator_environment_->members.present();
+    std::erase(nodes, address_of(id_));
+    return nodes;
+  };
+  return {.names = locator_environment_, .find = find, .goaktd_peers = others};
 }
 
-void Runtime::take_over(const std::string& name, const MovingName& moving, const Actor& snapshot,
-                        const Done& done) {
+void Runtime::arrive(const MovingActor& arriving, const Callback<void>& done) {
+  const MovingName& moving = arriving.name;
+  const std::string name(moving.record.address.name());
+  Actor snapshot{.life = 0};
+  std::istringstream(*arriving.snapshot) >> *snapshot.life >> snapshot.count;
   if (is_cordoned_ || workload_.has_trouble() || !actors_.try_emplace(name, snapshot).second)
-    return done(false);
+    return done(goakt::fail(ErrorCode::init_failure));
   if (forwarders_.contains(name)) forwarders_.at(name)->life = *snapshot.life;
   const auto finish_start = [=, this] {
     const bool fails = may_fail_to_start(name) && workload_.has_trouble();
@@ -339,14 +412,14 @@ void Runtime::take_over(const std::string& name, const MovingName& moving, const
     } else {
       run(name);
     }
-    done(!fails);
+    done(fails ? goakt::fail(ErrorCode::init_failure) : Status());
   };
   registry_->take_over(new_record(name), moving, [=, this](const Status& taken) {
     if (is_closed_) return;
     if (taken) return after(workload_.has_trouble() ? world_.up_to(8s) : 0s, finish_start);
     log("cannot take over " + name + ": " + taken.error().message());
     abandon_arrival(name, moving);
-    done(false);
+    done(goakt::fail(ErrorCode::init_failure));
   });
 }
 
@@ -357,35 +430,83 @@ void Runtime::abandon_arrival(const std::string& name, const MovingName& moving)
   for (const Ledger::Message message : actor.mailbox) receive(name, message);
 }
 
-void Runtime::settle(const std::string& name, const MovingName& moving, const Done& done) {
-  const auto on_settled = [this, name, done](const std::optional<Address>& address) {
-    if (address) {
-      finish_move(name, machine_at(address->host_port()));
-    } else {
-      log("keeps " + name);
-      ledger_.on_return(*actors_.at(name).life, actors_.at(name).count);
-      run(name);
-      announce(name);
-    }
-    done(address.has_value());
-  };
-  goakt::cluster::settle({locator_environment_, moving, on_settled});
-}
-
 void Runtime::finish_move(const std::string& name, MachineId target) {
   log("forwards " + name + " to " + std::to_string(target));
-  registry_->end_move(name);
   const Actor actor = std::move(actors_.extract(name).mapped());
   const ForwarderPtr forwarder = forwarders_[name] = new_forwarder(name, *actor.life, target);
   ledger_.on_forward(*actor.life, id_);
   for (const Ledger::Message message : actor.mailbox) forward(name, forwarder, message);
-  announce(name);
 }
 
-void Runtime::announce(const std::string& name) {
-  for (const auto& member : workload_.runtimes)
-    if (!workload_.has_trouble())
-      send(member.first, [name](Runtime& other) { other.registry_->forget_name(name); });
+// -- Requests to other nodes
+
+void Runtime::load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) {
+  const auto handler = [](Runtime& peer, const auto& respond) {
+    if (peer.is_cordoned_) return respond(goakt::fail(ErrorCode::no_eligible_node));
+    respond(peer.actors_.size());
+  };
+  call<std::uint64_t>(machine_at(node), timeout, handler, std::move(done));
+}
+
+void Runtime::kinds(const std::string& node, Duration timeout,
+                    Callback<std::vector<std::string>> done) {
+  const auto handler = [](Runtime&, const auto& respond) {
+    respond(std::vector<std::string>{"kind"});
+  };
+  call<std::vector<std::string>>(machine_at(node), timeout, handler, std::move(done));
+}
+
+void Runtime::relocate(const std::string& node, const std::string&,
+                       const std::vector<std::string>& records, Duration timeout,
+                       Callback<std::vector<Failure>> done) {
+  std::vector<std::string> names;
+  for (const std::string& record : records)
+    names.emplace_back(goakt::cluster::ActorRecord::decode(record)->address.name());
+  const auto handler = [names](Runtime& peer, const Callback<std::vector<Failure>>& respond) {
+    const auto start = [&](std::size_t i, Callback<void> started) {
+      peer.spawn(names[i], started);
+    };
+    start_all(names.size(), start, [names, respond](const auto& results) {
+      std::vector<Failure> failures;
+      for (std::size_t i = 0; i < names.size(); ++i)
+        if (const Status& one = results->at(i);
+            !one && !one.error().is(ErrorCode::actor_already_exists))
+          failures.push_back({names[i], one.error().message()});
+      respond(std::move(failures));
+    });
+  };
+  call<std::vector<Failure>>(machine_at(node), timeout, handler, std::move(done));
+}
+
+void Runtime::take_over(const std::string& node, const std::vector<MovingActor>& actors,
+                        Duration timeout, Callback<std::vector<Status>> done) {
+  for (const MovingActor& actor : actors) {
+    const std::string name(actor.name.record.address.name());
+    log("moves " + name + " to " + std::to_string(machine_at(node)));
+    ledger_.on_move(*actors_.at(name).life, machine_at(node));
+  }
+  const auto handler = [actors](Runtime& peer, const Callback<std::vector<Status>>& respond) {
+    const auto start = [&](std::size_t i, Callback<void> started) {
+      peer.arrive(actors[i], started);
+    };
+    start_all(actors.size(), start, respond);
+  };
+  call<std::vector<Status>>(machine_at(node), timeout, handler, std::move(done));
+}
+
+void Runtime::forget_names(const std::string& node, const std::vector<std::string>& names,
+                           Duration timeout, Callback<void> done) {
+  if (workload_.has_trouble()) return done(goakt::fail(ErrorCode::connection_lost));
+  const auto handler = [names](Runtime& peer, const Callback<void>& respond) {
+    for (const std::string& name : names) peer.registry_->forget_name(name);
+    respond({});
+  };
+  call<void>(machine_at(node), timeout, handler, std::move(done));
+}
+
+void Runtime::spawn_on_go_node(const std::string&, const std::string&, bool, Duration,
+                               Callback<void> done) {
+  done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
 }
 
 // -- The machine
@@ -398,25 +519,6 @@ void Runtime::send(MachineId to, std::function<void(Runtime&)> task) {
   if (is_closed_) return;
   world_.transmit(id_, to, [&workload = workload_, to, task = std::move(task)] {
     task(*workload.runtimes.at(to));
-  });
-}
-
-void Runtime::call(MachineId to, Duration timeout, std::function<void(Runtime&, Answer)> handler,
-                   Answer done) {
-  const Answer once = [open =
-                           std::make_shared<Answer>(std::move(done))](std::optional<bool> result) {
-    if (*open) std::exchange(*open, nullptr)(result);
-  };
-  after(timeout, [once] { once(std::nullopt); });
-  send(to, [handler, once, from = id_, process = std::weak_ptr(registry_)](Runtime& peer) {
-    const Answer respond = [&peer, once, from, process](std::optional<bool> result) {
-      if (peer.workload_.has_trouble()) return;
-      peer.send(from, [once, result, process](Runtime& caller) {
-        if (process.lock() == caller.registry_) once(result);
-      });
-    };
-    peer.after(peer.workload_.has_trouble() ? peer.world_.up_to(8s) : 0s,
-               [&peer, handler, respond] { handler(peer, respond); });
   });
 }
 

@@ -3,6 +3,7 @@
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/move_progress.h"
+#include "goakt/cluster/placement/mover.h"
 #include "tests/simulation/moves/ledger.h"
 #include "tests/simulation/world.h"
 
@@ -19,11 +20,11 @@ namespace sim::moves {
 
 class Workload;
 
-// The actors of one node, which count their messages and can move. The registry, the settling of
-// uncertain moves, the search of forwarders for their actors, the plans and their course are those
-// of goaktd. Mailboxes are a model of the runtime and of cluster::ActorMover, whose own code is
-// tested in tests/unit/cluster. The model has no flushes, and does not keep the order of messages.
-class Runtime {
+// The actors of one node, which count their messages and can move, and its requests to other nodes.
+// The registry, the mover, the search of forwarders for their actors, the plans and their course
+// are those of goaktd. Mailboxes and routes are a model, which has no flushes and does not keep the
+// order of messages; their own code is tested in tests/unit/cluster.
+class Runtime final : public goakt::cluster::Peers {
  public:
   enum class Phase : std::uint8_t { starting, running, moving };
 
@@ -48,7 +49,8 @@ class Runtime {
   goakt::cluster::Registry& registry() { return *registry_; }
 
   // Starts an actor without state, if the name is free.
-  void spawn(const std::string& name);
+  void spawn(
+      const std::string& name, Callback<void> done = [](const auto&) {});
   void tell(const std::string& name);
   // Runs a drain, a rebalance or a move, unless one is running.
   void operate(Planner planner);
@@ -74,10 +76,25 @@ class Runtime {
   // Returns true if there is no operation, and no actor starts or moves.
   bool is_idle() const;
 
+  // Runs the task in this process.
+  void after(Duration delay, std::function<void()> task);
+
+  void load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) override;
+  void kinds(const std::string& node, Duration timeout,
+             Callback<std::vector<std::string>> done) override;
+  void relocate(const std::string& node, const std::string& departed,
+                const std::vector<std::string>& records, Duration timeout,
+                Callback<std::vector<Failure>> done) override;
+  void take_over(const std::string& node, const std::vector<MovingActor>& actors, Duration timeout,
+                 Callback<std::vector<goakt::Status>> done) override;
+  void forget_names(const std::string& node, const std::vector<std::string>& names,
+                    Duration timeout, Callback<void> done) override;
+  void spawn_on_go_node(const std::string& node, const std::string& record, bool may_run_elsewhere,
+                        Duration timeout, Callback<void> done) override;
+
  private:
-  using Done = std::function<void(bool)>;
-  // Gets nothing if there is no response, or if the answer is not known.
-  using Answer = std::function<void(std::optional<bool>)>;
+  class Movable;
+
   using MovingName = goakt::cluster::MovingName;
 
   struct Forwarder {
@@ -109,19 +126,17 @@ class Runtime {
   void handle_mailboxes();
 
   void continue_operation();
-  void move(const std::string& name, MachineId target, const Done& done);
-  void take_over(const std::string& name, const MovingName& moving, const Actor& snapshot,
-                 const Done& done);
+  goakt::cluster::Mover::Node mover_node();
+  // On the target of a move.
+  void arrive(const MovingActor& moving, const Callback<void>& done);
   void abandon_arrival(const std::string& name, const MovingName& moving);
-  void settle(const std::string& name, const MovingName& moving, const Done& done);
   void finish_move(const std::string& name, MachineId target);
-  void announce(const std::string& name);
 
-  void after(Duration delay, std::function<void()> task);
   void send(MachineId to, std::function<void(Runtime&)> task);
-  // A request that may be handled late and whose response may be lost.
-  void call(MachineId to, Duration timeout, std::function<void(Runtime&, Answer)> handler,
-            Answer done);
+  // A request that may be handled late and whose response may be lost. The other node calls
+  // handler(its runtime, Callback<T>).
+  template <class T, class Handler>
+  void call(MachineId to, Duration timeout, Handler handler, Callback<T> done);
   void log(const std::string& text);
 
   Workload& workload_;
@@ -138,6 +153,7 @@ class Runtime {
   std::map<std::string, ForwarderPtr> forwarders_;
   std::optional<goakt::cluster::MoveProgress> progress_;
   Planner planner_;
+  goakt::cluster::Mover mover_;
 };
 
 }  // namespace sim::moves
