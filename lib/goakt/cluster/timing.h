@@ -67,7 +67,46 @@ inline constexpr std::size_t kComparisonsPerTick = 100'000;
 inline constexpr Duration kCacheTime = std::chrono::seconds(5);
 inline constexpr Duration kWatchedCacheTime = std::chrono::minutes(10);
 
+// The run of a schedule is skipped if the store does not respond for so long.
+inline constexpr Duration kRunRetryInterval = std::chrono::milliseconds(500);
+inline constexpr Duration kRunClaimTimeout = std::chrono::seconds(10);
+
+// -- Routes
+
+// How long a message waits for an actor that is being relocated, as in GoAkt. Meanwhile the name is
+// looked up at intervals that double.
+inline constexpr Duration kRelocationWait = std::chrono::seconds(3);
+inline constexpr Duration kMinLookupInterval = std::chrono::milliseconds(2);
+inline constexpr Duration kMaxLookupInterval = std::chrono::milliseconds(100);
+// The interval for an actor that is starting on this node, which is awaited without a limit.
+inline constexpr Duration kStartingActorInterval = std::chrono::milliseconds(10);
+// A cached address is used without a confirmation if its node does not respond within this time.
+inline constexpr Duration kCacheConfirmationTimeout = std::chrono::milliseconds(500);
+// Messages that were sent longer ago are assumed to have arrived, so their route can be evicted.
+inline constexpr Duration kMaxTravelTime = std::chrono::seconds(20);
+inline constexpr Duration kRouteSweepInterval = std::chrono::seconds(2);
+
+// A forwarder sends to a node for so long after it has asked whether that node has the actor. The
+// confirmation ends earlier if the connection is lost.
+inline constexpr Duration kConfirmationTime = std::chrono::seconds(5);
+// For the wait of that question in a queue, and again for its response.
+inline constexpr Duration kActorQueryTimeout = std::chrono::seconds(2);
+static_assert(2 * kActorQueryTimeout < kConfirmationTime);
+// A forwarder searches its actor for so long. Further searches end after their first attempt.
+inline constexpr Duration kActorSearchTimeout = std::chrono::minutes(5);
+inline constexpr Duration kMaxSearchInterval = std::chrono::seconds(1);
+static_assert(kActorSearchTimeout > kUnusedRecordAge);
+
+// -- Spawns
+
+// A member that does not tell its load within this time is chosen last.
+inline constexpr Duration kLoadTimeout = std::chrono::milliseconds(300);
+inline constexpr Duration kRemoteSpawnTimeout = std::chrono::seconds(30);
+
 // -- Relocation
+
+// A node that is present although its session has ended may only have lost the store for a moment.
+inline constexpr Duration kLostSessionGrace = std::chrono::seconds(5);
 
 // How often the relocator reads the sessions, while actors are missing and otherwise.
 inline constexpr Duration kBusyRelocatorInterval = std::chrono::milliseconds(250);
@@ -91,10 +130,25 @@ static_assert(kBusyRelocatorInterval <= kMinReadInterval &&
 inline constexpr Duration kRelocationSurveyTimeout = std::chrono::seconds(1);
 // For the start of a batch, whose actors may have slow start hooks.
 inline constexpr Duration kRelocationStartTimeout = std::chrono::seconds(30);
+// A request stops counting towards the limit of its member then, because a pre_start may hang.
+inline constexpr Duration kSlowStartTime = std::chrono::seconds(2);
+static_assert(kSlowStartTime < kRelocationStartTimeout);
+// A failure is reported when the starts of an actor have failed for this time, and thus repeatedly.
+inline constexpr Duration kStartFailureReportDelay = std::chrono::milliseconds(1500);
+static_assert(kStartFailureReportDelay > 2 * kMinReadInterval);
 // A node that stops waits for so long until the store has the record of a singleton that it offers.
 inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
 
 // -- Moves
+
+inline constexpr Duration kStatusExchangeTimeout = std::chrono::seconds(1);
+// For the questions to the members before a drain or a rebalance is planned.
+inline constexpr Duration kSurveyTimeout = std::chrono::seconds(2);
+// The delay before a failed move is planned again.
+inline constexpr Duration kMoveRetryDelay = std::chrono::milliseconds(500);
+// For another member to stop and start actors, in addition to their grace period.
+inline constexpr Duration kDelegationTimeout = std::chrono::seconds(60);
+inline constexpr Duration kJournalTtl = std::chrono::hours(24);
 
 // For the announcement of a move, and for an actor to report that its grace period has ended.
 inline constexpr Duration kMoveQuestionTimeout = std::chrono::seconds(2);
@@ -107,6 +161,7 @@ inline constexpr Duration kMoveCancelInterval = std::chrono::milliseconds(50);
 inline constexpr Duration kMoveSettleInterval = std::chrono::milliseconds(100);
 inline constexpr Duration kMoveSettleTime = std::chrono::seconds(15);
 static_assert(kMoveSettleTime > kExampleTimes.ttl + kMoveSettleInterval);
+static_assert(kMoveSettleTime + 2 * kMoveQuestionTimeout < kDelegationTimeout);
 // A node stops when it has forwarded no message for this time.
 inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500);
 
@@ -115,5 +170,17 @@ inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500
 // After a spawn, the record of the actor is awaited for so long, at intervals that double.
 inline constexpr Duration kGoRecordTimeout = std::chrono::seconds(2);
 inline constexpr Duration kGoRecordInterval = std::chrono::milliseconds(3);
+// After a stop, the removal of the record is awaited for so long.
+inline constexpr Duration kGoRecordRemovalTimeout = std::chrono::seconds(5);
+// For each request of the last goaktd, which hands its actors over to Go members.
+inline constexpr Duration kGoHandOverTimeout = std::chrono::seconds(2);
+// A Go node that this member has never seen has left if it is absent for this time.
+inline constexpr Duration kUnknownGoNodeGrace = std::chrono::seconds(5);
+// A Go leader has so much time to relocate the actors of other Go nodes itself.
+inline constexpr Duration kGoLeaderTime = std::chrono::seconds(60);
+// The records that a Go node has sent before it left are written again for so long, because the
+// map may lose them while the partitions of that node move.
+inline constexpr Duration kGoRecordRewriteTime = std::chrono::seconds(10);
+static_assert(kGraceReadInterval < kUnknownGoNodeGrace && kGraceReadInterval < kLostSessionGrace);
 
 }  // namespace goakt::cluster

@@ -1,6 +1,7 @@
 #include "tests/simulation/moves/runtime.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/cluster/timing.h"
 #include "tests/simulation/addresses.h"
 #include "tests/simulation/moves/actor_names.h"
 #include "tests/simulation/moves/workload.h"
@@ -19,13 +20,12 @@ using goakt::ErrorCode;
 using goakt::Result;
 using goakt::Status;
 using goakt::cluster::ActorLocator;
+using goakt::cluster::kRelocationWait;
 
 namespace {
 
 // An internalpb.Actor with an empty field `singleton`.
 constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
-// cluster::NameResolver::kRelocationTimeout
-constexpr Duration kLookupTimeout = 3s;
 
 Address actor_address(MachineId node, const std::string& name, goakt::Uuid incarnation = {}) {
   return *Address::parse("goakt://sys@" + address_of(node) + "/" + name, incarnation);
@@ -248,7 +248,7 @@ void Runtime::tell(const std::string& name) {
   const Ledger::Message message = ledger_.on_send(name, id_);
   const bool uses_former_handle = forwarders_.contains(name) && world_.random().chance(0.5);
   if (uses_former_handle) return receive(name, message);
-  route(name, message, kLookupTimeout);
+  route(name, message, kRelocationWait);
 }
 
 Runtime::ForwarderPtr Runtime::new_forwarder(const std::string& name, Ledger::Life life,
@@ -308,7 +308,7 @@ void Runtime::route(const std::string& name, Ledger::Message message, Duration t
     const bool is_starting = actors_.contains(name);
     if (!is_starting && (!is_relocated || time_left <= 0s)) return ledger_.on_give_up(message);
     after(100ms,
-          [=, this] { route(name, message, is_starting ? kLookupTimeout : time_left - 100ms); });
+          [=, this] { route(name, message, is_starting ? kRelocationWait : time_left - 100ms); });
   });
 }
 

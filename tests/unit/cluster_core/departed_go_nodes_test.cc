@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/timing.h"
 
 #include <doctest/doctest.h>
 
@@ -92,7 +93,7 @@ TEST_CASE("the actors that a Go node has sent before it left are written once it
 TEST_CASE("what a Go leader has not relocated is changed after a minute") {
   DepartedGoNodes nodes;
   const std::vector<StoreEntry> records = {entry("a", record("a", true))};
-  const Duration delay = DepartedGoNodes::kGoLeaderTime;
+  const Duration delay = kGoLeaderTime;
   CHECK(nodes.update(records, {kGo, kOther}, TimePoint(1h), delay).empty());
   CHECK(nodes.update(records, {kOther}, TimePoint(1h), delay).empty());
   CHECK(nodes.update(records, {kOther}, TimePoint(1h) + 59s, delay).empty());

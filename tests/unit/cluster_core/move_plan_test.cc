@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/move_plan.h"
 
 #include "goakt/cluster/placement/move_progress.h"
+#include "goakt/cluster/timing.h"
 
 #include <doctest/doctest.h>
 
@@ -185,7 +186,7 @@ TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with anot
     return fail(ErrorCode::mailbox_full, "no room");
   });
   CHECK(tried == "bcb");
-  CHECK(now == TimePoint() + 3 * MoveProgress::kRetryDelay);
+  CHECK(now == TimePoint() + 3 * kMoveRetryDelay);
   CHECK(outcomes.back().kind == MoveOutcome::Kind::gone);
   CHECK(
       outcomes_json(outcomes, 1) ==

@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
 
 #include <doctest/doctest.h>
 
@@ -120,7 +121,7 @@ TEST_CASE("a member that has lost its session for a moment keeps its actors") {
     CHECK_FALSE(cluster.relocation.is_busy());
   }
   SUBCASE("it has none after some time") {
-    cluster.now += Relocation::kGracePeriod;
+    cluster.now += kLostSessionGrace;
     CHECK(cluster.update().size() == 1);
   }
   SUBCASE("another process has its address") {
@@ -175,7 +176,7 @@ TEST_CASE("the failures of an actor are remembered although its record is claime
   CHECK(cluster.relocation.take_summaries().empty());
   cluster.records.clear();
   cluster.add("x");
-  cluster.now += Relocation::kReportDelay;
+  cluster.now += kStartFailureReportDelay;
   CHECK(cluster.update().empty());
   CHECK(cluster.next() == Chosen{{"b", {"x"}}});
   cluster.fail_batch("down");
@@ -248,7 +249,7 @@ TEST_CASE("a failure is reported by name, and tried again later") {
   cluster.records.erase(cluster.records.begin());
   for (int attempt = 0; attempt < 2; ++attempt) {
     CHECK(cluster.relocation.take_summaries().empty());
-    cluster.now += Relocation::kReportDelay / 2;
+    cluster.now += kStartFailureReportDelay / 2;
     cluster.update();
     CHECK(cluster.next().empty());
   }
@@ -287,7 +288,7 @@ TEST_CASE("a member gets a limited number of actors at a time") {
     cluster.relocation.finish(cluster.batches[0], {}, cluster.now);
   }
   SUBCASE("the requests are slow") {
-    cluster.now += Relocation::kSlowRequest;
+    cluster.now += kSlowStartTime;
   }
   CHECK(cluster.relocation.next(cluster.now).size() == 1);
   CHECK_FALSE(cluster.relocation.has_backlog());

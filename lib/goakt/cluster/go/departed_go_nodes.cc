@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
 
 #include <internal/grain.pb.h>
 #include <utility>
@@ -13,10 +14,6 @@ namespace {
 
 // No process has started so early.
 constexpr std::int64_t kEndedSession = 1;
-
-// When a node has left, other members get its part of the distributed map, and entries that are
-// written meanwhile can be lost.
-constexpr Duration kMoveTime = std::chrono::seconds(10);
 
 // A node that never leaves must not fill the memory.
 constexpr std::size_t kMaxLeaving = 100;
@@ -59,7 +56,7 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
   MutexLock lock(mutex_);
   std::unordered_set<std::string> members(present.begin(), present.end());
   for (const std::string& node : present_)
-    if (!members.contains(node)) absent_[node] = now - kGracePeriod;
+    if (!members.contains(node)) absent_[node] = now - kUnknownGoNodeGrace;
   for (const std::string& node : members) absent_.erase(node);
   present_ = std::move(members);
 
@@ -70,14 +67,15 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
     values.emplace(entry.key, entry.value);
     const auto owner = owner_of(entry);
     if (!owner || present_.contains(*owner)) continue;
-    if (now - absent_.try_emplace(*owner, now).first->second < kGracePeriod + delay)
+    if (now - absent_.try_emplace(*owner, now).first->second < kUnknownGoNodeGrace + delay)
       is_waiting_ = true;
     else
       changes.push_back(release(entry));
   }
   for (auto& [node, actors] : leaving_) {
     if (present_.contains(node)) continue;
-    if (now - absent_.try_emplace(node, now).first->second > kGracePeriod + kMoveTime)
+    if (now - absent_.try_emplace(node, now).first->second >
+        kUnknownGoNodeGrace + kGoRecordRewriteTime)
       actors.clear();
     std::erase_if(actors, [&, &departed = node](const std::string& actor) {
       auto record = ActorRecord::decode(actor);

@@ -16,9 +16,6 @@
 
 namespace goakt::cluster {
 
-// The keys of GoAkt's grains in the store are this prefix and KIND/NAME.
-inline constexpr std::string_view kGrainPrefix = "grains::";
-
 // The actors and grains of GoAkt (Go) nodes that have left or failed.
 //
 // These nodes have no sessions, and one that is shut down removes the records of its actors after
@@ -28,11 +25,6 @@ inline constexpr std::string_view kGrainPrefix = "grains::";
 // Thread-safe.
 class GOAKT_API DepartedGoNodes {
  public:
-  // A node that this member has never seen has left if it is absent for this time.
-  static constexpr Duration kGracePeriod = std::chrono::seconds(5);
-  // A Go leader has so much time to relocate the actors itself.
-  static constexpr Duration kGoLeaderTime = std::chrono::seconds(60);
-
   // A change of an entry in the store.
   struct Change {
     std::string key;

@@ -1,6 +1,7 @@
 #include "goakt/cluster/names/actor_locator.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,7 +12,8 @@ ActorLocator::ActorLocator(std::shared_ptr<const Environment> environment, Addre
     : environment_(std::move(environment)), name_(expected.name()), last_{std::move(expected)} {}
 
 void ActorLocator::locate(Done done) {
-  look_up(false, std::move(done));
+  const auto strand = std::make_shared<coro::Strand>(environment_->clock);
+  strand->serve<Address>(std::move(done), [&] { return search(*strand, shared_from_this()); });
 }
 
 bool ActorLocator::is_confirmed() const {
@@ -25,78 +27,87 @@ void ActorLocator::forget_confirmation() {
   last_.valid_until = TimePoint::min();
 }
 
+void ActorLocator::confirm(const Confirmation& confirmation) {
+  MutexLock lock(mutex_);
+  last_ = confirmation;
+}
+
 Address ActorLocator::last_confirmed() const {
   MutexLock lock(mutex_);
   return last_.actor;
 }
 
-void ActorLocator::look_up(bool was_denied, Done done) {
-  environment_->registry->resolve(
-      name_, [self = shared_from_this(), was_denied, done = std::move(done)](
-                 const Result<Address>& record) { self->on_record(record, was_denied, done); });
-}
-
-void ActorLocator::on_record(const Result<Address>& record, bool was_denied, const Done& done) {
-  if (record)
-    return ask(*record, done, [this, done, doubtful = *record](bool) {
-      environment_->registry->forget(doubtful);
-      retry(done);
-    });
-  if (record.error().is(ErrorCode::relocation_in_progress)) return retry(done);
-  // Both nodes deny having an actor that moves between their answers, but it gets a new record.
-  const bool is_missing = record.error().is(ErrorCode::actor_not_found);
-  if (is_missing && was_denied) return finish(unexpected(errors::actor_not_found(name_)), done);
-  // The last node comes first, because it probably has the actor.
-  ask(last_confirmed(), done, [this, is_missing, done](bool) {
-    const Members& members = environment_->members;
-    ask_nodes(members.present(), is_missing && members.are_complete(), done);
-  });
-}
-
-void ActorLocator::ask_nodes(std::vector<std::string> nodes, bool may_have_ended,
-                             const Done& done) {
-  if (nodes.empty()) return may_have_ended ? look_up(true, done) : retry(done);
-  const auto actor = last_confirmed().on_node(nodes.back());
-  nodes.pop_back();
-  if (!actor) return ask_nodes(std::move(nodes), may_have_ended, done);
-  ask(*actor, done,
-      [=, this](bool has_denied) { ask_nodes(nodes, may_have_ended && has_denied, done); });
-}
-
-void ActorLocator::ask(const Address& actor, const Done& done,
-                       std::function<void(bool)> otherwise) {
-  if (actor == last_confirmed() && is_confirmed()) return finish(actor, done);
-  const Confirmation confirmation{actor, environment_->clock.now() + kConfirmationTime,
-                                  environment_->lost_connections(actor)};
-  environment_->has_actor(actor, [=, this, self = shared_from_this()](const Result<bool>& answer) {
-    if (!answer.value_or(false)) return otherwise(answer.has_value());
-    {
-      MutexLock lock(mutex_);
-      last_ = confirmation;
-    }
+coro::Task<Result<Address>> ActorLocator::search(coro::Strand& strand,
+                                                 std::shared_ptr<ActorLocator> /*self*/) {
+  for (;;) {
+    Answer answer = co_await attempt(strand);
     // While the answer was on its way, this process may have been frozen, or the other one ended.
-    if (!is_confirmed()) return retry(done);
-    finish(actor, done);
-  });
+    if (answer == Answer::found && !is_confirmed()) answer = Answer::unknown;
+    if (answer != Answer::unknown) first_miss_.reset();
+    if (answer == Answer::found) co_return last_confirmed();
+    if (answer == Answer::denied) co_return unexpected(errors::actor_not_found(name_));
+
+    const TimePoint now = strand.now();
+    // While no message has arrived, the actor may have been there.
+    if (!first_miss_ || now - last_miss_ >= kActorSearchTimeout) first_miss_ = now;
+    last_miss_ = now;
+    const Duration waited = now - *first_miss_;
+    if (waited >= kActorSearchTimeout)
+      co_return fail(ErrorCode::request_timeout, "no node confirms that it has the actor " + name_);
+    auto delay = strand.call<void>([this, waited](const Registry::Callback<void>& done) {
+      environment_->after(std::clamp(waited / 2, kMinLookupInterval, kMaxSearchInterval),
+                          [done] { done({}); });
+    });
+    static_cast<void>(co_await delay);
+  }
 }
 
-void ActorLocator::retry(const Done& done) {
-  using namespace std::chrono_literals;
-  const TimePoint now = environment_->clock.now();
-  // While no message has arrived, the actor may have been there.
-  if (!first_miss_ || now - last_miss_ >= kSearchTimeout) first_miss_ = now;
-  last_miss_ = now;
-  const Duration waited = now - *first_miss_;
-  if (waited >= kSearchTimeout)
-    return done(
-        fail(ErrorCode::request_timeout, "no node confirms that it has the actor " + name_));
-  environment_->after(std::clamp<Duration>(waited / 2, 2ms, 1s),
-                      [self = shared_from_this(), done] { self->look_up(false, done); });
+coro::Task<ActorLocator::Answer> ActorLocator::attempt(coro::Strand& strand) {
+  const std::shared_ptr<Registry>& registry = environment_->registry;
+  // Both nodes deny having an actor that moves between their answers, but it gets a new record. So
+  // the record is read once more after all members have denied.
+  for (bool was_denied = false;; was_denied = true) {
+    auto lookup = strand.call<Address>(std::bind_front(&Registry::resolve, registry, name_));
+    const Result<Address> record = co_await lookup;
+    if (record) {
+      if (co_await ask(strand, *record) == Answer::found) co_return Answer::found;
+      strand.output(std::bind_front(&Registry::forget, registry, *record));
+      co_return Answer::unknown;
+    }
+    if (record.error().is(ErrorCode::relocation_in_progress)) co_return Answer::unknown;
+    const bool is_missing = record.error().is(ErrorCode::actor_not_found);
+    if (is_missing && was_denied) co_return Answer::denied;
+    const Answer answer = co_await ask_members(strand);
+    if (answer != Answer::denied) co_return answer;
+    if (!is_missing) co_return Answer::unknown;
+  }
 }
 
-void ActorLocator::finish(Result<Address> result, const Done& done) {
-  first_miss_.reset();
-  done(std::move(result));
+coro::Task<ActorLocator::Answer> ActorLocator::ask_members(coro::Strand& strand) {
+  // The last node comes first, because it probably has the actor.
+  if (co_await ask(strand, last_confirmed()) == Answer::found) co_return Answer::found;
+  const std::vector<std::string> nodes = environment_->members.present();
+  bool all_deny = environment_->members.are_complete();
+  for (auto node = nodes.rbegin(); node != nodes.rend(); ++node) {
+    const auto actor = last_confirmed().on_node(*node);
+    if (!actor) continue;
+    const Answer answer = co_await ask(strand, *actor);
+    if (answer == Answer::found) co_return answer;
+    all_deny = all_deny && answer == Answer::denied;
+  }
+  co_return all_deny ? Answer::denied : Answer::unknown;
+}
+
+coro::Task<ActorLocator::Answer> ActorLocator::ask(coro::Strand& strand, Address actor) {
+  if (actor == last_confirmed() && is_confirmed()) co_return Answer::found;
+  const Confirmation confirmation{actor, strand.now() + kConfirmationTime,
+                                  environment_->lost_connections(actor)};
+  auto question = strand.call<bool>(std::bind_front(environment_->has_actor, actor));
+  const Result<bool> has_actor = co_await question;
+  if (!has_actor) co_return Answer::unknown;
+  if (!*has_actor) co_return Answer::denied;
+  confirm(confirmation);
+  co_return Answer::found;
 }
 
 }  // namespace goakt::cluster

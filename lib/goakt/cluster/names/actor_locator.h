@@ -5,9 +5,9 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/base/strand.h"
 #include "goakt/cluster/names/registry.h"
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -29,12 +29,6 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
  public:
   using Done = Registry::Callback<Address>;
 
-  // For how long a confirmation is valid, from the time of the question. It ends earlier if the
-  // connection to the node is lost.
-  static constexpr Duration kConfirmationTime = std::chrono::seconds(5);
-  // If the actor has not been found for this time, further searches end after their first attempt.
-  static constexpr Duration kSearchTimeout = std::chrono::minutes(5);
-
   // The nodes that may have an actor. The functions must not block.
   struct Members {
     // Returns the remoting addresses of those that are present, including this node and GoAkt (Go)
@@ -45,13 +39,12 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     std::function<bool()> are_complete = [] { return true; };
   };
 
-  // What the locators and the uncertain moves of a node share.
+  // What the locators and the mover of a node share.
   struct Environment {
     std::shared_ptr<Registry> registry;
     Clock& clock;
     Members members;
-    // Runs the task after the delay.
-    std::function<void(Duration delay, std::function<void()> task)> after;
+    PostTask after;
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
     // there for the end of a move. An error means that this is not known yet.
     std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
@@ -63,7 +56,7 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
   ActorLocator(std::shared_ptr<const Environment> environment, Address expected);
 
   // Calls `done` once, on any thread, possibly before it returns. Call it again only after that.
-  // Errors: actor_not_found if the actor has ended, request_timeout after kSearchTimeout.
+  // Errors: actor_not_found if the actor has ended, request_timeout after kActorSearchTimeout.
   void locate(Done done);
 
   // Returns true if messages may still go to the last result of locate().
@@ -79,17 +72,17 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     std::uint64_t lost_connections = 0;
   };
 
+  // What the nodes have answered. Only `found` has a confirmation.
+  enum class Answer : std::uint8_t { found, denied, unknown };
+
+  // Each search has a strand of its own. `self` keeps the locator alive.
+  coro::Task<Result<Address>> search(coro::Strand& strand, std::shared_ptr<ActorLocator> self);
+  // Returns `denied` if the actor has ended.
+  coro::Task<Answer> attempt(coro::Strand& strand);
+  coro::Task<Answer> ask_members(coro::Strand& strand);
+  coro::Task<Answer> ask(coro::Strand& strand, Address actor);
+  void confirm(const Confirmation& confirmation);
   Address last_confirmed() const;
-  // `was_denied`: all members have just denied having the actor.
-  void look_up(bool was_denied, Done done);
-  void on_record(const Result<Address>& record, bool was_denied, const Done& done);
-  // Asks them one by one. `may_have_ended`: the actor has no record, and the nodes before have
-  // denied having it.
-  void ask_nodes(std::vector<std::string> nodes, bool may_have_ended, const Done& done);
-  // Ends the search if that node has the actor. Otherwise reports whether the node has denied it.
-  void ask(const Address& actor, const Done& done, std::function<void(bool)> otherwise);
-  void retry(const Done& done);
-  void finish(Result<Address> result, const Done& done);
 
   const std::shared_ptr<const Environment> environment_;
   const std::string name_;

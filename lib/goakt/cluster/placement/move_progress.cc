@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/move_progress.h"
 
+#include "goakt/cluster/timing.h"
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -20,7 +22,7 @@ bool MoveProgress::Entry::is_final() const {
 void MoveProgress::Entry::fail(std::string reason, Problem problem, TimePoint now) {
   outcome = {MoveOutcome::Kind::failed,
              {planned.name, planned.from, planned.to, std::move(reason), problem}};
-  retry_at = now + ++attempts * kRetryDelay;
+  retry_at = now + ++attempts * kMoveRetryDelay;
   if (!planned.to.empty()) failed_targets.insert(planned.to);
 }
 

@@ -57,9 +57,8 @@ GOAKT_API std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, st
 // Pure: the caller does what next() returns, and may stop after any step. Not thread-safe.
 class GOAKT_API MoveProgress {
  public:
-  // For each actor. Attempt n + 1 follows attempt n after n times kRetryDelay.
+  // For each actor. Attempt n + 1 follows attempt n after n times kMoveRetryDelay.
   static constexpr int kAttempts = 3;
-  static constexpr Duration kRetryDelay = std::chrono::milliseconds(500);
   // The number of plans that may add actors, such as those that were spawned meanwhile.
   static constexpr int kRounds = 10;
 

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/relocation.h"
 
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <string_view>
@@ -67,7 +68,7 @@ std::map<std::string, std::size_t> Relocation::update(
       const auto known = ended_.find(session);
       const TimePoint since = known == ended_.end() ? now : known->second;
       ended.emplace(session, since);
-      if (now - since < kGracePeriod) continue;
+      if (now - since < kLostSessionGrace) continue;
     }
     const std::string name(record->address.name());
     if (const auto known = missing_.find(name); known != missing_.end()) {
@@ -146,7 +147,7 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
 std::vector<Relocation::Batch> Relocation::next(TimePoint now) {
   std::unordered_map<std::string, std::size_t> open;
   for (const auto& [id, request] : requests_)
-    if (now - request.sent_at < kSlowRequest) ++open[request.target];
+    if (now - request.sent_at < kSlowStartTime) ++open[request.target];
   std::vector<Batch> batches;
   for (auto& [target, queue] : backlog_) {
     for (; !queue.empty() && open[target]++ < kParallelBatches; queue.pop_front()) {
@@ -186,7 +187,9 @@ std::vector<std::string> Relocation::finish(const Batch& batch,
 void Relocation::fail(const std::string& name, Missing& actor, std::string reason, TimePoint now) {
   actor.batch = 0;
   if (!actor.failing_since) actor.failing_since = now;
-  if (now - *actor.failing_since < kReportDelay || std::exchange(actor.is_reported, true)) return;
+  if (now - *actor.failing_since < kStartFailureReportDelay ||
+      std::exchange(actor.is_reported, true))
+    return;
   Progress& progress = progress_.at(actor.departed);
   --progress.pending;
   progress.new_failures.push_back({name, reason});

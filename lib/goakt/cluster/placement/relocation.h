@@ -41,13 +41,6 @@ class GOAKT_API Relocation {
   static constexpr std::size_t kMaxBatchBytes = std::size_t{1024} * 1024;
   // So many requests are made to a member at the same time.
   static constexpr std::size_t kParallelBatches = 4;
-  // A request stops counting towards that limit after this time, because a pre_start may hang.
-  static constexpr Duration kSlowRequest = std::chrono::seconds(2);
-  // A failure is reported when the starts of an actor have failed for this time.
-  static constexpr Duration kReportDelay = std::chrono::milliseconds(1500);
-  // A node that is present although its session has ended may only have lost the store for a
-  // moment.
-  static constexpr Duration kGracePeriod = std::chrono::seconds(5);
 
   // A request to a member: start these actors.
   struct Batch {

@@ -167,7 +167,7 @@ coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) 
   }
   auto changes = options_.departed_go_nodes->update(
       with_grains.empty() ? records : with_grains, present_, strand_->now(),
-      has_go_leader ? DepartedGoNodes::kGoLeaderTime : Duration::zero());
+      has_go_leader ? kGoLeaderTime : Duration::zero());
   if (changes.empty()) co_return Status();
   GOAKT_CO_CHECK(co_await write_changes(store_, std::move(changes)));
   GOAKT_CO_TRY(records, co_await store_.list(kActorPrefix));

@@ -44,7 +44,7 @@ struct RelocatorOptions {
       [](const std::string&, std::size_t) {};
   std::function<void(const std::string& name, const std::string& target)> on_relocated =
       [](const std::string&, const std::string&) {};
-  // So many actors have not started for Relocation::kReportDelay. They are tried again.
+  // So many actors have not started for kStartFailureReportDelay. They are tried again.
   std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
   std::function<void(const Relocation::Summary&)> on_finished = [](const Relocation::Summary&) {};
 };

@@ -10,6 +10,9 @@ namespace goakt::cluster {
 
 // Followed by the name of an actor, as in GoAkt. The value is an ActorRecord.
 inline constexpr std::string_view kActorPrefix = "actors::";
+// Followed by KIND/NAME of a grain, as in GoAkt. A grain is activated by its next message, so the
+// relocator reads these keys only to remove those that a GoAkt (Go) node has left.
+inline constexpr std::string_view kGrainPrefix = "grains::";
 // Followed by a NodeSession. The entry exists while that session lasts.
 inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
 // The value identifies the store. The entry is missing if the store is new or has lost its data.

@@ -7,7 +7,6 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
@@ -21,12 +20,11 @@ namespace goakt::cluster {
 
 namespace {
 
-constexpr std::chrono::seconds kTimeout{2};
 // GoAkt sends the actors to so many members too, because the leader may fail.
 constexpr std::size_t kReceivers = 3;
 
 remoting::Peer peer_of(remoting::Client& client, const NodeMeta& node) {
-  return remoting::Peer(client, node.host, node.remoting_port, kTimeout);
+  return remoting::Peer(client, node.host, node.remoting_port, kGoHandOverTimeout);
 }
 
 // Returns the records of the node's relocatable actors whose kinds are in `kinds`.
@@ -35,7 +33,7 @@ std::vector<std::string> find_records(Store& store, const std::string& node,
   auto listed = begin_call<std::vector<StoreEntry>>(
       [&](auto done) { store.list(std::string(kActorPrefix), std::move(done)); });
   std::vector<std::string> records;
-  if (listed.wait_for(kTimeout) != std::future_status::ready) return records;
+  if (listed.wait_for(kGoHandOverTimeout) != std::future_status::ready) return records;
   auto entries = listed.get();
   if (!entries) return records;
   for (StoreEntry& entry : *entries) {

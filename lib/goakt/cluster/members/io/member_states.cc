@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/io/member_states.h"
 
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/placement_requests.h"
 
 #include <algorithm>
@@ -10,7 +11,6 @@ namespace goakt::cluster {
 
 namespace {
 
-constexpr std::chrono::seconds kExchangeTimeout{1};
 // These limit the memory that peers can occupy.
 constexpr std::size_t kMaxStatusBytes = 8'192;
 constexpr std::size_t kMaxStatuses = 4'096;
@@ -75,7 +75,7 @@ void MemberStates::announce(const std::vector<MemberInfo>& members, remoting::Cl
   }
   std::vector<std::future<Result<std::string>>> responses;
   for (const HostPort& node : uninformed)
-    responses.push_back(remoting::send_status(client, node, ours.encode(), kExchangeTimeout));
+    responses.push_back(remoting::send_status(client, node, ours.encode(), kStatusExchangeTimeout));
   for (auto& response : responses)
     if (const auto theirs = read_status(response.get().value_or("")))
       remember(*theirs, ours.sequence);

@@ -10,6 +10,7 @@
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/cluster/names/run_claim.h"
 #include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -19,9 +20,6 @@
 namespace goakt::cluster {
 
 namespace {
-
-constexpr Duration kRunRetryInterval = std::chrono::milliseconds(500);
-constexpr Duration kRunTimeout = std::chrono::seconds(10);
 
 Error not_joined() {
   return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
@@ -164,7 +162,7 @@ class ActorDirectory::RunClaimer : public std::enable_shared_from_this<RunClaime
   const std::function<void(bool)> done_;
   // GoAkt writes the first byte only.
   const std::string value_ = "\x01" + Uuid::random().to_string();
-  const TimePoint deadline_ = runtime_.clock().now() + kRunTimeout;
+  const TimePoint deadline_ = runtime_.clock().now() + kRunClaimTimeout;
 };
 
 ActorDirectory::ActorDirectory() = default;

@@ -1,5 +1,6 @@
 #include "goakt/cluster/names/io/actor_queries.h"
 
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -27,7 +28,7 @@ std::uint64_t ActorQueries::lost_connections(const Address& actor) const {
 
 void ActorQueries::send(const Address& actor, Done done) {
   remoting::Peer(*client_, std::string(actor.host()), static_cast<std::uint16_t>(actor.port()),
-                 kTimeout)
+                 kActorQueryTimeout)
       .has_actor(actor.name(), [self = shared_from_this(), node = std::string(actor.host_port()),
                                 done = std::move(done)](Result<bool> answer) {
         self->on_ended(node, answer || answer.error().is(ErrorCode::relocation_in_progress));
@@ -44,7 +45,7 @@ void ActorQueries::on_ended(const std::string& node, bool has_responded) {
     Queue& queue = queues_.at(node);
     for (; !next && !queue.waiting.empty(); queue.waiting.pop_front()) {
       Query& oldest = queue.waiting.front();
-      if (has_responded && now - oldest.queued < kTimeout)
+      if (has_responded && now - oldest.queued < kActorQueryTimeout)
         next = std::move(oldest);
       else
         failed.push_back(std::move(oldest.done));

@@ -30,9 +30,6 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
   using Done = std::function<void(Result<bool>)>;
 
   static constexpr std::size_t kMaxOpenPerNode = 16;
-  // For the wait in the queue, and again for the response. Both together are shorter than
-  // ActorLocator::kConfirmationTime.
-  static constexpr Duration kTimeout = std::chrono::seconds(2);
 
   ActorQueries(const RemoteAccess& runtime, std::shared_ptr<remoting::Client> client)
       : runtime_(runtime), client_(std::move(client)) {}

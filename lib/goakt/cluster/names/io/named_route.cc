@@ -4,6 +4,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -13,13 +14,6 @@
 namespace goakt::cluster {
 
 namespace {
-
-// The longest interval at which an actor that is being relocated is looked up.
-constexpr std::chrono::milliseconds kRetryInterval(100);
-// Messages that were sent longer ago are assumed to have arrived.
-constexpr std::chrono::milliseconds kMaxTravelTime(20'000);
-// A cached address is used without a confirmation if its node does not respond within this time.
-constexpr std::chrono::milliseconds kCacheConfirmationTimeout(500);
 
 bool is_not_found(const Result<Receiver>& actor) {
   return !actor && actor.error().is(ErrorCode::actor_not_found);
@@ -89,7 +83,7 @@ void NameResolver::resolve(const std::string& name, Found done) const {
   // An actor may be stopping here because another node has it or will get it.
   if (const Pid local = runtime_.find({}, name); local && !local.is_stopping())
     return done(Receiver{.local = local});
-  const TimePoint limit = runtime_.clock().now() + kRelocationTimeout;
+  const TimePoint limit = runtime_.clock().now() + kRelocationWait;
   const Receiver known = cached_at(registry_->cached(name), {});
   if (!known.remote) return resolve_until(limit, name, std::move(done));
   const Address& address = known.remote->address;
@@ -111,9 +105,9 @@ void NameResolver::resolve_until(TimePoint limit, const std::string& name, Found
     const TimePoint now = self->runtime_.clock().now();
     if (actor || !actor.error().is(ErrorCode::relocation_in_progress) || now >= limit)
       return done(std::move(actor));
-    const Duration waited = kRelocationTimeout - (limit - now);
+    const Duration waited = kRelocationWait - (limit - now);
     self->runtime_.at(
-        now + std::clamp<Duration>(waited, kRetryInterval / 50, kRetryInterval),
+        now + std::clamp<Duration>(waited, kMinLookupInterval, kMaxLookupInterval),
         [self, limit, name, done = std::move(done)] { self->resolve_until(limit, name, done); });
   });
 }
@@ -218,8 +212,8 @@ void NamedRoute::follow(const Pid& actor) {
 bool NamedRoute::has_messages_in_transit() const {
   if (!last_receiver_.remote && !last_receiver_.local.is_running()) return false;
   // The former node may hold the messages of a forwarder for much longer.
-  return locator_ ||
-         resolver_->runtime().clock().coarse_ms() - last_sent_ms_ < kMaxTravelTime.count();
+  const std::int64_t age_ms = resolver_->runtime().clock().coarse_ms() - last_sent_ms_;
+  return locator_ || std::chrono::milliseconds(age_ms) < kMaxTravelTime;
 }
 
 bool NamedRoute::could_overtake(const Receiver& actor) const {
@@ -316,7 +310,8 @@ void NamedRoute::resolve() {
   // The start may fail just before the lookup gives up.
   find([self = shared_from_this(), is_starting,
         was_starting = is_starting()](const Result<Receiver>& actor) {
-    if (!actor && (was_starting || is_starting())) return self->resolve_later(kRetryInterval / 10);
+    if (!actor && (was_starting || is_starting()))
+      return self->resolve_later(kStartingActorInterval);
     self->on_resolved(actor);
   });
 }
@@ -339,7 +334,7 @@ void NamedRoute::resolve_later(Duration delay) {
 
 void NamedRoute::on_resolved(const Result<Receiver>& actor) {
   // A flush must follow the messages that other threads are sending.
-  if (sending_ != 0) return resolve_later(kRetryInterval / 50);
+  if (sending_ != 0) return resolve_later(kMinLookupInterval);
   Receiver former;
   if (actor) {
     MutexLock lock(mutex_);
@@ -347,7 +342,7 @@ void NamedRoute::on_resolved(const Result<Receiver>& actor) {
   }
   if (!former || !resolver_->can_forward(former)) return send_waiting(actor);
   // The name is resolved again afterwards, because the move may have failed.
-  send_command(resolver_->runtime(), former, RemoteCommand::flush, NameResolver::kRelocationTimeout,
+  send_command(resolver_->runtime(), former, RemoteCommand::flush, kRelocationWait,
                [self = shared_from_this()](const Status&) { self->resolve(); });
 }
 

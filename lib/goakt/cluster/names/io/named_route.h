@@ -46,9 +46,6 @@ struct Receiver {
 // being started on another node because its own has left. Thread-safe.
 class NameResolver : public std::enable_shared_from_this<NameResolver> {
  public:
-  // How long it waits for an actor that is being relocated, as in GoAkt.
-  static constexpr Duration kRelocationTimeout = std::chrono::seconds(3);
-
   using Found = std::function<void(Result<Receiver>)>;
 
   // `system` must outlive it. `others` is null if there are no other datacenters.

@@ -1,5 +1,7 @@
 #include "goakt/cluster/names/io/routes.h"
 
+#include "goakt/cluster/timing.h"
+
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -9,7 +11,6 @@ namespace goakt::cluster {
 
 namespace {
 
-constexpr std::chrono::seconds kRouteSweepInterval(2);
 // The handles of names are held only until a message has been sent.
 constexpr std::size_t kKeptNameHandles = 16'384;
 

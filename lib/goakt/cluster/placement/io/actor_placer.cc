@@ -15,6 +15,7 @@
 #include "goakt/cluster/placement/singleton.h"
 #include "goakt/cluster/store/cluster_name.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -37,9 +38,6 @@ namespace {
 using remoting::Peer;
 
 constexpr std::string_view kCounterPrefix = "goaktd.round-robin::";
-// A member that does not tell its load within this time is chosen last.
-constexpr std::chrono::milliseconds kLoadTimeout{300};
-constexpr std::chrono::seconds kSpawnTimeout{30};
 
 // A member that may run the actor.
 struct Candidate {
@@ -202,7 +200,7 @@ Result<Pid> find_singleton(const ActorPlacer::Cluster& cluster, const std::strin
 
 Result<Pid> spawn_remotely(const Candidate& member, remoting::Client& client,
                            remoting::RemoteSpawn actor) {
-  const Peer peer = peer_of(member, client, kSpawnTimeout);
+  const Peer peer = peer_of(member, client, kRemoteSpawnTimeout);
   actor.unique = true;
   // A Go node would return its running actor of that name.
   if (!member.node.goaktd && peer.find(actor.name))

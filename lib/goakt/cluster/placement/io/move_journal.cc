@@ -2,6 +2,7 @@
 
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <map>
@@ -11,7 +12,6 @@ namespace goakt::cluster {
 
 namespace {
 
-constexpr std::chrono::hours kJournalTtl{24};
 // Keeps an entry below 128 KiB.
 constexpr std::ptrdiff_t kActorsPerJournalEntry = 256;
 

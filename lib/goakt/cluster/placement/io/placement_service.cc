@@ -11,6 +11,7 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
@@ -21,12 +22,6 @@
 namespace goakt::cluster {
 
 namespace {
-
-constexpr std::chrono::seconds kSurveyTimeout{2};
-// For another member to stop and start actors, in addition to their grace period.
-constexpr std::chrono::seconds kDelegationTimeout{60};
-constexpr std::chrono::seconds kRecordRemovalTimeout{5};
-constexpr std::chrono::milliseconds kRecordPollInterval{5};
 
 std::vector<MemberInfo> described_members(const Membership& membership) {
   std::vector<MemberInfo> members = membership.members();
@@ -72,10 +67,10 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
     return stopped;
 
   // GoAkt removes the record later, and by name. It would remove that of the new actor as well.
-  const TimePoint deadline = SystemClock::instance().now() + kRecordRemovalTimeout;
+  const TimePoint deadline = SystemClock::instance().now() + kGoRecordRemovalTimeout;
   while (!read_actor_entries(cluster.store, name).value_or(entries).empty() &&
          SystemClock::instance().now() < deadline)
-    std::this_thread::sleep_for(kRecordPollInterval);
+    std::this_thread::sleep_for(kGoRecordInterval);
   cluster.directory.forget_node(from.remoting_address());
 
   const auto spawn_on = [&](const remoting::Peer& node) {
