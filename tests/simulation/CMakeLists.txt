@@ -7,12 +7,14 @@ target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJ
 target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_members)
 
 # A test that runs the simulation for a number of seeds, with further options. Under sanitizers it is
-# about fifteen times slower, so it takes a tenth of the seeds.
+# about fifteen times slower, so it takes a tenth of the seeds. The long test TEST.fresh takes other
+# seeds in each run.
 function(goakt_sweep test simulation seeds)
   if(GOAKT_SANITIZE)
     math(EXPR seeds "(${seeds} + 9) / 10")
   endif()
   goakt_command_test(NAME ${test} COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN})
+  goakt_command_test(NAME ${test}.fresh LONG COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN} --fresh)
 endfunction()
 
 # The program test_sim_NAME of `sources`, and the test sim.NAME. LINK: components. SWEEP: the number of
@@ -34,9 +36,9 @@ endmacro()
 #
 # One program contains all faults of a simulation. It is built from a copy of the core in which the
 # code `from` is replaced by a choice between `to` and `from`, which the option --fault makes at run
-# time. Both must be expressions of the same type. `source` is relative to lib/goakt; `seed` is a
-# seed that reveals the fault soon. Further arguments are options of the simulation.
-macro(goakt_planted_fault name source seed from to)
+# time. Both must be expressions of the same type. `source` is relative to lib/goakt; Further
+# arguments are options of the simulation. The ordinary sweep, from seed 1 on, must find the fault.
+macro(goakt_planted_fault name source from to)
   get_property(text GLOBAL PROPERTY GOAKT_FAULTY_${source})
   if(NOT text)
     file(READ ${PROJECT_SOURCE_DIR}/lib/goakt/${source} text)
@@ -47,7 +49,7 @@ macro(goakt_planted_fault name source seed from to)
   endif()
   string(REPLACE "${from}" "(sim::has_fault(\"${name}\") ? (${to}) : (${from}))" text "${text}")
   set_property(GLOBAL PROPERTY GOAKT_FAULTY_${source} "${text}")
-  list(APPEND faults ${name}=${seed})
+  list(APPEND faults ${name})
   set(options_of_${name} ${ARGN})
 endmacro()
 
@@ -82,10 +84,9 @@ macro(goakt_fault_tests name)
   add_dependencies(planted_faults test_sim_${name}_faults)
   target_link_libraries(test_sim_${name}_faults PRIVATE ${arg_LINK})
   foreach(fault IN LISTS faults)
-    string(REGEX MATCH "(.*)=(.*)" _ ${fault})
-    goakt_command_test(NAME sim.${name}.fault.${CMAKE_MATCH_1} LONG
-             COMMAND test_sim_${name}_faults --fault ${CMAKE_MATCH_1} --from ${CMAKE_MATCH_2}
-                     --sweep 300 --expect-violation ${options_of_${CMAKE_MATCH_1}})
+    goakt_command_test(NAME sim.${name}.fault.${fault} LONG
+             COMMAND test_sim_${name}_faults --fault ${fault} --sweep 1000 --expect-violation
+                     ${options_of_${fault}})
   endforeach()
 endmacro()
 

@@ -3,9 +3,9 @@
 #include "tests/simulation/planted_fault.h"
 
 #include <algorithm>
-#include <chrono>
 #include <cstdlib>
 #include <iostream>
+#include <random>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,8 +25,9 @@ bool Sweep::parse(int argc, char** argv, const OwnOption& own_option) {
       from_ = number();
       seeds_ = 1;
       prints_digests_ = true;
-    } else if (option == "--today") {
-      chooses_by_date_ = true;
+    } else if (option == "--fresh") {
+      from_ = std::random_device()();
+      std::cout << "from seed " << from_ << std::endl;
     } else if (option == "--jobs") {
       jobs_ = std::max<std::uint64_t>(number(), 1);
     } else if (option == "--fault" && i + 1 < argc) {
@@ -37,14 +38,6 @@ bool Sweep::parse(int argc, char** argv, const OwnOption& own_option) {
       std::cerr << "unknown option " << option << "\n";
       return false;
     }
-  }
-  if (chooses_by_date_) {
-    constexpr std::uint64_t kTried = 10'000;
-    const auto days = std::chrono::duration_cast<std::chrono::days>(
-        std::chrono::system_clock::now().time_since_epoch());
-    const auto today = static_cast<std::uint64_t>(days.count());
-    from_ = 1 + today * seeds_ % (kTried - std::min(seeds_, kTried - 1));
-    std::cout << "from seed " << from_ << std::endl;
   }
   return true;
 }

@@ -12,7 +12,7 @@ namespace sim {
 //   --sweep N            runs N seeds (default: 60)
 //   --from SEED          begins with this one
 //   --seed SEED          repeats one run exactly
-//   --today              chooses the seeds by the date, among 10,000
+//   --fresh              begins with a random one, and prints it
 //   --jobs N             uses N processes
 //   --fault NAME         activates a fault (planted_fault.h)
 //   --expect-violation   succeeds if an invariant is violated
@@ -40,7 +40,6 @@ class Sweep {
   // Runs every `stride`-th seed.
   std::uint64_t stride_ = 1;
   std::uint64_t jobs_ = 1;
-  bool chooses_by_date_ = false;
   bool prints_digests_ = false;
   bool expects_violation_ = false;
 };

@@ -5,29 +5,29 @@ goakt_simulation(datacenters LINK datacenter/core gossip cluster/members base SW
 
 set(controller datacenter/core/controller.cc)
 set(view datacenter/core/view.cc)
-goakt_planted_fault(followers-write ${controller} 1
+goakt_planted_fault(followers-write ${controller}
   "!members_.is_leader || members_.endpoints.empty()" "members_.endpoints.empty()")
-goakt_planted_fault(every-leader-deregisters ${controller} 1
+goakt_planted_fault(every-leader-deregisters ${controller}
   "members_.endpoints.size() > 1" "false")
-goakt_planted_fault(foreign-record-overwritten ${controller} 1
+goakt_planted_fault(foreign-record-overwritten ${controller}
   "own.record.endpoints.front() != trusted_writer_" "false")
-goakt_planted_fault(taken-over-too-early ${controller} 1
+goakt_planted_fault(taken-over-too-early ${controller}
   "options_.heartbeat * 5 / 2" "options_.heartbeat")
-goakt_planted_fault(drain-overwritten ${controller} 1
+goakt_planted_fault(drain-overwritten ${controller}
   "is_drained() ? State::draining : State::active" "State::active")
-goakt_planted_fault(endpoints-not-updated ${controller} 1
+goakt_planted_fault(endpoints-not-updated ${controller}
   "!describes_cluster(own->record)" "false")
-goakt_planted_fault(never-stale ${controller} 1
+goakt_planted_fault(never-stale ${controller}
   "clock_.now() - *refreshed > options_.max_staleness" "false")
-goakt_planted_fault(late-event-applied ${view} 1
+goakt_planted_fault(late-event-applied ${view}
   "event.record.version <= known->second.record.version" "false")
-goakt_planted_fault(late-refresh-applied ${view} 1
+goakt_planted_fault(late-refresh-applied ${view}
   "entry.record.version > record.version" "false")
-goakt_planted_fault(refresh-only-adds ${view} 1
+goakt_planted_fault(refresh-only-adds ${view}
   "listed.contains(id)" "true")
-goakt_planted_fault(clocks-compared ${view} 1
+goakt_planted_fault(clocks-compared ${view}
   "refresh_began_ - entry.changed_at >= ttl_" "true")
-goakt_planted_fault(lease-ignored ${view} 1
+goakt_planted_fault(lease-ignored ${view}
   "entry.record.lease_expiry <= clock_.wall()" "false")
 
 goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_members goakt_gossip)

@@ -10,33 +10,33 @@ goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
 goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
 
-goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc 6
+goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc
   "2 * side.members > side.total" "2 * side.members >= side.total")
-goakt_planted_fault(lease-for-all cluster/members/split_brain_lease.cc 2
+goakt_planted_fault(lease-for-all cluster/members/split_brain_lease.cc
   "written && written->applied" "written.has_value()")
-goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc 2
+goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc
   "state_ == ResolverState::active && !has_support()" "false")
-goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc 2
+goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc
   "now_ - state_since_ >= options_.stable_after" "false")
-goakt_planted_fault(fenced-too-early cluster/members/split_brain_resolver.cc 57
+goakt_planted_fault(fenced-too-early cluster/members/split_brain_resolver.cc
   "now_ - voter->answered >= options_.timeout + interval_" "true")
-goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc 2
+goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc
   "voters_.wins(options_.strategy, has_lease_, confirms)" "true")
-goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.cc 10
+goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.cc
   "on_refused(key)" "void()")
-goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc 26
+goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc
   "message.name_use == NameUse::none" "true")
-goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc 1
+goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc
   "mode == Mode::spawn" "false")
-goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc 3
+goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
   "preferred.front()" "preferred.back()")
-goakt_planted_fault(role-ignored cluster/placement/host.cc 2
+goakt_planted_fault(role-ignored cluster/placement/host.cc
   "has_role(roles, role)" "true")
-goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc 1
+goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc
   "!fallback.empty()" "false" --moves)
-goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc 1
+goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc
   "ActorRecord::is_of_singleton(claim.value)" "false" --moves)
-goakt_planted_fault(missing-record-ends-search cluster/names/actor_locator.cc 1
+goakt_planted_fault(missing-record-ends-search cluster/names/actor_locator.cc
   "is_missing && was_denied" "is_missing" --moves)
 
 goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)

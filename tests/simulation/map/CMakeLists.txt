@@ -3,32 +3,32 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(map LINK gossip dmap cluster/members base SWEEP 100)
 
-goakt_planted_fault(backups-not-written dmap/internal/key_service.cc 1
+goakt_planted_fault(backups-not-written dmap/internal/key_service.cc
   "core_.holders(route, CopyKind::backup)" "std::vector<MemberRecord>()")
-goakt_planted_fault(former-owners-ignored dmap/internal/collector.cc 574
+goakt_planted_fault(former-owners-ignored dmap/internal/collector.cc
   "informed_.contains(owner.id)" "true")
-goakt_planted_fault(complete-too-early dmap/internal/core.cc 1
+goakt_planted_fault(complete-too-early dmap/internal/core.cc
   "had_all || !has_others(next.backups)" "true")
-goakt_planted_fault(removals-not-repeated dmap/internal/balancer.cc 1
+goakt_planted_fault(removals-not-repeated dmap/internal/balancer.cc
   "static_cast<std::size_t>(length->integer) <= count_entries(own)" "true")
-goakt_planted_fault(version-ignored dmap/internal/key_command.cc 1
+goakt_planted_fault(version-ignored dmap/internal/key_command.cc
   "(current != nullptr ? current->timestamp : 0) == command.version" "true")
-goakt_planted_fault(version-goes-back dmap/internal/key_command.cc 1
+goakt_planted_fault(version-goes-back dmap/internal/key_command.cc
   "std::max(now, current->timestamp + 1)" "now")
-goakt_planted_fault(leftovers-forgotten dmap/table_plan.cc 1
+goakt_planted_fault(leftovers-forgotten dmap/table_plan.cc
   "contains(holders, member)" "true")
 
 # These need the orders of events in races.cc.
-goakt_planted_fault(missing-copies-ignored dmap/internal/collector.cc 1
+goakt_planted_fault(missing-copies-ignored dmap/internal/collector.cc
   "!has_failed || core_.partitions[index].is_complete" "true")
-goakt_planted_fault(changed-entry-removed dmap/internal/balancer.cc 1
+goakt_planted_fault(changed-entry-removed dmap/internal/balancer.cc
   "stored->timestamp != sent->timestamp" "false")
-goakt_planted_fault(own-entries-removed dmap/internal/balancer.cc 1
+goakt_planted_fault(own-entries-removed dmap/internal/balancer.cc
   "core_.owns(transfer.partition)" "false")
-goakt_planted_fault(earlier-table-accepted dmap/member.cc 1
+goakt_planted_fault(earlier-table-accepted dmap/member.cc
   "update != updates_" "false")
 
-goakt_planted_fault(backup-not-promoted dmap/internal/core.cc 6
+goakt_planted_fault(backup-not-promoted dmap/internal/core.cc
   "primary.merge(hash, entry)" "false")
 
 goakt_fault_tests(map LINK faulty_dmap goakt_cluster_members)

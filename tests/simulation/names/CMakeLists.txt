@@ -3,32 +3,31 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../../unit/cluster_core/memory_store.cc)
 goakt_simulation(names LINK gossip cluster/placement base SWEEP 100)
-goakt_command_test(NAME sim.names.today LONG COMMAND test_sim_names --today --sweep 100)
 goakt_sweep(sim.names.relocation names 60 --relocation)
 
-goakt_planted_fault(never-paused cluster/names/lease.cc 1
+goakt_planted_fault(never-paused cluster/names/lease.cc
   "strand_.now() >= renewed_at_ + times_.pause_after()" "false")
-goakt_planted_fault(session-comes-back cluster/names/lease.cc 1
+goakt_planted_fault(session-comes-back cluster/names/lease.cc
   "++session_.number" "session_.number += 0")
-goakt_planted_fault(live-owner-replaced cluster/names/session.cc 1
+goakt_planted_fault(live-owner-replaced cluster/names/session.cc
   "other.number == NodeSession::kNone" "true")
-goakt_planted_fault(resumed-too-early cluster/names/session.cc 1
+goakt_planted_fault(resumed-too-early cluster/names/session.cc
   "registrations_ != 0" "false")
-goakt_planted_fault(new-store-opened-too-early cluster/names/session.cc 1
+goakt_planted_fault(new-store-opened-too-early cluster/names/session.cc
   "strand_.now() < founding_since_ + times_.repair_time()" "false")
-goakt_planted_fault(late-claims-kept cluster/names/claims_repair.cc 1
+goakt_planted_fault(late-claims-kept cluster/names/claims_repair.cc
   "++state.reads == kInDoubtReads" "true")
-goakt_planted_fault(restore-ignored cluster/names/claims_repair.cc 1
+goakt_planted_fault(restore-ignored cluster/names/claims_repair.cc
   "std::exchange(is_all_suspect_, false)" "false")
-goakt_planted_fault(deleted-record-ignored cluster/names/registry.cc 1
+goakt_planted_fault(deleted-record-ignored cluster/names/registry.cc
   "claims.suspect(name)" "void()")
-goakt_planted_fault(removal-ignored cluster/names/registry.cc 1
+goakt_planted_fault(removal-ignored cluster/names/registry.cc
   "key.starts_with(kActorPrefix)" "false")
-goakt_planted_fault(cached-for-ever cluster/names/lookup.cc 1
+goakt_planted_fault(cached-for-ever cluster/names/lookup.cc
   "!is_fresh(found->resolved_at)" "false")
-goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc 1
+goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc
   "was_open && held == session" "true")
-goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc 1
+goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
   "sessions.contains(owner)" "true" --relocation)
 
 goakt_fault_tests(names LINK faulty_cluster)
