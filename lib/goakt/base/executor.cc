@@ -1,5 +1,7 @@
 #include "goakt/base/executor.h"
 
+#include <cstddef>
+
 namespace goakt::coro {
 
 // A coroutine that nobody waits for. It destroys itself when it ends.
@@ -46,11 +48,9 @@ void Executor::run() {
   is_running_ = true;
   while (!timers_.empty() && timers_.begin()->first <= clock_.now())
     wake(timers_.extract(timers_.begin()).mapped());
-  while (!ready_.empty()) {
-    const auto next = ready_.front();
-    ready_.pop_front();
-    next.resume();
-  }
+  // A coroutine may add others.
+  for (std::size_t i = 0; i < ready_.size(); ++i) std::coroutine_handle<>(ready_[i]).resume();
+  ready_.clear();
   is_running_ = false;
 }
 

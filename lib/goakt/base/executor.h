@@ -4,12 +4,12 @@
 #include "goakt/base/task.h"
 
 #include <coroutine>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 namespace goakt::coro {
 
@@ -111,7 +111,8 @@ class Executor : public std::enable_shared_from_this<Executor> {
   static Root run_root(Executor& executor, Task<> task);
 
   Clock& clock_;
-  std::deque<std::coroutine_handle<>> ready_;
+  // Not a deque, which allocates when it is created: each lookup of a route has an executor.
+  std::vector<std::coroutine_handle<>> ready_;
   std::multimap<TimePoint, std::coroutine_handle<>> timers_;
   // The frames of the coroutines that were started and have not ended.
   std::unordered_set<void*> roots_;

@@ -24,9 +24,10 @@ void Strand::after(Duration delay, std::function<void()> input) {
   });
 }
 
-Task<> Strand::sleep(Duration duration) {
-  Wakeup never(*this);
-  co_await never.wait_for(duration);
+Task<> Strand::sleep(Duration duration, PostTask post) {
+  auto elapsed = call<void>(
+      [duration, post](const Callback<void>& done) { post(duration, [done] { done({}); }); });
+  static_cast<void>(co_await elapsed);
 }
 
 void Strand::output(std::function<void()> call) {
@@ -39,11 +40,9 @@ void Strand::run_outputs() {
   if (outputs_.empty() || output_thread_ != std::thread::id()) return;
   output_thread_ = std::this_thread::get_id();
   while (!outputs_.empty()) {
-    auto call = std::move(outputs_.front());
-    outputs_.pop_front();
+    auto calls = std::exchange(outputs_, {});
     lock.unlock();
-    call();
-    call = nullptr;
+    for (auto& call : calls) std::exchange(call, nullptr)();
     lock.lock();
   }
   output_thread_ = {};

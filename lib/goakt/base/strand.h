@@ -9,7 +9,6 @@
 #include <atomic>
 #include <coroutine>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <thread>
@@ -144,7 +143,10 @@ class Strand : public std::enable_shared_from_this<Strand> {
   }
 
   // Requires a PostTask.
-  Task<> sleep(Duration duration);
+  Task<> sleep(Duration duration) { return sleep(duration, post_); }
+
+  // The same with the timers of `post`.
+  Task<> sleep(Duration duration, PostTask post);
 
   // `co_await next_tick()` continues after the next call of tick().
   Task<> next_tick() { co_await tick_; }
@@ -205,7 +207,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
 
   Mutex output_mutex_;
   CondVar outputs_done_;
-  std::deque<std::function<void()>> outputs_ GOAKT_GUARDED_BY(output_mutex_);
+  std::vector<std::function<void()>> outputs_ GOAKT_GUARDED_BY(output_mutex_);
   // The thread that is running outputs, if any.
   std::thread::id output_thread_ GOAKT_GUARDED_BY(output_mutex_);
 

@@ -54,11 +54,8 @@ coro::Task<Result<Address>> ActorLocator::search(coro::Strand& strand,
     const Duration waited = now - *first_miss_;
     if (waited >= kActorSearchTimeout)
       co_return fail(ErrorCode::request_timeout, "no node confirms that it has the actor " + name_);
-    auto delay = strand.call<void>([this, waited](const Registry::Callback<void>& done) {
-      environment_->after(std::clamp(waited / 2, kMinLookupInterval, kMaxSearchInterval),
-                          [done] { done({}); });
-    });
-    static_cast<void>(co_await delay);
+    co_await strand.sleep(std::clamp(waited / 2, kMinLookupInterval, kMaxSearchInterval),
+                          environment_->after);
   }
 }
 

@@ -85,7 +85,7 @@ class ActorDirectory::Names {
 
   std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
     const std::string name(address.name());
-    if (const auto route = routes_->route_of(name)) (*route)->follow(actor);
+    if (const auto route = routes_->route_of(name)) (*route)->follow({.local = actor});
     return forwarder_route(actor, address);
   }
 

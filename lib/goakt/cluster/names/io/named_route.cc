@@ -174,10 +174,6 @@ Pid NameResolver::cached_pid(const std::string& name) const {
   return address ? client_->pid_of(*address).value_or(Pid()) : Pid();
 }
 
-bool NameResolver::can_forward(const Receiver& former) const {
-  return !former.remote || registry_->is_member(former.remote->address.host_port());
-}
-
 // -- NamedRoute
 
 Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResolver> resolver,
@@ -186,7 +182,7 @@ Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResol
   GOAKT_TRY(const Address address, resolver->address_of(name));
   auto route =
       std::make_shared<NamedRoute>(std::move(resolver), std::string(name), address.text(), nullptr);
-  route->follow(runtime.find({}, name));
+  route->follow({.local = runtime.find({}, name)});
   return route;
 }
 
@@ -195,34 +191,6 @@ std::shared_ptr<NamedRoute> NamedRoute::of_forwarder(std::shared_ptr<NameResolve
                                                      std::shared_ptr<ActorLocator> locator) {
   return std::make_shared<NamedRoute>(std::move(resolver), std::string(actor.name()), actor.path(),
                                       std::move(locator));
-}
-
-bool NamedRoute::is_idle() {
-  MutexLock lock(mutex_);
-  return !is_resolving_ && !has_messages_in_transit();
-}
-
-void NamedRoute::follow(const Pid& actor) {
-  const Receiver receiver{.local = actor};
-  MutexLock lock(mutex_);
-  // Otherwise the flush through the earlier node reaches this actor, too.
-  if (!could_overtake(receiver)) note_receiver(receiver);
-}
-
-bool NamedRoute::has_messages_in_transit() const {
-  if (!last_receiver_.remote && !last_receiver_.local.is_running()) return false;
-  // The former node may hold the messages of a forwarder for much longer.
-  const std::int64_t age_ms = resolver_->runtime().clock().coarse_ms() - last_sent_ms_;
-  return locator_ || std::chrono::milliseconds(age_ms) < kMaxTravelTime;
-}
-
-bool NamedRoute::could_overtake(const Receiver& actor) const {
-  return actor != last_receiver_ && has_messages_in_transit();
-}
-
-void NamedRoute::note_receiver(const Receiver& actor) {
-  last_receiver_ = actor;
-  last_sent_ms_ = resolver_->runtime().clock().coarse_ms();
 }
 
 Status NamedRoute::deliver(const Address&, Envelope* envelope) {
@@ -236,153 +204,67 @@ Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
 }
 
 void NamedRoute::reject_waiting(const Error& why) {
-  MutexLock lock(mutex_);
-  std::vector<Message> messages = std::exchange(waiting_, {});
-  lock.unlock();
-  for (Message& message : messages) resolver_->runtime().reject(path_, std::move(message), why);
+  for (Message& message : take_waiting()) reject(std::move(message), why);
 }
 
-void NamedRoute::set_resolving(bool is_resolving) {
-  is_resolving_ = is_resolving;
-  if (locator_) resolver_->on_holding(is_resolving);
-}
-
-Status NamedRoute::send(Message& message, bool was_held) {
-  {
-    MutexLock lock(mutex_);
-    if (const Receiver actor = ready_receiver()) {
-      note_receiver(actor);
-      ++sending_;
-      lock.unlock();  // a full mailbox may block
-      forward(actor, std::move(message), was_held);
-      --sending_;
-      return {};
-    }
-    if (!was_held && waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
-    waiting_.push_back(std::move(message));
-    if (is_resolving_) return {};
-    set_resolving(true);
-  }
-  resolve();
-  return {};
+void NamedRoute::reject(Message message, const Error& why) {
+  resolver_->runtime().reject(path_, std::move(message), why);
 }
 
 void NamedRoute::forward(const Receiver& actor, Message message, bool was_held) {
   const RemoteAccess& runtime = resolver_->runtime();
   // The receiver of a forwarder has confirmed that it has the actor.
-  if (!actor.remote || locator_ || !RemoteAccess::is_ask(*message.get()))
+  if (!actor.remote || is_of_forwarder() || !RemoteAccess::is_ask(*message.get()))
     return forward_to(runtime, actor, std::move(message), was_held);
   const auto& [address, route] = *actor.remote;
-  const Status sent = route->deliver_or_return(
-      address, message, std::bind_front(&NamedRoute::ask_again, shared_from_this()));
+  const auto self = std::static_pointer_cast<NamedRoute>(shared_from_this());
+  const Status sent =
+      route->deliver_or_return(address, message, std::bind_front(&NamedRoute::ask_again, self));
   if (!sent) runtime.reject(address.text(), std::move(message), sent.error());
 }
 
 // Remoting has dropped the cached address. Asks have no order, so this one need not join the queue.
 void NamedRoute::ask_again(Message ask) {
-  find([self = shared_from_this(),
+  find([resolver = resolver_, path = path_,
         held = std::make_shared<Message>(std::move(ask))](const Result<Receiver>& actor) {
-    const RemoteAccess& runtime = self->resolver_->runtime();
-    if (actor) return forward_to(runtime, *actor, std::move(*held), true);
-    runtime.reject(self->path_, std::move(*held), actor.error());
+    if (actor) return forward_to(resolver->runtime(), *actor, std::move(*held), true);
+    resolver->runtime().reject(path, std::move(*held), actor.error());
   });
 }
 
-void NamedRoute::find(NameResolver::Found done) const {
-  if (locator_) return resolver_->resolve(name_, std::move(done));
+void NamedRoute::find(Callback<Receiver> done) const {
+  if (is_of_forwarder()) return resolver_->resolve(name_, std::move(done));
   resolver_->discover(name_, std::move(done));
 }
 
 Receiver NamedRoute::cached(const Receiver& likely) const {
-  return locator_ ? resolver_->cached(name_, likely) : resolver_->cached_anywhere(name_, likely);
+  return is_of_forwarder() ? resolver_->cached(name_, likely)
+                           : resolver_->cached_anywhere(name_, likely);
 }
 
-Receiver NamedRoute::ready_receiver() const {
-  Receiver actor = is_resolving_ ? Receiver() : cached(last_receiver_);
-  if (!actor || could_overtake(actor)) return {};
-  if (!locator_ || actor.local) return actor;
-  return actor == last_receiver_ && locator_->is_confirmed() ? actor : Receiver();
+Result<Receiver> NamedRoute::receiver_at(const Address& address) const {
+  return resolver_->receiver_at(address);
 }
 
-void NamedRoute::resolve() {
-  if (locator_) return locate();
-  const auto is_starting = [this] { return bool(resolver_->runtime().find_starting(name_)); };
-  // The start may fail just before the lookup gives up.
-  find([self = shared_from_this(), is_starting,
-        was_starting = is_starting()](const Result<Receiver>& actor) {
-    if (!actor && (was_starting || is_starting()))
-      return self->resolve_later(kStartingActorInterval);
-    self->on_resolved(actor);
-  });
+bool NamedRoute::is_starting_here() const {
+  return bool(resolver_->runtime().find_starting(name_));
 }
 
-void NamedRoute::locate() {
-  locator_->locate([self = shared_from_this()](Result<Address> address) {
-    if (!address) return self->on_resolved(unexpected(std::move(address).error()));
-    const Result<Receiver> actor = self->resolver_->receiver_at(*address);
-    if (!is_not_found(actor)) return self->on_resolved(actor);
-    // The actor was on this node, and has just left it.
-    self->locator_->forget_confirmation();
-    self->locate();
-  });
+bool NamedRoute::has_stopped(const Receiver& actor) const {
+  return actor.is_local() && !actor.local.is_running();
 }
 
-void NamedRoute::resolve_later(Duration delay) {
+bool NamedRoute::can_forward(const Receiver& former) const {
+  return former.is_local() || resolver_->registry().is_member(former.remote->address.host_port());
+}
+
+void NamedRoute::send_flush(const Receiver& actor, Duration timeout, Callback<void> done) {
+  send_command(resolver_->runtime(), actor, RemoteCommand::flush, timeout, std::move(done));
+}
+
+void NamedRoute::after(Duration delay, std::function<void()> task) {
   const RemoteAccess& runtime = resolver_->runtime();
-  runtime.at(runtime.clock().now() + delay, [self = shared_from_this()] { self->resolve(); });
-}
-
-void NamedRoute::on_resolved(const Result<Receiver>& actor) {
-  // A flush must follow the messages that other threads are sending.
-  if (sending_ != 0) return resolve_later(kMinLookupInterval);
-  Receiver former;
-  if (actor) {
-    MutexLock lock(mutex_);
-    if (could_overtake(*actor)) former = std::exchange(last_receiver_, Receiver());
-  }
-  if (!former || !resolver_->can_forward(former)) return send_waiting(actor);
-  // The name is resolved again afterwards, because the move may have failed.
-  send_command(resolver_->runtime(), former, RemoteCommand::flush, kRelocationWait,
-               [self = shared_from_this()](const Status&) { self->resolve(); });
-}
-
-void NamedRoute::send_waiting(const Result<Receiver>& actor) {
-  const RemoteAccess& runtime = resolver_->runtime();
-  std::vector<std::function<void()>> flushes;
-  for (;;) {
-    std::vector<Message> messages;
-    {
-      MutexLock lock(mutex_);
-      // Only now, because later messages must not overtake those that have just been sent.
-      if (waiting_.empty()) {
-        if (actor) note_receiver(*actor);
-        set_resolving(false);
-        flushes.swap(flushes_);
-        break;
-      }
-      messages.swap(waiting_);
-    }
-    for (Message& message : messages) {
-      if (actor)
-        forward(*actor, std::move(message), true);
-      else
-        runtime.reject(path_, std::move(message), actor.error());
-    }
-  }
-  for (const auto& next : flushes) next();
-}
-
-void NamedRoute::flush(Duration timeout, std::function<void(Status)> done) {
-  MutexLock lock(mutex_);
-  if (is_resolving_) return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
-  const Receiver receiver = last_receiver_;
-  lock.unlock();
-  if (!receiver) return done({});
-  send_command(resolver_->runtime(), receiver, RemoteCommand::flush, timeout,
-               [locator = locator_, done = std::move(done)](Status flushed) {
-                 if (locator && !flushed) locator->forget_confirmation();
-                 done(std::move(flushed));
-               });
+  runtime.at(runtime.clock().now() + delay, std::move(task));
 }
 
 void NamedRoute::watch(const Address&, const Pid& watcher, std::function<void(Status)> done) {
@@ -404,10 +286,10 @@ void NamedRoute::unwatch(const Address&, const Pid& watcher) {
 void NamedRoute::command(const Address&, RemoteCommand command, Duration timeout,
                          std::function<void(Status)> done) {
   if (command == RemoteCommand::flush) return flush(timeout, std::move(done));
-  find([self = shared_from_this(), command, timeout,
+  find([resolver = resolver_, command, timeout,
         done = std::move(done)](Result<Receiver> actor) mutable {
     if (actor)
-      send_command(self->resolver_->runtime(), *actor, command, timeout, std::move(done));
+      send_command(resolver->runtime(), *actor, command, timeout, std::move(done));
     else if (done)
       done(unexpected(std::move(actor).error()));
   });

@@ -1,0 +1,251 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/timing.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Keeps the order of the messages to one name, which go to the actor that has the name when they
+// are sent (docs/design/010-live-moves.md).
+//
+//   direct ──> holding ──> direct
+//
+// A direct route passes each message on in the thread of its sender. It begins to hold them if the
+// name is not cached, or if they could overtake those that went to the actor's former node. One
+// coroutine then finds the receiver. The route of a forwarder has messages that were accepted
+// already, so it asks an ActorLocator instead, which does not give up so soon.
+//
+// A subclass connects it to the actors and the network: NamedRoute, or the simulator. A Receiver is
+// an actor on any node, or none; it converts to bool, can be compared, and has is_local().
+// Thread-safe.
+template <class Message, class Receiver>
+class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, Receiver>> {
+ public:
+  template <class T>
+  using Callback = std::function<void(Result<T>)>;
+
+  // A full queue rejects further messages with mailbox_full.
+  static constexpr std::size_t kMaxWaiting = 10'000;
+
+  virtual ~OrderedRoute() = default;
+
+  // The limit does not apply to a message that this node has accepted earlier (`was_held`). Error:
+  // mailbox_full; `message` is then unchanged.
+  Status send(Message& message, bool was_held) {
+    MutexLock lock(mutex_);
+    if (const Receiver actor = direct_receiver()) {
+      note_receiver(actor);
+      ++sending_;
+      lock.unlock();  // a full mailbox may block
+      forward(actor, std::move(message), was_held);
+      --sending_;
+      return {};
+    }
+    if (!was_held && waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
+    waiting_.push_back(std::move(message));
+    if (state_ == State::holding) return {};
+    enter(State::holding);
+    lock.unlock();
+    const auto strand = std::make_shared<coro::Strand>(clock_);
+    strand->serve<Receiver>(std::bind_front(&OrderedRoute::release, this->shared_from_this()),
+                            [&] { return find_receiver(*strand); });
+    return {};
+  }
+
+  // Calls `done` when the earlier messages have arrived.
+  void flush(Duration timeout, Callback<void> done) {
+    MutexLock lock(mutex_);
+    if (state_ == State::holding)
+      return flushes_.push_back([this, timeout, done] { flush(timeout, done); });
+    const Receiver receiver = last_receiver_;
+    lock.unlock();
+    if (!receiver) return done({});
+    send_flush(receiver, timeout, [locator = locator_, done = std::move(done)](Status flushed) {
+      if (locator && !flushed) locator->forget_confirmation();
+      done(std::move(flushed));
+    });
+  }
+
+  // Senders have used this local actor instead of the route. Later messages must follow theirs.
+  void follow(const Receiver& actor) {
+    MutexLock lock(mutex_);
+    // Otherwise the flush through the earlier node reaches this actor, too.
+    if (!could_overtake(actor)) note_receiver(actor);
+  }
+
+  // Returns true if no message waits or travels, so that a new route would behave like this one.
+  bool is_idle() {
+    MutexLock lock(mutex_);
+    return state_ == State::direct && !has_messages_in_transit();
+  }
+
+ protected:
+  // `locator` is null unless this is the route of a forwarder.
+  OrderedRoute(Clock& clock, std::shared_ptr<ActorLocator> locator)
+      : clock_(clock), locator_(std::move(locator)) {}
+
+  bool is_of_forwarder() const { return locator_ != nullptr; }
+
+  std::vector<Message> take_waiting() {
+    MutexLock lock(mutex_);
+    return std::exchange(waiting_, {});
+  }
+
+ private:
+  enum class State : std::uint8_t { direct, holding };
+
+  // Returns the actor if it is known without asking the store, else none. `likely` saves work if it
+  // is the result.
+  virtual Receiver cached(const Receiver& likely) const = 0;
+  virtual void find(Callback<Receiver> done) const = 0;
+  // Error: actor_not_found if the address is one of this node, which does not have the actor.
+  virtual Result<Receiver> receiver_at(const Address& address) const = 0;
+  virtual bool is_starting_here() const = 0;
+  // Returns true for an actor of this node that has stopped, and has left no forwarder.
+  virtual bool has_stopped(const Receiver& actor) const = 0;
+
+  virtual void forward(const Receiver& actor, Message message, bool was_held) = 0;
+  virtual void reject(Message message, const Error& why) = 0;
+  // A flush follows the messages to that receiver, also through its forwarder.
+  virtual void send_flush(const Receiver& actor, Duration timeout, Callback<void> done) = 0;
+  // Returns false if the node of that actor has left, or runs GoAkt (Go), whose actors do not move.
+  virtual bool can_forward(const Receiver& former) const = 0;
+
+  virtual void after(Duration delay, std::function<void()> task) = 0;
+  virtual void on_holding(bool is_holding) = 0;
+
+  // Returns the actor to which the messages may go without overtaking earlier ones.
+  coro::Task<Result<Receiver>> find_receiver(coro::Strand& strand) {
+    for (;;) {
+      auto search = is_of_forwarder() ? locate(strand) : look_up(strand);
+      Result<Receiver> actor = co_await search;
+      // A flush must follow the messages that other threads are sending.
+      if (sending_ != 0) {
+        co_await sleep(strand, kMinLookupInterval);
+        continue;
+      }
+      const Receiver former = actor ? take_former_receiver(*actor) : Receiver();
+      if (!former || !can_forward(former)) co_return std::move(actor);
+      // The name is resolved again afterwards, because the move may have failed.
+      auto flushed = strand.call<void>(
+          std::bind_front(&OrderedRoute::send_flush, this, former, kRelocationWait));
+      static_cast<void>(co_await flushed);
+    }
+  }
+
+  // Waits for an actor that is starting on this node as long as that takes.
+  coro::Task<Result<Receiver>> look_up(coro::Strand& strand) {
+    for (;;) {
+      // The start may fail just before the lookup gives up.
+      const bool was_starting = is_starting_here();
+      auto lookup = strand.call<Receiver>(std::bind_front(&OrderedRoute::find, this));
+      Result<Receiver> actor = co_await lookup;
+      if (actor || !(was_starting || is_starting_here())) co_return std::move(actor);
+      co_await sleep(strand, kStartingActorInterval);
+    }
+  }
+
+  coro::Task<Result<Receiver>> locate(coro::Strand& strand) {
+    for (;;) {
+      auto search = strand.call<Address>(std::bind_front(&ActorLocator::locate, locator_));
+      GOAKT_CO_TRY(const Address address, co_await search);
+      Result<Receiver> actor = receiver_at(address);
+      if (actor || !actor.error().is(ErrorCode::actor_not_found)) co_return std::move(actor);
+      // The actor was on this node, and has just left it.
+      locator_->forget_confirmation();
+    }
+  }
+
+  coro::Task<> sleep(coro::Strand& strand, Duration duration) {
+    return strand.sleep(duration, std::bind_front(&OrderedRoute::after, this));
+  }
+
+  // Sends the messages that wait, or makes dead letters of them if the name was not resolved.
+  void release(const Result<Receiver>& actor) {
+    MutexLock lock(mutex_);
+    // The route holds until none is left, because later messages must not overtake these.
+    while (!waiting_.empty()) {
+      std::vector<Message> messages = std::exchange(waiting_, {});
+      lock.unlock();
+      for (Message& message : messages) {
+        if (actor)
+          forward(*actor, std::move(message), true);
+        else
+          reject(std::move(message), actor.error());
+      }
+      lock.lock();
+    }
+    if (actor) note_receiver(*actor);
+    enter(State::direct);
+    const auto flushes = std::exchange(flushes_, {});
+    lock.unlock();
+    for (const auto& next : flushes) next();
+  }
+
+  void enter(State state) GOAKT_REQUIRES(mutex_) {
+    GOAKT_ASSERT(state != state_);
+    state_ = state;
+    if (is_of_forwarder()) on_holding(state == State::holding);
+  }
+
+  // Returns the actor if a message can go to it at once, else none.
+  Receiver direct_receiver() const GOAKT_REQUIRES(mutex_) {
+    if (state_ == State::holding) return {};
+    Receiver actor = cached(last_receiver_);
+    if (!actor || could_overtake(actor)) return {};
+    if (!is_of_forwarder() || actor.is_local()) return actor;
+    return actor == last_receiver_ && locator_->is_confirmed() ? actor : Receiver();
+  }
+
+  // Returns the last receiver if it must be flushed before messages go to `actor`, else none.
+  Receiver take_former_receiver(const Receiver& actor) {
+    MutexLock lock(mutex_);
+    return could_overtake(actor) ? std::exchange(last_receiver_, Receiver()) : Receiver();
+  }
+
+  bool could_overtake(const Receiver& actor) const GOAKT_REQUIRES(mutex_) {
+    return actor != last_receiver_ && has_messages_in_transit();
+  }
+
+  bool has_messages_in_transit() const GOAKT_REQUIRES(mutex_) {
+    if (!last_receiver_ || has_stopped(last_receiver_)) return false;
+    // The former node may hold the messages of a forwarder for much longer.
+    return is_of_forwarder() ||
+           std::chrono::milliseconds(clock_.coarse_ms() - last_sent_ms_) < kMaxTravelTime;
+  }
+
+  void note_receiver(const Receiver& actor) GOAKT_REQUIRES(mutex_) {
+    last_receiver_ = actor;
+    last_sent_ms_ = clock_.coarse_ms();
+  }
+
+  Clock& clock_;
+  const std::shared_ptr<ActorLocator> locator_;
+  // The number of threads that have chosen a receiver and not sent their message yet.
+  std::atomic<int> sending_{0};
+  Mutex mutex_;
+  State state_ GOAKT_GUARDED_BY(mutex_) = State::direct;
+  std::vector<Message> waiting_ GOAKT_GUARDED_BY(mutex_);
+  // Flushes that follow the messages that wait.
+  std::vector<std::function<void()>> flushes_ GOAKT_GUARDED_BY(mutex_);
+  // Where the last message went, and when (Clock::coarse_ms).
+  Receiver last_receiver_ GOAKT_GUARDED_BY(mutex_);
+  std::int64_t last_sent_ms_ GOAKT_GUARDED_BY(mutex_) = 0;
+};
+
+}  // namespace goakt::cluster
