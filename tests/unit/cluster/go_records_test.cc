@@ -48,7 +48,7 @@ struct GoStarts {
     strand->serve<void>(
         [this, name](const Status& started) { results[name] = started.has_value(); },
         [&] {
-          return start_on_go_node({*strand, store}, name, actor("gone", name).encode(), spawn);
+          return relocate_to_go_node({*strand, store}, name, actor("gone", name).encode(), spawn);
         });
   }
 

@@ -5,6 +5,7 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -26,7 +27,7 @@ coro::Task<> await_record(StoreClient store, std::string key) {
   for (Duration delay = kGoRecordInterval; store.strand().now() < deadline; delay *= 2) {
     const auto entry = co_await store.get(key);
     if (entry && *entry) break;
-    co_await store.strand().sleep(delay);
+    co_await store.strand().sleep(std::min(delay, kMaxLookupInterval));
   }
 }
 
@@ -65,24 +66,27 @@ coro::Task<Status> release_go_records(StoreClient store, std::string departed,
 }
 
 coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
-                                    std::function<void(Store::Callback<void>)> spawn) {
+                                    GoSpawn spawn) {
   const std::string key = actor_key(name);
-  auto read = store.get(key);
+  GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
+  if (stored && stored->value == record)
+    GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
+  auto response = store.strand().call<void>(std::move(spawn));
+  GOAKT_CO_CHECK(co_await response);
+  co_await await_record(store, key);
+  co_return Status();
+}
+
+coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
+                                       GoSpawn spawn) {
   GOAKT_CO_TRY(const StoreWrite copy,
                co_await store.create(copy_key(record), record, Duration::zero()));
   if (copy.entry.value != record)
     co_return fail(ErrorCode::relocation_in_progress,
                    "the record of " + name + " has the same hash as that of another actor");
-  GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await read);
-  if (stored && stored->value == record)
-    GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
-
-  auto response = store.strand().call<void>(std::move(spawn));
-  Status started = co_await response;
-  if (started) {
-    co_await await_record(store, key);
-  } else if (!started.error().is(ErrorCode::actor_already_exists)) {
-    const auto restored = co_await store.create(key, record, Duration::zero());
+  Status started = co_await start_on_go_node(store, name, record, std::move(spawn));
+  if (!started && !started.error().is(ErrorCode::actor_already_exists)) {
+    const auto restored = co_await store.create(actor_key(name), record, Duration::zero());
     if (!restored) co_return std::move(started);
   }
   // After an error the copy remains for restore_record_copies().

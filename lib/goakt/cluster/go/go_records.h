@@ -26,16 +26,20 @@ coro::Task<Status> release_go_records(StoreClient store, std::string departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains);
 
-// Starts an actor that waits for its relocation or its move on a Go node. `spawn` sends the
-// request, and its result is returned.
-//
-// GoAkt refuses a name that has a record, but `record` may be all that remains of the actor. So it
-// is copied to another key before it is removed, and returns if the start fails. A record that
-// differs from `record` is not removed.
-coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
-                                    std::function<void(Store::Callback<void>)> spawn);
+// Sends the request that lets a Go node spawn an actor.
+using GoSpawn = std::function<void(Store::Callback<void>)>;
 
-// Turns the copies of start_on_go_node() into records again, unless their names are taken. They
+// Starts an actor on a Go node, and returns the result of `spawn`. GoAkt refuses a name that has a
+// record, so that is removed first, unless it differs from `record`.
+coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
+                                    GoSpawn spawn);
+
+// The same for an actor of which nothing but the record remains. That is copied to another key
+// meanwhile, and returns if the start fails.
+coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
+                                       GoSpawn spawn);
+
+// Turns the copies of relocate_to_go_node() into records again, unless their names are taken. They
 // remain if the store or the node has failed meanwhile. Returns the number of copies.
 coro::Task<Result<std::size_t>> restore_record_copies(StoreClient store);
 

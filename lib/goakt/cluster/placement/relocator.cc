@@ -212,7 +212,7 @@ coro::Task<std::vector<Peers::Failure>> Relocator::send_to_goaktd(const Relocati
 coro::Task<std::vector<Peers::Failure>> Relocator::send_to_go_node(const Relocation::Batch& batch) {
   std::vector<coro::Pending<Status>> starts;
   for (std::size_t i = 0; i < batch.names.size(); ++i)
-    starts.push_back(strand_->executor().spawn(start_on_go_node(
+    starts.push_back(strand_->executor().spawn(relocate_to_go_node(
         store_, batch.names[i], batch.records[i],
         std::bind_front(&Peers::spawn_on_go_node, &peers_, batch.target, batch.records[i],
                         /*may_run_elsewhere=*/true, kRelocationStartTimeout))));
