@@ -439,7 +439,7 @@ bool Node::is_paused(std::string_view remoting_address) const {
   if (!names_ || store_->map) return false;
   const auto members = cluster_->members();
   return std::any_of(members.begin(), members.end(), [&](const cluster::MemberInfo& member) {
-    return member.node && member.node->remoting_address() == remoting_address &&
+    return member.node && member.node->remoting_address().text() == remoting_address &&
            member.node->goaktd && member.node->goaktd->store.empty();
   });
 }
@@ -556,7 +556,8 @@ Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existi
 std::string Node::member_id(std::string_view remoting_address) const {
   if (cluster_)
     for (const cluster::MemberInfo& member : cluster_->members())
-      if (member.node && member.node->remoting_address() == remoting_address) return member.id;
+      if (member.node && member.node->remoting_address().text() == remoting_address)
+        return member.id;
   return std::string(remoting_address);
 }
 

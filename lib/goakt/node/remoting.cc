@@ -203,7 +203,7 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
   if (departed_go_nodes)
     options.on_leaving = [nodes = std::move(departed_go_nodes)](const std::string& node,
                                                                 std::vector<std::string> records) {
-      nodes->add(node, std::move(records));
+      nodes->add(cluster::NodeAddress(node), std::move(records));
     };
   if (auto directory =
           std::static_pointer_cast<cluster::ActorDirectory>(RemoteAccess(system).ports().directory))
@@ -212,7 +212,8 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
       const auto store = directory->store();
       if (!store) return fail(ErrorCode::cluster_quorum, "this node has not joined the cluster");
       return coro::run_blocking<void>([&](coro::Strand& strand) {
-        return cluster::release_go_records({strand, *store}, node, actors, grains);
+        return cluster::release_go_records({strand, *store}, cluster::NodeAddress(node), actors,
+                                           grains);
       });
     };
   options.on_change = [&audit_log](const remoting::ChangeRecord& change) {

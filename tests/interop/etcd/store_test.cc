@@ -306,8 +306,9 @@ TEST_CASE("of two nodes that claim 200 names at once, exactly one gets each name
   struct Node {
     Node(const std::string& keys, const std::string& name)
         : address(name + ":1"), store(options(), keys) {
-      registry = Registry::create(store, SystemClock::instance(),
-                                  {.node = address, .birthdate = SystemClock::instance().wall()});
+      registry = Registry::create(
+          store, SystemClock::instance(),
+          {.node = NodeAddress(address), .birthdate = SystemClock::instance().wall()});
     }
 
     std::string address;

@@ -32,7 +32,10 @@ Node::Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options o
               {.map = options_.map,
                .seeds = options_.seeds,
                .random_seed = workload.world.random()(),
-               .on_lost = [this](const auto& record) { registry().forget_node(record.name); },
+               .on_lost =
+                   [this](const auto& record) {
+                     registry().forget_node(cluster::NodeAddress(record.name));
+                   },
                .on_event = [this](const auto& event) { on_event(event); },
                .on_data = [this](const auto& bytes) { resolver_.on_message(bytes); }}),
       etcd_(std::make_shared<names::StoreClient>(workload.world, id, kEtcd, disk, true)),
@@ -56,7 +59,7 @@ Node::~Node() {
 }
 
 cluster::RegistryOptions Node::registry_options() {
-  cluster::RegistryOptions result{.node = address_of(id_),
+  cluster::RegistryOptions result{.node = cluster::NodeAddress(address_of(id_)),
                                   .birthdate = wall_time(birthdate()),
                                   .ttl = options_.uses_etcd ? kEtcdLease : 20s};
   result.members = [this] { return present_nodes(); };
@@ -130,7 +133,8 @@ void Node::on_event(const goakt::gossip::MemberEvent& event) {
   using cluster::Presence;
   const auto record = *goakt::dmap::MemberRecord::decode(event.member.meta.bytes);
   const MachineId other = machine_at(record.name);
-  known_[other] = {record.name, wall_time(record.birthdate), event.member.is_gone()};
+  known_[other] = {cluster::NodeAddress(record.name), wall_time(record.birthdate),
+                   event.member.is_gone()};
   if (other == id_) return;
   if (relocator_ && event.member.is_gone()) relocator_->wake();
   log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
@@ -150,9 +154,9 @@ std::vector<MachineId> Node::members() const {
   return ids;
 }
 
-std::vector<std::string> Node::present_nodes() const {
-  std::vector<std::string> nodes;
-  for (const MachineId id : members()) nodes.push_back(address_of(id));
+std::vector<cluster::NodeAddress> Node::present_nodes() const {
+  std::vector<cluster::NodeAddress> nodes;
+  for (const MachineId id : members()) nodes.emplace_back(address_of(id));
   return nodes;
 }
 
@@ -171,7 +175,7 @@ cluster::ClusterView Node::view() {
   cluster::ClusterView result{.members = {},
                               .is_settled = options_.uses_etcd || resolver_.is_settled()};
   for (const auto& [id, node] : known_)
-    result.members.push_back({.host = {{.id = node.address, .remoting = node.address},
+    result.members.push_back({.host = {{.id = node.address.text(), .remoting = node.address},
                                        {moves::has_role(id) ? "role" : "other"}},
                               .birthdate = node.birthdate,
                               .is_present = !node.is_gone,

@@ -103,7 +103,7 @@ class Node final : public Machine {
 
   void start_relocator();
   cluster::ClusterView view();
-  std::vector<std::string> present_nodes() const;
+  std::vector<cluster::NodeAddress> present_nodes() const;
 
   void log(const std::string& text);
 

@@ -12,9 +12,9 @@ namespace sim::moves {
 namespace {
 
 // There is no gossip here. The members are the processes that run.
-std::vector<std::string> running_nodes(const Workload& workload) {
-  std::vector<std::string> nodes;
-  for (const auto& [id, runtime] : workload.runtimes) nodes.push_back(address_of(id));
+std::vector<NodeAddress> running_nodes(const Workload& workload) {
+  std::vector<NodeAddress> nodes;
+  for (const auto& [id, runtime] : workload.runtimes) nodes.emplace_back(address_of(id));
   return nodes;
 }
 
@@ -25,7 +25,8 @@ Node::Node(Workload& workload, MachineId id, names::Disk& disk, bool can_watch)
       id_(id),
       clock_(world_, id),
       store_(world_, id, kStore, disk, can_watch),
-      runtime_(workload, id, store_, clock_, {.node = address_of(id), .birthdate = clock_.wall()},
+      runtime_(workload, id, store_, clock_,
+               {.node = NodeAddress(address_of(id)), .birthdate = clock_.wall()},
                {.present = [&workload] { return running_nodes(workload); }}) {}
 
 Node::~Node() {

@@ -368,8 +368,8 @@ void Runtime::continue_operation() {
                  [this] { continue_operation(); });
   const goakt::cluster::MoveBatch& batch = step.batch;
   const auto move = [batch](Runtime& source, const Callback<std::vector<Status>>& respond) {
-    source.mover_.move(batch.names, {{.id = batch.to, .remoting = batch.to}}, {.start_timeout = 2s},
-                       respond);
+    source.mover_.move(batch.names, {{.id = batch.to, .remoting = NodeAddress(batch.to)}},
+                       {.start_timeout = 2s}, respond);
   };
   call<std::vector<Status>>(machine_at(batch.from), 5s, move, [this, batch](auto moved) {
     std::vector<Status> results =
@@ -388,8 +388,8 @@ goakt::cluster::Mover::Node Runtime::mover_node() {
     return std::make_unique<Movable>(*this, name);
   };
   const auto others = [this] {
-    std::vector<std::string> nodes = locator_environment_->members.present();
-    std::erase(nodes, address_of(id_));
+    std::vector<NodeAddress> nodes = locator_environment_->members.present();
+    std::erase(nodes, NodeAddress(address_of(id_)));
     return nodes;
   };
   return {.names = locator_environment_, .find = find, .goaktd_peers = others};
@@ -440,23 +440,23 @@ void Runtime::finish_move(const std::string& name, MachineId target) {
 
 // -- Requests to other nodes
 
-void Runtime::load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) {
+void Runtime::load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) {
   const auto handler = [](Runtime& peer, const auto& respond) {
     if (peer.is_cordoned_) return respond(goakt::fail(ErrorCode::no_eligible_node));
     respond(peer.actors_.size());
   };
-  call<std::uint64_t>(machine_at(node), timeout, handler, std::move(done));
+  call<std::uint64_t>(machine_at(node.text()), timeout, handler, std::move(done));
 }
 
-void Runtime::kinds(const std::string& node, Duration timeout,
+void Runtime::kinds(const NodeAddress& node, Duration timeout,
                     Callback<std::vector<std::string>> done) {
   const auto handler = [](Runtime&, const auto& respond) {
     respond(std::vector<std::string>{"kind"});
   };
-  call<std::vector<std::string>>(machine_at(node), timeout, handler, std::move(done));
+  call<std::vector<std::string>>(machine_at(node.text()), timeout, handler, std::move(done));
 }
 
-void Runtime::relocate(const std::string& node, const std::string&,
+void Runtime::relocate(const NodeAddress& node, const NodeAddress&,
                        const std::vector<std::string>& records, Duration timeout,
                        Callback<std::vector<Failure>> done) {
   std::vector<std::string> names;
@@ -475,15 +475,15 @@ void Runtime::relocate(const std::string& node, const std::string&,
       respond(std::move(failures));
     });
   };
-  call<std::vector<Failure>>(machine_at(node), timeout, handler, std::move(done));
+  call<std::vector<Failure>>(machine_at(node.text()), timeout, handler, std::move(done));
 }
 
-void Runtime::take_over(const std::string& node, const std::vector<MovingActor>& actors,
+void Runtime::take_over(const NodeAddress& node, const std::vector<MovingActor>& actors,
                         Duration timeout, Callback<std::vector<Status>> done) {
   for (const MovingActor& actor : actors) {
     const std::string name(actor.name.record.address.name());
-    log("moves " + name + " to " + std::to_string(machine_at(node)));
-    ledger_.on_move(*actors_.at(name).life, machine_at(node));
+    log("moves " + name + " to " + std::to_string(machine_at(node.text())));
+    ledger_.on_move(*actors_.at(name).life, machine_at(node.text()));
   }
   const auto handler = [actors](Runtime& peer, const Callback<std::vector<Status>>& respond) {
     const auto start = [&](std::size_t i, Callback<void> started) {
@@ -491,20 +491,20 @@ void Runtime::take_over(const std::string& node, const std::vector<MovingActor>&
     };
     start_all(actors.size(), start, respond);
   };
-  call<std::vector<Status>>(machine_at(node), timeout, handler, std::move(done));
+  call<std::vector<Status>>(machine_at(node.text()), timeout, handler, std::move(done));
 }
 
-void Runtime::forget_names(const std::string& node, const std::vector<std::string>& names,
+void Runtime::forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                            Duration timeout, Callback<void> done) {
   if (workload_.has_trouble()) return done(goakt::fail(ErrorCode::connection_lost));
   const auto handler = [names](Runtime& peer, const Callback<void>& respond) {
     for (const std::string& name : names) peer.registry_->forget_name(name);
     respond({});
   };
-  call<void>(machine_at(node), timeout, handler, std::move(done));
+  call<void>(machine_at(node.text()), timeout, handler, std::move(done));
 }
 
-void Runtime::spawn_on_go_node(const std::string&, const std::string&, bool, Duration,
+void Runtime::spawn_on_go_node(const NodeAddress&, const std::string&, bool, Duration,
                                Callback<void> done) {
   done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
 }

@@ -18,6 +18,8 @@
 
 namespace sim::moves {
 
+using goakt::cluster::NodeAddress;
+
 class Workload;
 
 // The actors of one node, which count their messages and can move, and its requests to other nodes.
@@ -79,17 +81,17 @@ class Runtime final : public goakt::cluster::Peers {
   // Runs the task in this process.
   void after(Duration delay, std::function<void()> task);
 
-  void load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) override;
-  void kinds(const std::string& node, Duration timeout,
+  void load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) override;
+  void kinds(const NodeAddress& node, Duration timeout,
              Callback<std::vector<std::string>> done) override;
-  void relocate(const std::string& node, const std::string& departed,
+  void relocate(const NodeAddress& node, const NodeAddress& departed,
                 const std::vector<std::string>& records, Duration timeout,
                 Callback<std::vector<Failure>> done) override;
-  void take_over(const std::string& node, const std::vector<MovingActor>& actors, Duration timeout,
+  void take_over(const NodeAddress& node, const std::vector<MovingActor>& actors, Duration timeout,
                  Callback<std::vector<goakt::Status>> done) override;
-  void forget_names(const std::string& node, const std::vector<std::string>& names,
+  void forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                     Duration timeout, Callback<void> done) override;
-  void spawn_on_go_node(const std::string& node, const std::string& record, bool may_run_elsewhere,
+  void spawn_on_go_node(const NodeAddress& node, const std::string& record, bool may_run_elsewhere,
                         Duration timeout, Callback<void> done) override;
 
  private:

@@ -6,13 +6,14 @@
 namespace sim::names {
 
 using goakt::Status;
+using goakt::cluster::NodeAddress;
 using goakt::cluster::Registry;
 using goakt::cluster::RegistryOptions;
 
 namespace {
 
-std::string host_port_of(const std::string& member) {
-  return "10.0.0." + member.substr(1) + ":3320";  // m3
+NodeAddress host_port_of(const std::string& member) {
+  return NodeAddress("10.0.0." + member.substr(1) + ":3320");  // m3
 }
 
 goakt::gossip::Config gossip_config() {
@@ -34,7 +35,7 @@ Node::Node(World& world, MachineId id, Disk& disk, Options options)
                         .birthdate = clock_.wall(),
                         .ttl = options_.ttl};
   names.members = [this] {
-    std::vector<std::string> members;
+    std::vector<NodeAddress> members;
     for (const MachineId member : options_.members())
       members.push_back(host_port_of(membership::name_of(member)));
     return members;
@@ -61,7 +62,7 @@ Node::~Node() {
 void Node::spawn(const std::string& name) {
   const goakt::Uuid incarnation(1, world_.random()());
   const auto address = Address::parse(
-      "goakt://sys@" + host_port_of(membership::name_of(id_)) + "/" + name, incarnation);
+      "goakt://sys@" + host_port_of(membership::name_of(id_)).text() + "/" + name, incarnation);
   registry_->claim({.address = *address, .kind = "kind", .relocatable = options_.is_relocatable},
                    [this, name, address = *address](const Status& claimed) {
                      if (claimed) actors_[name] = {address, world_.now()};
@@ -81,15 +82,16 @@ void Node::resolve(const std::string& name, std::function<void(Result<Address>)>
 }
 
 void Node::relocate(std::function<void(MachineId target, const std::string& name)> start) {
-  std::map<std::string, MachineId> members;
-  std::vector<std::string> present;
+  std::map<NodeAddress, MachineId> members;
+  std::vector<NodeAddress> present;
   std::vector<goakt::cluster::Host> targets;
   auto ids = options_.members();
   ids.push_back(id_);
   for (const MachineId id : ids) {
     present.push_back(host_port_of(membership::name_of(id)));
     members[present.back()] = id;
-    targets.push_back({.status = {.remoting = present.back()}, .kinds = {"kind"}});
+    targets.push_back(
+        {.status = {.id = membership::name_of(id), .remoting = present.back()}, .kinds = {"kind"}});
   }
   store_.list(std::string(goakt::cluster::kActorPrefix), [=, this](auto listed) {
     if (!listed) return;

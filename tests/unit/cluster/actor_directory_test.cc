@@ -45,7 +45,8 @@ struct Member {
     node = RemoteAccess(*system).prefix();
     node = node.substr(node.find('@') + 1);
     node.pop_back();
-    registry = Registry::create(store, clock, {.node = node, .birthdate = clock.wall()});
+    registry =
+        Registry::create(store, clock, {.node = NodeAddress(node), .birthdate = clock.wall()});
     registry->start([](const Status& started) { REQUIRE(started); });
     directory.open(*system, client, registry, {});
   }

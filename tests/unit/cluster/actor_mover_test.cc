@@ -186,7 +186,7 @@ struct Member {
     service = std::make_unique<remoting::Service>(*system, std::move(serving));
     cable->attach(port, *service);
     const auto present = [&members] {
-      std::vector<std::string> addresses;
+      std::vector<NodeAddress> addresses;
       for (const NodeMeta& member : members) addresses.push_back(member.remoting_address());
       return addresses;
     };
@@ -219,7 +219,7 @@ struct Member {
 
   // Asks as forwarders and the source of an uncertain move do.
   Result<bool> finds_actor_on(const Member& other) const {
-    const auto x = *Address::parse("goakt://sys@" + other.meta.remoting_address() + "/x");
+    const auto x = *Address::parse("goakt://sys@" + other.meta.remoting_address().text() + "/x");
     return begin_call<bool>(
                [&](auto done) { directory->locator_environment()->has_actor(x, std::move(done)); })
         .get();

@@ -29,8 +29,8 @@ Address x_on(const std::string& node) {
 // A forwarder on a:1 whose actor has moved to b:1. The third member is c:1.
 struct Forwarder {
   std::shared_ptr<Registry> start_registry(const std::string& node) {
-    auto started =
-        Registry::create(store, clock, {.node = node, .birthdate = clock.wall(), .ttl = 1h});
+    auto started = Registry::create(
+        store, clock, {.node = NodeAddress(node), .birthdate = clock.wall(), .ttl = 1h});
     started->start([](const Status& status) { REQUIRE(status); });
     return started;
   }
@@ -66,7 +66,7 @@ struct Forwarder {
 
   FakeClock clock;
   MemoryStore store{clock};
-  std::vector<std::string> members{"a:1", "b:1", "c:1"};
+  std::vector<NodeAddress> members{"a:1", "b:1", "c:1"};
   bool is_settled = true;
   // Nothing for a node that does not respond.
   std::map<std::string, std::optional<bool>> has_actor{

@@ -18,11 +18,11 @@ using namespace std::chrono_literals;
 
 namespace {
 
-const std::string kGo = "10.0.0.9:1";
-const std::string kOther = "10.0.0.1:1";
+const NodeAddress kGo = "10.0.0.9:1";
+const NodeAddress kOther = "10.0.0.1:1";
 
-std::string record(const std::string& name, bool is_relocatable, const std::string& node = kGo) {
-  return ActorRecord{.address = *Address::parse("goakt://sys@" + node + "/" + name),
+std::string record(const std::string& name, bool is_relocatable, const NodeAddress& node = kGo) {
+  return ActorRecord{.address = *Address::parse("goakt://sys@" + node.text() + "/" + name),
                      .kind = "main.echo",
                      .relocatable = is_relocatable}
       .encode();

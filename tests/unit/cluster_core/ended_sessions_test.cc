@@ -16,11 +16,11 @@ using namespace goakt::cluster;
 
 namespace {
 
-StoreEntry session(const std::string& node, std::int64_t birthdate) {
-  return {session_key({.node = node, .birthdate = birthdate}), node, 1};
+StoreEntry session(const NodeAddress& node, std::int64_t birthdate) {
+  return {session_key({.node = node, .birthdate = birthdate}), node.text(), 1};
 }
 
-KnownNode node(const std::string& address, std::int64_t birthdate, bool is_gone) {
+KnownNode node(const NodeAddress& address, std::int64_t birthdate, bool is_gone) {
   return {address, goakt::WallTime(std::chrono::nanoseconds(birthdate)), is_gone};
 }
 

@@ -137,7 +137,7 @@ class Link final : public Store {
 class Process {
  public:
   Process(World& world, int number) : link(world), address_("10.0.0." + std::to_string(number)) {
-    RegistryOptions options{.node = address(),
+    RegistryOptions options{.node = NodeAddress(address()),
                             .birthdate = WallTime(world.clock.now().time_since_epoch())};
     options.on_suspended = [this] { is_suspended = true; };
     options.on_resumed = [this] { is_suspended = false; };

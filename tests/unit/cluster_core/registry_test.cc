@@ -108,10 +108,10 @@ class Node {
  public:
   // `members`: the addresses of the other nodes that gossip has found.
   Node(World& world, std::string address, bool can_watch = true,
-       std::vector<std::string> members = {}, decltype(RegistryOptions::admit) admit = {})
+       std::vector<NodeAddress> members = {}, decltype(RegistryOptions::admit) admit = {})
       : link(world.store), world_(world), address_(std::move(address)) {
     link.can_watch = can_watch;
-    RegistryOptions options{.node = address_, .birthdate = world.clock.wall()};
+    RegistryOptions options{.node = NodeAddress(address_), .birthdate = world.clock.wall()};
     options.ttl = 10s;
     options.admit = std::move(admit);
     options.members = [members = std::move(members)] { return members; };
@@ -477,7 +477,9 @@ TEST_CASE("a node does not wait for a session that it has created itself without
   Link link(world.store);
   const auto registry =
       Registry::create(link, world.clock, {.node = first.node, .birthdate = world.clock.wall()});
-  link.on_create = [&] { world.store.create(session_key(first), first.node, {}, [](auto) {}); };
+  link.on_create = [&] {
+    world.store.create(session_key(first), first.node.text(), {}, [](auto) {});
+  };
   bool has_started = false;
   registry->start([&](const Status& started) { has_started = started.has_value(); });
   for (int i = 0; i < 30; ++i) {

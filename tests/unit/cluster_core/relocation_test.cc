@@ -30,7 +30,7 @@ struct Cluster {
   void add(const std::string& name, const NodeSession& owner = kGone, std::string role = {},
            std::string kind = "Order") {
     ActorRecord record{
-        .address = *Address::parse("goakt://sys@" + owner.node + "/" + name, Uuid(1, 1)),
+        .address = *Address::parse("goakt://sys@" + owner.node.text() + "/" + name, Uuid(1, 1)),
         .kind = std::move(kind),
         .owner = owner,
         .relocatable = true};
@@ -47,16 +47,16 @@ struct Cluster {
     CHECK(relocation.finish(batches[0], {{batches[0].names.at(0), reason}}, now).empty());
   }
 
-  std::map<std::string, std::size_t> update() {
+  std::map<NodeAddress, std::size_t> update() {
     std::vector<StoreEntry> entries;
     for (const NodeSession& session : sessions) entries.push_back({session_key(session), "", 1});
     return relocation.update(records, entries, present, now);
   }
 
   // Returns the actors by the member that should start them.
-  std::map<std::string, std::vector<std::string>> next() {
+  std::map<NodeAddress, std::vector<std::string>> next() {
     batches = relocation.next(targets, rules, now);
-    std::map<std::string, std::vector<std::string>> chosen;
+    std::map<NodeAddress, std::vector<std::string>> chosen;
     for (const auto& batch : batches)
       chosen[batch.target].insert(chosen[batch.target].end(), batch.names.begin(),
                                   batch.names.end());
@@ -68,13 +68,13 @@ struct Cluster {
   TimePoint now = TimePoint(1h);
   std::vector<StoreEntry> records;
   std::vector<NodeSession> sessions = {kHere};
-  std::vector<std::string> present = {kHere.node, "a", "b", "c"};
+  std::vector<NodeAddress> present = {kHere.node, "a", "b", "c"};
   PlacementRules rules;
   std::vector<Host> targets = {{{"A", "a"}, {}, {"order"}, 0}, {{"B", "b"}, {"gpu"}, {"order"}, 0}};
   std::vector<Relocation::Batch> batches;
 };
 
-using Chosen = std::map<std::string, std::vector<std::string>>;
+using Chosen = std::map<NodeAddress, std::vector<std::string>>;
 
 }  // namespace
 
@@ -89,7 +89,7 @@ TEST_CASE("only relocatable actors whose session has ended are missing") {
            .kind = "Order",
            .relocatable = true};
   cluster.records.push_back({"actors::go", bound.encode(), 100});
-  CHECK(cluster.update() == std::map<std::string, std::size_t>{{kGone.node, 1}});
+  CHECK(cluster.update() == std::map<NodeAddress, std::size_t>{{kGone.node, 1}});
   CHECK(cluster.next() == Chosen{{"a", {"gone"}}});
 }
 

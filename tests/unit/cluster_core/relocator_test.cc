@@ -27,7 +27,7 @@ namespace {
 struct Leader final : Peers {
   Leader() {
     for (const char* node : {"a:1", "b:1"})
-      view.members.push_back({.host = {{.id = node, .remoting = node}}});
+      view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
     view.members[0].is_self = true;
     view.members[0].host.status.state = NodeState::cordoned;
     RelocatorOptions options;
@@ -40,24 +40,24 @@ struct Leader final : Peers {
     relocator = std::make_unique<Relocator>(clock, post, store, *this, std::move(options));
   }
 
-  void load(const std::string&, Duration, Callback<std::uint64_t> done) override { done(0u); }
+  void load(const NodeAddress&, Duration, Callback<std::uint64_t> done) override { done(0u); }
 
-  void kinds(const std::string&, Duration, Callback<std::vector<std::string>> done) override {
+  void kinds(const NodeAddress&, Duration, Callback<std::vector<std::string>> done) override {
     done(std::vector<std::string>{"kind"});
   }
 
-  void relocate(const std::string&, const std::string&, const std::vector<std::string>&, Duration,
+  void relocate(const NodeAddress&, const NodeAddress&, const std::vector<std::string>&, Duration,
                 Callback<std::vector<Failure>> done) override {
     requests.push_back(std::move(done));
   }
 
-  void take_over(const std::string&, const std::vector<MovingActor>&, Duration,
+  void take_over(const NodeAddress&, const std::vector<MovingActor>&, Duration,
                  Callback<std::vector<Status>>) override {}
 
-  void forget_names(const std::string&, const std::vector<std::string>&, Duration,
+  void forget_names(const NodeAddress&, const std::vector<std::string>&, Duration,
                     Callback<void>) override {}
 
-  void spawn_on_go_node(const std::string&, const std::string&, bool, Duration,
+  void spawn_on_go_node(const NodeAddress&, const std::string&, bool, Duration,
                         Callback<void>) override {}
 
   // Writes the record of an actor whose node has failed.

@@ -126,7 +126,7 @@ std::vector<cluster::MemberInfo> present_members(node::Node& node) {
 std::optional<cluster::MemberInfo> find_goaktd(node::Node& node,
                                                std::string_view remoting_address) {
   for (auto& member : present_members(node))
-    if (is_goaktd(member) && member.node->remoting_address() == remoting_address)
+    if (is_goaktd(member) && member.node->remoting_address().text() == remoting_address)
       return std::move(member);
   return std::nullopt;
 }

@@ -72,7 +72,7 @@ std::optional<cluster::MemberInfo> find_operation_owner(const Request& request, 
   const std::string_view id = std::string_view(request.path).substr(kOperations.size());
   for (cluster::MemberInfo& member : known_members(node))
     if (!member.self && member.is_present() && member.node &&
-        id.starts_with(node::Operations::member_tag(member.node->remoting_address())))
+        id.starts_with(node::Operations::member_tag(member.node->remoting_address().text())))
       return std::move(member);
   return std::nullopt;
 }
@@ -98,7 +98,7 @@ std::optional<std::string> parse_remoting_address(std::string_view text) {
 std::optional<std::string> find_failed(std::string_view remoting_address, node::Node& node) {
   for (const cluster::MemberInfo& member : known_members(node))
     if (member.state == gossip::State::dead && member.node &&
-        member.node->remoting_address() == remoting_address)
+        member.node->remoting_address().text() == remoting_address)
       return member.id;
   return std::nullopt;
 }
@@ -135,7 +135,7 @@ std::optional<std::string> find_peer(const std::string& name, node::Node& node) 
   const auto member = find_member(node, name);
   if (!member || (address && member->id != name)) return address;
   if (!member->node || member->node->remoting_port == 0) return std::nullopt;
-  return member->node->remoting_address();
+  return member->node->remoting_address().text();
 }
 
 NodeRouter::NodeRouter(node::Node& node, const Router& here, AdminMetrics& admin_metrics)
@@ -153,7 +153,7 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
   const std::string name = named_node(request);
   auto address = find_peer(name, node_);
   if (const auto owner = find_operation_owner(request, node_))
-    address = owner->node->remoting_address();
+    address = owner->node->remoting_address().text();
   if (name.empty() && !address && !is_leaving(node_)) {
     auto elsewhere = route_to_datacenter(request, node_);
     if (!elsewhere) return problem(std::move(elsewhere).error());

@@ -204,7 +204,7 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
   std::vector<cluster::MemberInfo> asked = present_members(node);
   if (*owner)
     std::erase_if(asked, [&](const cluster::MemberInfo& member) {
-      return !member.node || member.node->remoting_address() != **owner;
+      return !member.node || member.node->remoting_address().text() != **owner;
     });
 
   Request about_actor = request;

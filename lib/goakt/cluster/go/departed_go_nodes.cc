@@ -25,11 +25,11 @@ std::string with_ended_session(ActorRecord record) {
 
 }  // namespace
 
-std::optional<std::string> DepartedGoNodes::owner_of(const StoreEntry& entry) {
+std::optional<NodeAddress> DepartedGoNodes::owner_of(const StoreEntry& entry) {
   if (entry.key.starts_with(kGrainPrefix)) {
     internalpb::Grain grain;
     if (!grain.ParseFromString(entry.value) || grain.host().empty()) return std::nullopt;
-    return join_host_port(grain.host(), grain.port());
+    return NodeAddress(join_host_port(grain.host(), grain.port()));
   }
   const auto record = ActorRecord::decode(entry.value);
   if (!record || record->owner.birthdate != 0) return std::nullopt;
@@ -44,20 +44,20 @@ DepartedGoNodes::Change DepartedGoNodes::release(const StoreEntry& entry) {
   return {entry.key, is_kept ? with_ended_session(*std::move(record)) : "", entry.version};
 }
 
-void DepartedGoNodes::add(const std::string& node, std::vector<std::string> records) {
+void DepartedGoNodes::add(const NodeAddress& node, std::vector<std::string> records) {
   MutexLock lock(mutex_);
   if (leaving_.size() >= kMaxLeaving) leaving_.clear();
   leaving_[node] = std::move(records);
 }
 
 std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
-    const std::vector<StoreEntry>& records, const std::vector<std::string>& present, TimePoint now,
+    const std::vector<StoreEntry>& records, const std::vector<NodeAddress>& present, TimePoint now,
     Duration delay) {
   MutexLock lock(mutex_);
-  std::unordered_set<std::string> members(present.begin(), present.end());
-  for (const std::string& node : present_)
+  std::unordered_set<NodeAddress> members(present.begin(), present.end());
+  for (const NodeAddress& node : present_)
     if (!members.contains(node)) absent_[node] = now - kUnknownGoNodeGrace;
-  for (const std::string& node : members) absent_.erase(node);
+  for (const NodeAddress& node : members) absent_.erase(node);
   present_ = std::move(members);
 
   is_waiting_ = false;
@@ -99,9 +99,9 @@ bool DepartedGoNodes::is_waiting() {
   return is_waiting_;
 }
 
-void DepartedGoNodes::forget_departed(const std::vector<std::string>& present) {
+void DepartedGoNodes::forget_departed(const std::vector<NodeAddress>& present) {
   MutexLock lock(mutex_);
-  const std::unordered_set<std::string> members(present.begin(), present.end());
+  const std::unordered_set<NodeAddress> members(present.begin(), present.end());
   std::erase_if(leaving_, [&](const auto& item) { return !members.contains(item.first); });
 }
 

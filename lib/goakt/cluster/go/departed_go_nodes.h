@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
 
 #include <chrono>
@@ -32,20 +33,19 @@ class GOAKT_API DepartedGoNodes {
     Version version = 0;     // of the entry; 0: create it
   };
 
-  // Returns HOST:PORT of the GoAkt node that has the actor or grain; nothing for other entries.
-  static std::optional<std::string> owner_of(const StoreEntry& entry);
+  // Returns the GoAkt node that has the actor or grain; nothing for other entries.
+  static std::optional<NodeAddress> owner_of(const StoreEntry& entry);
   // Returns the change that frees the name in an entry of a node that has left.
   static Change release(const StoreEntry& entry);
 
-  // `node`, HOST:PORT of remoting, is about to leave, and has sent the encoded records of its
-  // relocatable actors.
-  void add(const std::string& node, std::vector<std::string> records);
+  // `node` is about to leave, and has sent the encoded records of its relocatable actors.
+  void add(const NodeAddress& node, std::vector<std::string> records);
 
   // For the oldest goaktd. Takes the records of the store and the remoting addresses of all members
   // that are present. Returns the changes to make, once a node has been gone for `delay`. What a
   // node has sent is written again until other nodes run the actors, or for some seconds.
   std::vector<Change> update(const std::vector<StoreEntry>& records,
-                             const std::vector<std::string>& present, TimePoint now,
+                             const std::vector<NodeAddress>& present, TimePoint now,
                              Duration delay = {});
 
   // Returns true if update() must be called again although the members have not changed.
@@ -53,15 +53,15 @@ class GOAKT_API DepartedGoNodes {
 
   // Drops what nodes have sent that are not present. For all but the leader, which has received it
   // too.
-  void forget_departed(const std::vector<std::string>& present);
+  void forget_departed(const std::vector<NodeAddress>& present);
 
  private:
   Mutex mutex_;
   // What nodes have sent that are about to leave.
-  std::map<std::string, std::vector<std::string>> leaving_ GOAKT_GUARDED_BY(mutex_);
-  std::unordered_set<std::string> present_ GOAKT_GUARDED_BY(mutex_);
+  std::map<NodeAddress, std::vector<std::string>> leaving_ GOAKT_GUARDED_BY(mutex_);
+  std::unordered_set<NodeAddress> present_ GOAKT_GUARDED_BY(mutex_);
   // Since when nodes that have records are absent.
-  std::unordered_map<std::string, TimePoint> absent_ GOAKT_GUARDED_BY(mutex_);
+  std::unordered_map<NodeAddress, TimePoint> absent_ GOAKT_GUARDED_BY(mutex_);
   bool is_waiting_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

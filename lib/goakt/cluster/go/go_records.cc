@@ -41,7 +41,7 @@ coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes:
   co_return Status();
 }
 
-coro::Task<Status> release_go_records(StoreClient store, std::string departed,
+coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains) {
   // A node that was shut down has removed its records, so those of the batch stand in for them.

@@ -18,11 +18,11 @@ namespace goakt::cluster {
 coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes::Change> changes);
 
 // For a batch that a Go leader has sent: the encoded records of actors, and the ids of grains, of
-// the node `departed`, HOST:PORT of its remoting. The actors get a session that has ended, so this
-// node can claim their names, and Relocator finds another member for those that it cannot run. The
-// records of the grains are removed, so their next message activates them on a Go node. Records
-// that name another node by now remain.
-coro::Task<Status> release_go_records(StoreClient store, std::string departed,
+// the node `departed`. The actors get a session that has ended, so this node can claim their names,
+// and Relocator finds another member for those that it cannot run. The records of the grains are
+// removed, so their next message activates them on a Go node. Records that name another node by now
+// remain.
+coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains);
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/cluster/store/node_address.h"
 
 #include <compare>
 #include <cstdint>
@@ -22,8 +23,7 @@ struct GOAKT_API MemberStatus {
   static constexpr int kMaxWeight = 1'000;
 
   std::string id = {};
-  // HOST:PORT of remoting.
-  std::string remoting = {};
+  NodeAddress remoting = {};
   // When the process started, in nanoseconds since 1970.
   std::int64_t birthdate = 0;
   // Counts the changes within one process.

@@ -73,8 +73,8 @@ std::string NodeMeta::peers_address() const {
   return join_host_port(host, peers_port);
 }
 
-std::string NodeMeta::remoting_address() const {
-  return join_host_port(host, remoting_port);
+NodeAddress NodeMeta::remoting_address() const {
+  return NodeAddress(join_host_port(host, remoting_port));
 }
 
 bool has_role(const std::vector<std::string>& roles, std::string_view role) {

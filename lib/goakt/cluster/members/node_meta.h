@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/cluster/store/node_address.h"
 
 #include <cstdint>
 #include <optional>
@@ -47,8 +48,7 @@ struct GOAKT_API NodeMeta {
   // Returns HOST:PORT, with brackets around an IPv6 address. This is the node's id and its name in
   // gossip.
   std::string peers_address() const;
-  // Returns HOST:PORT of remoting, as in the addresses of the node's actors.
-  std::string remoting_address() const;
+  NodeAddress remoting_address() const;
 
   bool operator==(const NodeMeta&) const = default;
 };

@@ -83,10 +83,10 @@ coro::Task<ActorLocator::Answer> ActorLocator::attempt(coro::Strand& strand) {
 coro::Task<ActorLocator::Answer> ActorLocator::ask_members(coro::Strand& strand) {
   // The last node comes first, because it probably has the actor.
   if (co_await ask(strand, last_confirmed()) == Answer::found) co_return Answer::found;
-  const std::vector<std::string> nodes = environment_->members.present();
+  const std::vector<NodeAddress> nodes = environment_->members.present();
   bool all_deny = environment_->members.are_complete();
   for (auto node = nodes.rbegin(); node != nodes.rend(); ++node) {
-    const auto actor = last_confirmed().on_node(*node);
+    const auto actor = last_confirmed().on_node(node->text());
     if (!actor) continue;
     const Answer answer = co_await ask(strand, *actor);
     if (answer == Answer::found) co_return answer;

@@ -31,9 +31,8 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
 
   // The nodes that may have an actor. The functions must not block.
   struct Members {
-    // Returns the remoting addresses of those that are present, including this node and GoAkt (Go)
-    // nodes.
-    std::function<std::vector<std::string>()> present = [] { return std::vector<std::string>(); };
+    // Returns those that are present, including this node and GoAkt (Go) nodes.
+    std::function<std::vector<NodeAddress>()> present = [] { return std::vector<NodeAddress>(); };
     // SplitBrainResolver::is_settled, if the store can lose records: no other node can continue
     // with an actor.
     std::function<bool()> are_complete = [] { return true; };

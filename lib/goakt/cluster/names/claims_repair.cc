@@ -89,7 +89,7 @@ coro::Task<> Claims::compare_all() {
     if (const auto found = names_.find(name); found != names_.end()) {
       if (found->second.version == entry.version && found->second.value == entry.value)
         suspects_.erase(name);
-    } else if (entry.value.find(session_.id().node) !=
+    } else if (entry.value.find(session_.id().node.text()) !=
                    std::string::npos &&  // cheaper than decoding
                is_own(ActorRecord::decode(entry.value))) {
       doubt(name, entry.value, {});

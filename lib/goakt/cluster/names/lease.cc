@@ -63,7 +63,7 @@ coro::Task<Status> Lease::refresh() {
   if (state_ == State::starting) GOAKT_CO_CHECK(co_await check_address());
   if (state_ == State::ended) co_return fail(ErrorCode::system_shutting_down);
   const TimePoint sent = strand_.now();
-  auto written = co_await store_.create(session_key(session_), session_.node, times_.ttl);
+  auto written = co_await store_.create(session_key(session_), session_.node.text(), times_.ttl);
   if (written && written->applied) {
     version_ = written->entry.version;
     co_return extend(sent);
@@ -75,7 +75,7 @@ coro::Task<Status> Lease::refresh() {
 }
 
 coro::Task<Status> Lease::check_address() {
-  const std::string prefix = std::string(kSessionPrefix) + session_.node + "/";
+  const std::string prefix = std::string(kSessionPrefix) + session_.node.text() + "/";
   GOAKT_CO_TRY(const auto entries, co_await store_.list(prefix));
   for (const StoreEntry& entry : entries) {
     // An attempt of this process may have succeeded although its response was lost.
@@ -83,7 +83,7 @@ coro::Task<Status> Lease::check_address() {
     if (other && other->birthdate == session_.birthdate && other->number < session_.number)
       continue;
     co_return fail(ErrorCode::address_in_use,
-                   "another node of this cluster uses the address " + session_.node +
+                   "another node of this cluster uses the address " + session_.node.text() +
                        ", or a previous session there has not expired yet (" + entry.key + ")");
   }
   co_return Status();

@@ -106,11 +106,11 @@ void Lookup::forget_name(const std::string& name) {
   cache_.erase(name);
 }
 
-void Lookup::forget_node(std::string_view host_port) {
-  const std::string prefix = std::string(host_port) + "/";
+void Lookup::forget_node(const NodeAddress& node) {
+  const std::string prefix = node.text() + "/";
   std::erase_if(live_, [&](const auto& session) { return session.first.starts_with(prefix); });
   MutexLock lock(cache_mutex_);
-  cache_.erase_if([&](const auto& entry) { return entry.address.host_port() == host_port; });
+  cache_.erase_if([&](const auto& entry) { return entry.address.host_port() == node.text(); });
 }
 
 void Lookup::forget_session(const std::string& session) {

@@ -35,7 +35,7 @@ class Lookup {
   void forget(const Address& address);
   void forget_name(const std::string& name);
   // Drop the names of a node, or of a session as text.
-  void forget_node(std::string_view host_port);
+  void forget_node(const NodeAddress& node);
   void forget_session(const std::string& session);
   void forget_all();
 

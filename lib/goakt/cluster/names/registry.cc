@@ -101,7 +101,7 @@ struct Registry::Parts {
   Lookup lookup;
   std::unique_ptr<StoreWatch> watch;
   // The other members at the last tick, sorted.
-  std::vector<std::string> members;
+  std::vector<NodeAddress> members;
 };
 
 std::shared_ptr<Registry> Registry::create(Store& store, Clock& clock, RegistryOptions options) {
@@ -166,9 +166,9 @@ std::string Registry::store_identity() {
   });
 }
 
-bool Registry::is_member(std::string_view host_port) const {
-  const std::vector<std::string> members = options_.members();
-  return std::ranges::find(members, host_port) != members.end();
+bool Registry::is_member(const NodeAddress& node) const {
+  const std::vector<NodeAddress> members = options_.members();
+  return std::ranges::find(members, node) != members.end();
 }
 
 void Registry::stop(Callback<void> done) {
@@ -248,9 +248,9 @@ void Registry::forget_name(const std::string& name) {
   parts_->strand->access([&] { parts_->lookup.forget_name(name); });
 }
 
-void Registry::forget_node(std::string_view host_port) {
+void Registry::forget_node(const NodeAddress& node) {
   parts_->strand->access([&] {
-    parts_->lookup.forget_node(host_port);
+    parts_->lookup.forget_node(node);
     parts_->claims.on_members_changed();
   });
 }

@@ -22,15 +22,14 @@
 namespace goakt::cluster {
 
 struct RegistryOptions {
-  // HOST:PORT of remoting, as in the addresses of this node's actors.
-  std::string node;
+  NodeAddress node;
   WallTime birthdate = {};
   // When the names of a node that has failed become free. Shorter times cost more renewals.
   Duration ttl = std::chrono::seconds(10);
   // Maximum number of resolved names that are cached.
   std::size_t cache_size = 100'000;
-  // Returns the remoting addresses of the other members that are present. Must not block.
-  std::function<std::vector<std::string>()> members = [] { return std::vector<std::string>(); };
+  // Returns the other members that are present. Must not block.
+  std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit = {};
@@ -112,7 +111,7 @@ class GOAKT_API Registry {
   void prepare_offer(const std::string& name);
 
   // Returns true if RegistryOptions::members has that node.
-  bool is_member(std::string_view host_port) const;
+  bool is_member(const NodeAddress& node) const;
 
   // Checks that the name could move now. Errors: actor_not_found, invalid_argument (the actor is
   // not relocatable), cluster_quorum.
@@ -145,7 +144,7 @@ class GOAKT_API Registry {
   // Drops the resolved address of an actor that has moved.
   void forget_name(const std::string& name);
   // Drops the resolved addresses of a node that has left the cluster.
-  void forget_node(std::string_view host_port);
+  void forget_node(const NodeAddress& node);
 
  private:
   struct Parts;

@@ -13,10 +13,10 @@ namespace {
 
 // Returns true if each member has a session, and each session is the first one of its process.
 bool are_first_sessions(const std::vector<StoreEntry>& sessions,
-                        const std::vector<std::string>& members) {
+                        const std::vector<NodeAddress>& members) {
   const auto is_first = [](const StoreEntry& entry) { return entry.key.ends_with("/0"); };
-  const auto has_session = [&](const std::string& member) {
-    const std::string prefix = std::string(kSessionPrefix) + member + "/";
+  const auto has_session = [&](const NodeAddress& member) {
+    const std::string prefix = std::string(kSessionPrefix) + member.text() + "/";
     return std::ranges::any_of(sessions,
                                [&](const StoreEntry& one) { return one.key.starts_with(prefix); });
   };
@@ -149,7 +149,7 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
 coro::Task<bool> Session::is_new_cluster() {
   const auto sessions = co_await store_.list(kSessionPrefix);
   if (!sessions) co_return false;
-  auto request = strand_.call<std::vector<std::string>>(
+  auto request = strand_.call<std::vector<NodeAddress>>(
       [members = hooks_.members](const auto& done) { done(members()); });
   const auto members = co_await request;
   co_return are_first_sessions(*sessions, *members);

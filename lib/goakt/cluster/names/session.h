@@ -33,7 +33,7 @@ class Session {
  public:
   struct Hooks {
     // See RegistryOptions::members. It is called outside the strand.
-    std::function<std::vector<std::string>()> members;
+    std::function<std::vector<NodeAddress>()> members;
     // The store is another one, so what was read from the former one does not apply.
     std::function<void()> on_other_store;
     // All names must be registered again. If `is_disputed`, other nodes may have taken them over.

@@ -47,9 +47,7 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
   if (options.use_excluded == UseExcluded::if_no_other) prefer(is_allowed);
   eligible.resize(preferred.size());
 
-  prefer([&failed = actor.failed_targets](const Host& host) {
-    return !failed.contains(host.id()) && !failed.contains(host.status.remoting);
-  });
+  prefer([&](const Host& host) { return !actor.failed_targets.contains(host.id()); });
   if (actor.is_singleton)
     return choose(preferred.front(), "the oldest member that can run the singleton");
   if (prefer(is_pinned)) return choose(preferred[0], "it is pinned there");

@@ -19,7 +19,7 @@ struct PlacedActor {
   std::string role = {};
   bool is_relocatable = true;
   bool is_singleton = false;
-  // The ids or remoting addresses of the members on which it could not be started.
+  // The ids of the members on which it could not be started.
   std::set<std::string> failed_targets = {};
 };
 

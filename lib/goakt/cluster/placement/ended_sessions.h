@@ -2,16 +2,16 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
 
-#include <string>
 #include <vector>
 
 namespace goakt::cluster {
 
 // What gossip knows about a node.
 struct KnownNode {
-  std::string address;  // HOST:PORT of remoting
+  NodeAddress address;
   WallTime birthdate = {};
   // It has left or was declared dead.
   bool is_gone = false;

@@ -47,7 +47,7 @@ struct Mover::Batch {
     return taken;
   }
 
-  const std::string& node() const { return target.status.remoting; }
+  const NodeAddress& node() const { return target.status.remoting; }
 
   Host target;
   // An error if the target has not told its kinds.
@@ -157,7 +157,7 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
 
 coro::Task<> Mover::announce(std::vector<std::string> names) {
   std::vector<coro::Pending<Status>> responses;
-  for (const std::string& node : node_.goaktd_peers())
+  for (const NodeAddress& node : node_.goaktd_peers())
     responses.push_back(strand_->call<void>(
         std::bind_front(&Peers::forget_names, &peers_, node, names, kMoveQuestionTimeout)));
   for (auto& response : responses) static_cast<void>(co_await response);
@@ -179,7 +179,7 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
     co_return unexpected(std::move(moving).error());
   }
 
-  Address address = moving->record.address.on_node(batch->node()).value_or(Address());
+  Address address = moving->record.address.on_node(batch->node().text()).value_or(Address());
   ++batch->transferring;
   Status started = co_await transfer(batch, *moving, *std::move(snapshot));
   --batch->transferring;
@@ -193,7 +193,7 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
     address = *elsewhere;
   }
 
-  const bool is_on_target = address.host_port() == batch->node();
+  const bool is_on_target = NodeAddress::of(address) == batch->node();
   std::string text = "to " + (is_on_target ? batch->target.id() : std::string(address.host_port()));
   if (has_snapshot && !(is_on_target && batch->target.is_goaktd)) text += ", without its snapshot";
   node_.on_moved(name, std::move(text));

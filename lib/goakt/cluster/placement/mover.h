@@ -57,8 +57,8 @@ class Mover {
     std::shared_ptr<const ActorLocator::Environment> names;
     // Returns null if this node has no such actor.
     std::function<std::unique_ptr<MovableActor>(const std::string& name)> find;
-    // Returns the remoting addresses of the other goaktd that are present.
-    std::function<std::vector<std::string>()> goaktd_peers;
+    // Returns the other goaktd that are present.
+    std::function<std::vector<NodeAddress>()> goaktd_peers;
     // `text` says where the actor has moved to.
     std::function<void(const std::string& name, std::string text)> on_moved =
         [](const std::string&, const std::string&) {};

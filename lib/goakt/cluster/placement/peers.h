@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/names/moving_name.h"
+#include "goakt/cluster/store/node_address.h"
 
 #include <cstdint>
 #include <functional>
@@ -15,8 +16,8 @@ namespace goakt::cluster {
 // The requests that placement sends to members. RemotePeers sends them over the network, and the
 // simulator in memory.
 //
-// `node` is HOST:PORT of remoting. Every call returns at once, and calls `done` exactly once, on
-// any thread, at the latest after `timeout`. A request that has timed out may still be executed.
+// Every call returns at once, and calls `done` exactly once, on any thread, at the latest after
+// `timeout`. A request that has timed out may still be executed.
 class Peers {
  public:
   template <class T>
@@ -37,27 +38,27 @@ class Peers {
   virtual ~Peers() = default;
 
   // Gets the number of actors on the node. Fails if it accepts no more.
-  virtual void load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) = 0;
+  virtual void load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) = 0;
   // Gets the kinds of actors that it can run.
-  virtual void kinds(const std::string& node, Duration timeout,
+  virtual void kinds(const NodeAddress& node, Duration timeout,
                      Callback<std::vector<std::string>> done) = 0;
 
   // Lets a goaktd start actors of the node `departed` from their encoded records. An actor that
   // already runs, on any node, counts as started.
-  virtual void relocate(const std::string& node, const std::string& departed,
+  virtual void relocate(const NodeAddress& node, const NodeAddress& departed,
                         const std::vector<std::string>& records, Duration timeout,
                         Callback<std::vector<Failure>> done) = 0;
   // Lets a goaktd continue actors of this node. Gets for each of them whether it has started.
-  virtual void take_over(const std::string& node, const std::vector<MovingActor>& actors,
+  virtual void take_over(const NodeAddress& node, const std::vector<MovingActor>& actors,
                          Duration timeout, Callback<std::vector<Status>> done) = 0;
   // Lets a goaktd look up these names again.
-  virtual void forget_names(const std::string& node, const std::vector<std::string>& names,
+  virtual void forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                             Duration timeout, Callback<void> done) = 0;
 
   // Lets a GoAkt (Go) node start an actor from its encoded record, whose name must be free. GoAkt
   // chooses the node of a singleton itself, so a singleton remains one only with
   // `may_run_elsewhere`.
-  virtual void spawn_on_go_node(const std::string& node, const std::string& record,
+  virtual void spawn_on_go_node(const NodeAddress& node, const std::string& record,
                                 bool may_run_elsewhere, Duration timeout, Callback<void> done) = 0;
 };
 

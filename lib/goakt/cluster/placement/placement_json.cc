@@ -26,6 +26,14 @@ static void from_json(const nlohmann::json& json, Strategy& strategy) {
   strategy = parse_strategy(json.get<std::string>()).value_or(Strategy::round_robin);
 }
 
+static void to_json(nlohmann::json& json, const NodeAddress& node) {
+  json = node.text();
+}
+
+static void from_json(const nlohmann::json& json, NodeAddress& node) {
+  node = NodeAddress(json.get<std::string>());
+}
+
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MemberStatus, id, remoting, birthdate, sequence,
                                                 state, weight, app_version, reason, by, since)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacementPolicy, strategy, role, exclude, version)

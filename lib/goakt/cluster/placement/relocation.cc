@@ -26,7 +26,7 @@ class Sessions {
     }
   }
 
-  const std::unordered_set<std::string>& nodes() const { return nodes_; }
+  const std::unordered_set<NodeAddress>& nodes() const { return nodes_; }
 
   bool contains(const NodeSession& session) const { return all_.contains(session.to_string()); }
 
@@ -39,17 +39,17 @@ class Sessions {
  private:
   std::unordered_set<std::string> all_;
   std::unordered_set<std::string> processes_;
-  std::unordered_set<std::string> nodes_;
+  std::unordered_set<NodeAddress> nodes_;
 };
 
 }  // namespace
 
-std::map<std::string, std::size_t> Relocation::update(
+std::map<NodeAddress, std::size_t> Relocation::update(
     const std::vector<StoreEntry>& records, const std::vector<StoreEntry>& session_entries,
-    const std::vector<std::string>& present, TimePoint now) {
+    const std::vector<NodeAddress>& present, TimePoint now) {
   const Sessions sessions(session_entries);
-  const std::unordered_set<std::string> members(present.begin(), present.end());
-  std::map<std::string, std::size_t> departed;
+  const std::unordered_set<NodeAddress> members(present.begin(), present.end());
+  std::map<NodeAddress, std::size_t> departed;
   std::unordered_map<std::string, Missing> missing;
   std::unordered_map<std::string, TimePoint> ended;
   // What has not been sent is planned again, and so is what a member that has left was to start.
@@ -82,8 +82,8 @@ std::map<std::string, std::size_t> Relocation::update(
     if (const auto request = requests_.find(actor.batch); request != requests_.end()) {
       if (actor.version == entry.version) continue;
       // The target has given the record back, but another start delays its response.
-      actor.placed.failed_targets.insert(request->second.target);
-      fail(name, actor, "its start has failed on " + request->second.target, now);
+      actor.placed.failed_targets.insert(actor.target_id);
+      fail(name, actor, "its start has failed on " + request->second.target.text(), now);
     }
     actor.placed.kind = std::move(record->kind);
     actor.placed.role = record->role.value_or("");
@@ -103,7 +103,7 @@ std::map<std::string, std::size_t> Relocation::update(
   for (auto& [name, actor] : missing_) actor.has_just_failed = false;
   ended_ = std::move(ended);
   const auto is_pending = [](const auto& item) { return item.second.pending != 0; };
-  const auto is_absent = [&](const std::string& node) { return !members.contains(node); };
+  const auto is_absent = [&](const NodeAddress& node) { return !members.contains(node); };
   is_busy_ = !ended_.empty() || std::ranges::any_of(progress_, is_pending) ||
              std::ranges::any_of(sessions.nodes(), is_absent);
   return departed;
@@ -117,7 +117,7 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
   };
 
   // By target and node that has left.
-  std::map<std::pair<std::size_t, std::string_view>, Filling> filling;
+  std::map<std::pair<std::size_t, NodeAddress>, Filling> filling;
   for (const std::string& name : std::exchange(due_, {})) {
     Missing& actor = missing_.at(name);
     PlacedActor& placed = actor.placed;
@@ -128,9 +128,10 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
       continue;
     }
     ++targets[choice.best].actors;
-    const std::string& node = targets[choice.best].status.remoting;
+    const NodeAddress& node = targets[choice.best].status.remoting;
+    actor.target_id = targets[choice.best].id();
     // All eligible members have failed, so each of them gets another attempt.
-    if (placed.failed_targets.contains(node)) placed.failed_targets.clear();
+    if (placed.failed_targets.contains(actor.target_id)) placed.failed_targets.clear();
     auto& [batch, bytes] = filling[{choice.best, actor.departed}];
     bytes += actor.value.size();
     if (batch == nullptr || batch->names.size() == kMaxBatch || bytes > max_bytes_) {
@@ -145,7 +146,7 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
 }
 
 std::vector<Relocation::Batch> Relocation::next(TimePoint now) {
-  std::unordered_map<std::string, std::size_t> open;
+  std::unordered_map<NodeAddress, std::size_t> open;
   for (const auto& [id, request] : requests_)
     if (now - request.sent_at < kSlowStartTime) ++open[request.target];
   std::vector<Batch> batches;
@@ -170,7 +171,7 @@ std::vector<std::string> Relocation::finish(const Batch& batch,
   for (const Failure& failure : failures) {
     const auto actor = find_in_batch(failure.name);
     if (actor == missing_.end()) continue;
-    actor->second.placed.failed_targets.insert(batch.target);
+    actor->second.placed.failed_targets.insert(actor->second.target_id);
     actor->second.has_just_failed = true;
     fail(failure.name, actor->second, failure.reason, now);
   }
@@ -201,8 +202,8 @@ void Relocation::count_out(const Missing& actor, bool is_relocated) {
   if (is_relocated) ++progress_[actor.departed].summary.relocated;
 }
 
-std::map<std::string, std::vector<Relocation::Failure>> Relocation::take_failures() {
-  std::map<std::string, std::vector<Failure>> failures;
+std::map<NodeAddress, std::vector<Relocation::Failure>> Relocation::take_failures() {
+  std::map<NodeAddress, std::vector<Failure>> failures;
   for (auto& [node, progress] : progress_)
     if (!progress.new_failures.empty()) failures[node] = std::exchange(progress.new_failures, {});
   return failures;

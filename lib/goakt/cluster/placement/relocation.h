@@ -45,8 +45,8 @@ class GOAKT_API Relocation {
   // A request to a member: start these actors.
   struct Batch {
     std::uint64_t id = 0;
-    std::string target;    // HOST:PORT of remoting
-    std::string departed;  // the node that ran them
+    NodeAddress target;
+    NodeAddress departed;  // the node that ran them
     std::vector<std::string> names;
     std::vector<std::string> records;  // encoded
   };
@@ -55,7 +55,7 @@ class GOAKT_API Relocation {
 
   // The actors of one node that has left, when all of them have been started or have failed.
   struct Summary {
-    std::string departed;
+    NodeAddress departed;
     std::size_t relocated = 0;
     std::vector<Failure> failures = {};
   };
@@ -68,9 +68,9 @@ class GOAKT_API Relocation {
   // Takes the entries of the store. `records` must have been read before `sessions`: an owner whose
   // session is missing has ended then. `present` has the remoting addresses of all members that are
   // present. Returns the nodes that have left with actors, and their number.
-  std::map<std::string, std::size_t> update(const std::vector<StoreEntry>& records,
+  std::map<NodeAddress, std::size_t> update(const std::vector<StoreEntry>& records,
                                             const std::vector<StoreEntry>& sessions,
-                                            const std::vector<std::string>& present, TimePoint now);
+                                            const std::vector<NodeAddress>& present, TimePoint now);
 
   // Returns true while actors are missing, or will be when the session of an absent node ends.
   bool is_busy() const { return is_busy_; }
@@ -98,7 +98,7 @@ class GOAKT_API Relocation {
                                   TimePoint now);
   // Returns the failures that are to be reported since the last call, by node that has left. The
   // summary has them too, but a start that hangs delays it. Call this before take_summaries().
-  std::map<std::string, std::vector<Failure>> take_failures();
+  std::map<NodeAddress, std::vector<Failure>> take_failures();
   // Returns the nodes whose actors have been dealt with since the last call.
   std::vector<Summary> take_summaries();
   // Forgets all actors, because another member is responsible. Open requests may still finish().
@@ -107,12 +107,13 @@ class GOAKT_API Relocation {
  private:
   // An actor that must be started.
   struct Missing {
-    std::string departed;
+    NodeAddress departed;
     PlacedActor placed = {};
     std::string value = {};
     Version version = 0;
     // The last batch that had the actor, or 0 after it has failed there.
     std::uint64_t batch = 0;
+    std::string target_id = {};  // of that batch
     std::optional<TimePoint> failing_since = {};
     bool is_reported = false;
     // It has failed since the last update(), so its record may not have been given back yet.
@@ -121,7 +122,7 @@ class GOAKT_API Relocation {
 
   // A batch that has been sent.
   struct Request {
-    std::string target;
+    NodeAddress target;
     TimePoint sent_at;
   };
 
@@ -142,12 +143,12 @@ class GOAKT_API Relocation {
   // The names of the missing actors that are in no batch, in the order of their records.
   std::vector<std::string> due_;
   // The batches that have not been sent, by target. No queue is empty.
-  std::map<std::string, std::deque<Batch>> backlog_;
+  std::map<NodeAddress, std::deque<Batch>> backlog_;
   // By the id of the batch.
   std::unordered_map<std::uint64_t, Request> requests_;
   std::uint64_t last_batch_ = 0;
   // By node that has left.
-  std::map<std::string, Progress> progress_;
+  std::map<NodeAddress, Progress> progress_;
   // Sessions that have ended while their node was present, and since when.
   std::unordered_map<std::string, TimePoint> ended_;
   bool is_busy_ = false;

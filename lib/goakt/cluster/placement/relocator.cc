@@ -77,22 +77,22 @@ bool Relocator::is_responsible() const {
   return view_.has_quorum && oldest != view_.members.end() && oldest->is_self;
 }
 
-std::vector<std::string> Relocator::present_nodes() const {
-  std::vector<std::string> present;
+std::vector<NodeAddress> Relocator::present_nodes() const {
+  std::vector<NodeAddress> present;
   for (const KnownMember& member : view_.members)
     if (member.is_present) present.push_back(member.address());
   return present;
 }
 
-bool Relocator::is_goaktd(const std::string& node) const {
+bool Relocator::is_goaktd(const NodeAddress& node) const {
   return std::ranges::any_of(view_.members, [&](const KnownMember& member) {
     return member.host.is_goaktd && member.address() == node;
   });
 }
 
-std::string Relocator::id_of(const std::string& node) const {
+std::string Relocator::id_of(const NodeAddress& node) const {
   const auto member = std::ranges::find(view_.members, node, &KnownMember::address);
-  return member == view_.members.end() ? node : member->host.id();
+  return member == view_.members.end() ? node.text() : member->host.id();
 }
 
 // -- Finding the missing actors
@@ -134,7 +134,7 @@ coro::Task<> Relocator::end_sessions(const std::vector<StoreEntry>& sessions) {
       continue;
     note_change();
     options_.log.info("the names of a node are free, because its process has ended",
-                      {{"node", id_of(session.value)}});
+                      {{"node", id_of(NodeAddress(session.value))}});
   }
 }
 
@@ -241,12 +241,12 @@ void Relocator::report() {
       options_.log.warn("an actor of a node that has left could not be started",
                         {{"node", id_of(departed)}, {"actor", name}, {"reason", reason}});
   }
-  for (Relocation::Summary& summary : relocation_.take_summaries()) {
-    summary.departed = id_of(summary.departed);
-    options_.log.info("relocation finished", {{"node", summary.departed},
+  for (const Relocation::Summary& summary : relocation_.take_summaries()) {
+    const std::string departed = id_of(summary.departed);
+    options_.log.info("relocation finished", {{"node", departed},
                                               {"relocated", summary.relocated},
                                               {"failed", summary.failures.size()}});
-    options_.on_finished(summary);
+    options_.on_finished(departed, summary);
   }
 }
 

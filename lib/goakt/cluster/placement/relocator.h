@@ -46,7 +46,8 @@ struct RelocatorOptions {
       [](const std::string&, const std::string&) {};
   // So many actors have not started for kStartFailureReportDelay. They are tried again.
   std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
-  std::function<void(const Relocation::Summary&)> on_finished = [](const Relocation::Summary&) {};
+  std::function<void(const std::string& departed, const Relocation::Summary&)> on_finished =
+      [](const std::string&, const Relocation::Summary&) {};
 };
 
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
@@ -84,10 +85,9 @@ class Relocator {
 
   // Returns true if this node is the oldest goaktd and the quorum is present.
   bool is_responsible() const;
-  // Returns the remoting addresses of the members that are present.
-  std::vector<std::string> present_nodes() const;
-  bool is_goaktd(const std::string& node) const;
-  std::string id_of(const std::string& node) const;
+  std::vector<NodeAddress> present_nodes() const;
+  bool is_goaktd(const NodeAddress& node) const;
+  std::string id_of(const NodeAddress& node) const;
 
   // Lets the records be read at once, and at short intervals again.
   void note_change();
@@ -126,7 +126,7 @@ class Relocator {
 
   // The sessions and the remoting addresses of the members at the last look, and when that was.
   std::vector<StoreEntry> sessions_;
-  std::vector<std::string> present_;
+  std::vector<NodeAddress> present_;
   TimePoint looked_at_{};
   // When these have changed last.
   TimePoint changed_at_{};

@@ -10,7 +10,7 @@ namespace {
 
 coro::Task<Result<Host>> survey_host(coro::Strand& strand, Peers& peers, Host host,
                                      Duration timeout) {
-  const std::string& node = host.status.remoting;
+  const NodeAddress& node = host.status.remoting;
   auto load = strand.call<std::uint64_t>(std::bind_front(&Peers::load, &peers, node, timeout));
   auto kinds =
       strand.call<std::vector<std::string>>(std::bind_front(&Peers::kinds, &peers, node, timeout));

@@ -5,7 +5,6 @@
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/placement/peers.h"
 
-#include <string>
 #include <vector>
 
 namespace goakt::cluster {
@@ -21,8 +20,7 @@ struct KnownMember {
   // False if it registers names in another store than this node, or in none at the moment.
   bool shares_store = true;
 
-  // HOST:PORT of remoting.
-  const std::string& address() const { return host.status.remoting; }
+  const NodeAddress& address() const { return host.status.remoting; }
 };
 
 // Asks the active members that share the store for their kinds and loads, and returns those that

@@ -7,7 +7,7 @@
 namespace goakt::cluster {
 
 std::string NodeSession::to_string() const {
-  return node + "/" + std::to_string(birthdate) + "/" + std::to_string(number);
+  return node.text() + "/" + std::to_string(birthdate) + "/" + std::to_string(number);
 }
 
 std::optional<NodeSession> NodeSession::parse(std::string_view text) {
@@ -21,7 +21,7 @@ std::optional<NodeSession> NodeSession::parse(std::string_view text) {
   };
   NodeSession session;
   if (!take_number(session.number) || !take_number(session.birthdate)) return std::nullopt;
-  session.node = text;
+  session.node = NodeAddress(text);
   return session;
 }
 
@@ -48,7 +48,7 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
       Address::parse(from.address(), Uuid::parse(from.incarnation_id()).value_or(Uuid()));
   if (!address || address->name().empty()) return std::nullopt;
   ActorRecord record{.address = *std::move(address), .kind = from.type()};
-  record.owner = {.node = std::string(record.address.host_port()),
+  record.owner = {.node = NodeAddress::of(record.address),
                   .birthdate = from.owner_birthdate(),
                   .number = from.owner_session()};
   record.relocatable = from.relocatable();

@@ -2,6 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/store/node_address.h"
 
 #include <cstdint>
 #include <optional>
@@ -13,8 +14,7 @@ namespace goakt::cluster {
 // A period in which a node was alive without interruption. Once it has ended it never comes back:
 // a node that was declared dead, or was restarted, continues with another one.
 struct NodeSession {
-  // HOST:PORT of remoting.
-  std::string node;
+  NodeAddress node;
   // When the process started, in nanoseconds since 1970. 0 for the nodes of GoAkt.
   std::int64_t birthdate = 0;
   // Counts the sessions of one process.

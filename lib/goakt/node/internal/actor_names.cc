@@ -81,13 +81,13 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
                                           const std::shared_ptr<StoreAnnouncer>& announcer) {
   cluster::RegistryOptions options;
   options.ttl = ttl;
-  options.node = join_host_port(remoting.host(), remoting.port());
+  options.node = cluster::NodeAddress(join_host_port(remoting.host(), remoting.port()));
   options.birthdate = birthdate;
   if (auto* const resolver = membership->resolver();
       resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
     options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver);
   options.members = [membership = std::move(membership)] {
-    std::vector<std::string> members;
+    std::vector<cluster::NodeAddress> members;
     for (const cluster::NodeMeta& peer : membership->peers())
       if (peer.goaktd) members.push_back(peer.remoting_address());
     return members;
@@ -115,9 +115,9 @@ cluster::ActorLocator::Members locator_members(
     const Remoting& remoting, std::shared_ptr<const cluster::Membership> membership,
     std::shared_ptr<cluster::SplitBrainResolver> resolver) {
   cluster::ActorLocator::Members members;
-  members.present = [self = join_host_port(remoting.host(), remoting.port()),
+  members.present = [self = cluster::NodeAddress(join_host_port(remoting.host(), remoting.port())),
                      membership = std::move(membership)] {
-    std::vector<std::string> nodes{self};
+    std::vector<cluster::NodeAddress> nodes{self};
     for (const cluster::NodeMeta& peer : membership->peers())
       nodes.push_back(peer.remoting_address());
     return nodes;

@@ -97,7 +97,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.on_event = [&system](const cluster::MembershipEvent& event) {
     using Kind = cluster::MembershipEvent::Kind;
     if (event.kind == Kind::left || event.kind == Kind::failed)
-      RemoteAccess(system).node_left(event.remoting);
+      RemoteAccess(system).node_left(event.remoting.text());
     publish_event(system, event);
   };
   options.on_peers =

@@ -46,7 +46,7 @@ datacenter::Members datacenter_members(const Node& node) {
     if (member.self)
       members.is_leader = member.leader && can_serve;
     else if (member.is_present() && member.node && member.node->remoting_port != 0)
-      members.endpoints.push_back(member.node->remoting_address());
+      members.endpoints.push_back(member.node->remoting_address().text());
   }
   return members;
 }

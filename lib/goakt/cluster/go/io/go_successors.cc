@@ -28,7 +28,7 @@ remoting::Peer peer_of(remoting::Client& client, const NodeMeta& node) {
 }
 
 // Returns the records of the node's relocatable actors whose kinds are in `kinds`.
-std::vector<std::string> find_records(Store& store, const std::string& node,
+std::vector<std::string> find_records(Store& store, const NodeAddress& node,
                                       const std::vector<std::string>& kinds) {
   auto listed = begin_call<std::vector<StoreEntry>>(
       [&](auto done) { store.list(std::string(kActorPrefix), std::move(done)); });

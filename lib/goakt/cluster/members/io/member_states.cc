@@ -43,7 +43,8 @@ MemberStatus MemberStates::of(const MemberInfo& member) const {
   MutexLock lock(mutex_);
   if (member.self) return own_;
   if (const Other* const other = find(member)) return other->status;
-  return {.id = member.id, .remoting = member.node ? member.node->remoting_address() : ""};
+  return {.id = member.id,
+          .remoting = member.node ? member.node->remoting_address() : NodeAddress()};
 }
 
 void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged) {

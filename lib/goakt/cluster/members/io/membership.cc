@@ -228,7 +228,7 @@ Status Membership::Impl::start_service() {
     const auto meta = record ? NodeMeta::parse(record->meta) : std::nullopt;
     // A node written in Go would wait for the end of these connections when it stops.
     if (!meta || !meta->goaktd) return std::nullopt;
-    const auto remoting = net::Endpoint::parse(meta->remoting_address());
+    const auto remoting = net::Endpoint::parse(meta->remoting_address().text());
     return remoting ? std::optional(*remoting) : std::nullopt;
   };
   service.on_event = [this](const gossip::MemberEvent& event) { on_event(event); };
@@ -344,7 +344,7 @@ void Membership::Impl::on_event(const gossip::MemberEvent& event) {
   if (options_.on_peers) options_.on_peers(others);
   if (member.name != id_ && event.kind != Kind::update) {
     const std::initializer_list<LogField> fields = {{"node", member.name}, {"gossip", address}};
-    const std::string remoting = node ? node->remoting_address() : std::string();
+    const NodeAddress remoting = node ? node->remoting_address() : NodeAddress();
     if (event.kind == Kind::join) {
       options_.log.info("member joined", fields);
       publish({MembershipEvent::Kind::joined, member.name, remoting});

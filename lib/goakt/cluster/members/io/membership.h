@@ -42,8 +42,8 @@ struct MembershipEvent {
   Kind kind = Kind::joined;
   // The id of the node. For leader_changed: the new leader, or empty if there is none.
   std::string node;
-  // HOST:PORT of its remoting. Empty for leader_changed, and if the node's metadata is invalid.
-  std::string remoting = {};
+  // Empty for leader_changed, and if the node's metadata is invalid.
+  NodeAddress remoting = {};
 };
 
 struct MembershipOptions {

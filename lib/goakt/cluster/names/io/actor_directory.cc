@@ -266,7 +266,7 @@ Status ActorDirectory::tell(std::string_view name, Message& message) {
 }
 
 void ActorDirectory::forget_node(std::string_view node) {
-  if (const auto names = this->names()) names->resolver().registry().forget_node(node);
+  if (const auto names = this->names()) names->resolver().registry().forget_node(NodeAddress(node));
 }
 
 void ActorDirectory::forget_name(std::string_view name) {

@@ -13,7 +13,7 @@ void ActorQueries::has_actor(const Address& actor, Done done) {
   if (actor.text().starts_with(runtime_.prefix())) return done(runtime_.has_actor(actor.name()));
   {
     MutexLock lock(mutex_);
-    Queue& queue = queues_[std::string(actor.host_port())];
+    Queue& queue = queues_[NodeAddress::of(actor)];
     if (queue.open == kMaxOpenPerNode)
       return queue.waiting.push_back({actor, std::move(done), runtime_.clock().now()});
     ++queue.open;
@@ -29,14 +29,14 @@ std::uint64_t ActorQueries::lost_connections(const Address& actor) const {
 void ActorQueries::send(const Address& actor, Done done) {
   remoting::Peer(*client_, std::string(actor.host()), static_cast<std::uint16_t>(actor.port()),
                  kActorQueryTimeout)
-      .has_actor(actor.name(), [self = shared_from_this(), node = std::string(actor.host_port()),
+      .has_actor(actor.name(), [self = shared_from_this(), node = NodeAddress::of(actor),
                                 done = std::move(done)](Result<bool> answer) {
         self->on_ended(node, answer || answer.error().is(ErrorCode::relocation_in_progress));
         done(std::move(answer));
       });
 }
 
-void ActorQueries::on_ended(const std::string& node, bool has_responded) {
+void ActorQueries::on_ended(const NodeAddress& node, bool has_responded) {
   const TimePoint now = runtime_.clock().now();
   std::optional<Query> next;
   std::vector<Done> failed;

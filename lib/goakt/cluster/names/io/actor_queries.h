@@ -6,6 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/store/node_address.h"
 
 #include <chrono>
 #include <cstddef>
@@ -55,13 +56,13 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
   void send(const Address& actor, Done done);
   // Sends the next query to that node. Those that have waited too long fail, and so do all of them
   // if the node has not responded.
-  void on_ended(const std::string& node, bool has_responded);
+  void on_ended(const NodeAddress& node, bool has_responded);
 
   const RemoteAccess runtime_;
   const std::shared_ptr<remoting::Client> client_;
   Mutex mutex_;
-  // By HOST:PORT, while a request is open.
-  std::map<std::string, Queue> queues_ GOAKT_GUARDED_BY(mutex_);
+  // While a request is open.
+  std::map<NodeAddress, Queue> queues_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::cluster

@@ -255,7 +255,8 @@ bool NamedRoute::has_stopped(const Receiver& actor) const {
 }
 
 bool NamedRoute::can_forward(const Receiver& former) const {
-  return former.is_local() || resolver_->registry().is_member(former.remote->address.host_port());
+  return former.is_local() ||
+         resolver_->registry().is_member(NodeAddress::of(former.remote->address));
 }
 
 void NamedRoute::send_flush(const Receiver& actor, Duration timeout, Callback<void> done) {

@@ -51,7 +51,7 @@ Mover::Node node_of(ActorSystem& system, const ActorMover::Cluster& cluster) {
     return std::make_unique<LocalActor>(actor, *cluster.directory);
   };
   node.goaktd_peers = [&cluster] {
-    std::vector<std::string> addresses;
+    std::vector<NodeAddress> addresses;
     for (const NodeMeta& member : cluster.peers())
       if (member.goaktd) addresses.push_back(member.remoting_address());
     return addresses;

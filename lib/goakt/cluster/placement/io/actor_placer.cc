@@ -70,7 +70,7 @@ std::vector<Candidate> find_candidates(const ActorPlacer::Cluster& cluster,
       continue;
     const bool is_wanted = options.actor.singleton ? true
                            : !options.node.empty()
-                               ? options.node == member.node->remoting_address() ||
+                               ? options.node == member.node->remoting_address().text() ||
                                      options.node == member.node->peers_address()
                                : options.placement != Placement::local || member.self;
     if (!is_wanted) continue;

@@ -71,7 +71,7 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   while (!read_actor_entries(cluster.store, name).value_or(entries).empty() &&
          SystemClock::instance().now() < deadline)
     std::this_thread::sleep_for(kGoRecordInterval);
-  cluster.directory.forget_node(from.remoting_address());
+  cluster.directory.forget_node(from.remoting_address().text());
 
   const auto spawn_on = [&](const remoting::Peer& node) {
     return await_call<void>([&](auto done) { node.spawn_again(entries[0].value, false, done); });
@@ -142,7 +142,7 @@ Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string
   const auto cluster = this->cluster();
   if (!cluster) return fail(ErrorCode::system_shutting_down);
   GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, name));
-  std::map<std::string, std::string> ids;
+  std::map<NodeAddress, std::string> ids;
   for (const MemberInfo& member : described_members(cluster->membership))
     ids[member.node->remoting_address()] = member.id;
   std::vector<PlacedActor> actors;
@@ -188,7 +188,7 @@ Result<std::set<std::string>> PlacementService::find_spared(const std::vector<Pl
   for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
   std::set<std::string> spared;
   for (const Host& host : hosts) {
-    const auto address = parse_host_port(host.status.remoting);
+    const auto address = parse_host_port(host.status.remoting.text());
     if (!host.is_goaktd || !address) continue;
     GOAKT_TRY(const auto found, remoting::request_spared(cluster->client, *address,
                                                          names[host.id()], limits, kSurveyTimeout));
@@ -248,7 +248,8 @@ std::optional<HostPort> PlacementService::find_substitute(const std::string& nam
   const MovePlan plan = plan_evacuation({{name, kind, cluster->membership.id(), role}}, hosts,
                                         *cluster->rules.cached(), {.moves_pinned = true});
   if (plan.moves.empty()) return std::nullopt;
-  return parse_host_port(std::ranges::find(hosts, plan.moves[0].to, &Host::id)->status.remoting);
+  return parse_host_port(
+      std::ranges::find(hosts, plan.moves[0].to, &Host::id)->status.remoting.text());
 }
 
 std::string PlacementService::exchange_status(const std::string& status) {

@@ -64,8 +64,8 @@ RelocatorOptions RelocationService::relocator_options() {
     cluster_.on_event("actor.relocated", name, "to " + target);
   };
   options.on_failed = [this](std::size_t actors) { failed_ += actors; };
-  options.on_finished = [this](const Relocation::Summary& summary) {
-    const auto& [departed, relocated, failures] = summary;
+  options.on_finished = [this](const std::string& departed, const Relocation::Summary& summary) {
+    const auto& [address, relocated, failures] = summary;
     relocated_ += relocated;
     if (!failures.empty())
       publish(system_, RelocationFailed{departed, SystemClock::instance().wall(), failures.size(),
@@ -111,7 +111,7 @@ void RelocationService::hand_over_singletons() {
 
 void RelocationService::hand_over(const Pid& actor, const Host& target) {
   const std::string name(actor.name());
-  const std::string self(Address::parse(actor.path())->host_port());
+  const NodeAddress self = NodeAddress::of(*Address::parse(actor.path()));
   auto offered = begin_call<std::optional<std::string>>(
       [&](auto done) { cluster_.directory->offer_when_stopped(name, std::move(done)); });
   static_cast<void>(actor.stop_blocking());

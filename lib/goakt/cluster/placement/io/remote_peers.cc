@@ -14,14 +14,14 @@ namespace goakt::cluster {
 
 namespace {
 
-remoting::Peer peer_at(remoting::Client& client, const std::string& node, Duration timeout) {
-  const HostPort address = parse_host_port(node).value_or(HostPort());
+remoting::Peer peer_at(remoting::Client& client, const NodeAddress& node, Duration timeout) {
+  const HostPort address = parse_host_port(node.text()).value_or(HostPort());
   return remoting::Peer(client, address.host, address.port, timeout);
 }
 
 }  // namespace
 
-void RemotePeers::load(const std::string& node, Duration timeout, Callback<std::uint64_t> done) {
+void RemotePeers::load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) {
   peer_at(client_, node, timeout).load([done = std::move(done)](Result<std::uint64_t> actors) {
     if (actors && *actors >= remoting::kCordonedLoad)
       return done(fail(ErrorCode::no_eligible_node, "the node is cordoned"));
@@ -29,16 +29,16 @@ void RemotePeers::load(const std::string& node, Duration timeout, Callback<std::
   });
 }
 
-void RemotePeers::kinds(const std::string& node, Duration timeout,
+void RemotePeers::kinds(const NodeAddress& node, Duration timeout,
                         Callback<std::vector<std::string>> done) {
   peer_at(client_, node, timeout).kinds(std::move(done));
 }
 
-void RemotePeers::relocate(const std::string& node, const std::string& departed,
+void RemotePeers::relocate(const NodeAddress& node, const NodeAddress& departed,
                            const std::vector<std::string>& records, Duration timeout,
                            Callback<std::vector<Failure>> done) {
   peer_at(client_, node, timeout)
-      .relocate(departed, records, [done = std::move(done)](auto refused) {
+      .relocate(departed.text(), records, [done = std::move(done)](auto refused) {
         if (!refused) return done(unexpected(std::move(refused).error()));
         std::vector<Failure> failures;
         for (auto& [name, reason] : *refused)
@@ -47,22 +47,22 @@ void RemotePeers::relocate(const std::string& node, const std::string& departed,
       });
 }
 
-void RemotePeers::take_over(const std::string& node, const std::vector<MovingActor>& actors,
+void RemotePeers::take_over(const NodeAddress& node, const std::vector<MovingActor>& actors,
                             Duration timeout, Callback<std::vector<Status>> done) {
   std::vector<remoting::Peer::Moving> moving;
   for (const auto& [name, snapshot] : actors)
     moving.push_back({std::string(name.record.address.name()),
                       {snapshot, name.encoded, name.store, name.version}});
   peer_at(client_, node, timeout)
-      .take_over(actors.at(0).name.record.owner.node, moving, std::move(done));
+      .take_over(actors.at(0).name.record.owner.node.text(), moving, std::move(done));
 }
 
-void RemotePeers::forget_names(const std::string& node, const std::vector<std::string>& names,
+void RemotePeers::forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                                Duration timeout, Callback<void> done) {
   peer_at(client_, node, timeout).forget_names(names, std::move(done));
 }
 
-void RemotePeers::spawn_on_go_node(const std::string& node, const std::string& record,
+void RemotePeers::spawn_on_go_node(const NodeAddress& node, const std::string& record,
                                    bool may_run_elsewhere, Duration timeout, Callback<void> done) {
   peer_at(client_, node, timeout).spawn_again(record, may_run_elsewhere, std::move(done));
 }

@@ -1,0 +1,42 @@
+#pragma once
+
+#include "goakt/base/address.h"
+
+#include <compare>
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace goakt::cluster {
+
+// HOST:PORT of a node's remoting, as in the addresses of its actors. The id of a member is a
+// HOST:PORT too, but with another port, and is a std::string. Plain value; the text is not checked.
+class NodeAddress {
+ public:
+  NodeAddress() = default;
+
+  explicit NodeAddress(std::string_view text) : text_(text) {}
+
+  template <std::size_t N>
+  NodeAddress(const char (&literal)[N]) : text_(literal) {}  // NOLINT(google-explicit-constructor)
+
+  // Returns the node of the actor.
+  static NodeAddress of(const Address& actor) { return NodeAddress(actor.host_port()); }
+
+  const std::string& text() const { return text_; }
+
+  auto operator<=>(const NodeAddress&) const = default;
+
+ private:
+  std::string text_;
+};
+
+}  // namespace goakt::cluster
+
+template <>
+struct std::hash<goakt::cluster::NodeAddress> {
+  std::size_t operator()(const goakt::cluster::NodeAddress& node) const noexcept {
+    return std::hash<std::string>()(node.text());
+  }
+};
