@@ -11,8 +11,10 @@ namespace sim::moves {
 
 Ledger::Life Ledger::on_spawn(const std::string& name) {
   lives_.push_back({name});
-  // The store may have lost the record of an earlier actor. Only one of the two will remain.
-  for (History& life : lives_) life.has_rival = life.has_rival || life.name == name;
+  // If an earlier actor still exists, only one of the two will remain.
+  for (const auto& [place, stay] : stays_)
+    if (place.first == name && !stay.end)
+      lives_[stay.life].has_rival = lives_.back().has_rival = true;
   return lives_.size() - 1;
 }
 
