@@ -10,6 +10,8 @@ namespace sim::moves {
 // -- Actors
 
 Ledger::Life Ledger::on_spawn(const std::string& name) {
+  for (History& earlier : lives_)
+    if (earlier.name == name) earlier.is_name_taken = true;
   lives_.push_back({name});
   // If an earlier actor still exists, only one of the two will remain.
   for (const auto& [place, stay] : stays_)
@@ -33,11 +35,13 @@ void Ledger::on_return(Life life, std::uint64_t count) {
   History& history = lives_[life];
   if (count == history.count) return history.target.reset();
   history.was_outdated = true;
-  history.has_rival = true;
+  // The source of an earlier move has taken the name from a node that has continued the actor.
+  history.has_rival = history.is_name_taken = true;
   history.count = count;
 }
 
 void Ledger::on_name_lost(Life life) {
+  lives_[life].is_name_taken = true;
   if (!is_singleton(lives_[life].name)) lives_[life].has_rival = true;
 }
 
@@ -109,6 +113,18 @@ void Ledger::on_failure(MachineId node) {
     if (life.target == node) life.is_excused = true;
 }
 
+void Ledger::on_suspended(MachineId node) {
+  for (History& life : lives_)
+    if (life.target == node) life.is_suspended = true;
+  for (const auto& [place, stay] : stays_)
+    if (place.second == node && !stay.end) lives_[stay.life].is_suspended = true;
+}
+
+void Ledger::on_name_regained(Life life) {
+  History& history = lives_[life];
+  if (!history.is_name_taken) history.is_suspended = false;
+}
+
 void Ledger::on_exit(MachineId node) {
   for (auto& [place, stay] : stays_)
     if (place.second == node) stay.has_failed = true;
@@ -134,6 +150,8 @@ void Ledger::check(const std::set<Life>& running) {
   for (Life life = 0; life < lives_.size(); ++life) {
     History& history = lives_[life];
     if (std::exchange(history.has_rival, false) && may_double) history.is_excused = true;
+    if (history.is_suspended && history.is_name_taken) history.is_excused = true;
+    history.is_suspended = history.is_name_taken = false;
     if (!history.is_excused && (history.was_outdated || !running.contains(life)))
       throw Violation("state travels", history.name + " has lost its state, or a part of it");
     if (running.contains(life)) history.is_excused = history.was_outdated = false;

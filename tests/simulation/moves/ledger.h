@@ -21,10 +21,11 @@ namespace sim::moves {
 //   node confirmed     Such a message is sent only to a node that has had the actor in the last 5
 //                      seconds, and not to one whose end the sender has noticed.
 //
-// The exceptions are those of docs/actors/moving.md. A node fails if its process ends, if it loses
-// its session, or if it is on the losing side of a split. A pause is no failure.
-// - An actor may lose its state if its node or the target of its move fails. So it may while the
-//   distributed map loses records (`may_double`).
+// The exceptions are those of docs/actors/moving.md. A node fails if its process ends, or if it is
+// on the losing side of a split. A pause is no failure, nor is the loss of a session.
+// - An actor may lose its state if its node or the target of its move fails, or if one of them
+//   loses its session and another node takes over the name. So it may if the distributed map has
+//   lost its record and the name has had two actors (`may_double`).
 // - A message is lost with the process that has it or to which it is being sent, or with the actor
 //   that its node has had to stop. Both happen without a move, too.
 // - A forwarder makes a dead letter of it if no node has the actor, except those that will lose it.
@@ -59,6 +60,8 @@ class Ledger {
   void on_return(Life life, std::uint64_t count);
   // Another node has taken over the name.
   void on_name_lost(Life life);
+  // Its node has a session again, and has registered the name.
+  void on_name_regained(Life life);
 
   // A node has failed on which the actor starts, runs or waits for its move.
   void excuse(Life life) { lives_[life].is_excused = true; }
@@ -81,6 +84,8 @@ class Ledger {
   // -- Nodes
   // Excuses the actors that move to it.
   void on_failure(MachineId node);
+  // It has lost its session, so that other nodes may take over the names of its actors.
+  void on_suspended(MachineId node);
   // The process has ended, or a new one begins.
   void on_exit(MachineId node);
   // The other nodes have noticed that the process has ended.
@@ -101,6 +106,10 @@ class Ledger {
     bool is_excused = false;
     // The name has had another actor at the same time, which excuses this one if `may_double`.
     bool has_rival = false;
+    // Its node or its target has lost its session, and has not registered the name since.
+    bool is_suspended = false;
+    // Another node has taken over the name, which excuses this actor if `is_suspended`.
+    bool is_name_taken = false;
     bool was_outdated = false;
   };
 

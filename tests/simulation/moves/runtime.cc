@@ -137,12 +137,14 @@ void Runtime::close() {
 goakt::cluster::RegistryOptions Runtime::with_callbacks(goakt::cluster::RegistryOptions options) {
   options.on_suspended = [this] {
     log("has lost its session");
-    report_failure();
+    ledger_.on_suspended(id_);
     is_suspended_ = true;
   };
   options.on_resumed = [this] {
     log("has a session again");
     is_suspended_ = false;
+    for (const auto& [name, actor] : actors_)
+      if (actor.phase == Phase::running) ledger_.on_name_regained(*actor.life);
     handle_mailboxes();
   };
   options.on_lost = [this](const std::string& name) {
