@@ -367,11 +367,14 @@ std::string Cluster::check_lookups() {
   for (const std::string& name : kActors)
     for (const MachineId id : ids) {
       wrong->insert(name);
-      // If the announcement of a move is lost, the source forwards for up to 10 minutes.
-      if (has_moves_ && options_.uses_etcd) node(id).registry().forget_name(name);
       node(id).registry().resolve(
-          name, [=, host = address_of(hosts_of(name, ids).front())](const auto& address) {
-            if (address && address->host_port() == host) wrong->erase(wrong->find(name));
+          name, [=, this, host = hosts_of(name, ids).front()](const auto& address) {
+            if (!address) return;
+            const MachineId found = machine_at(address->host_port());
+            if (found == host) wrong->erase(wrong->find(name));
+            // The announcement of a move may be lost. A forwarder then notifies the sender's node.
+            else if (options_.uses_etcd && world.is_up(found) && node(found).runtime().forwards(name))
+              node(id).registry().forget(*address);
           });
     }
   world.run_for(500ms);

@@ -25,7 +25,7 @@ namespace sim::failover {
 // - placement: such a singleton runs on the oldest member that has its role.
 // - split: the side that the strategy names continues, and all others stop their actors.
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find
-//   each actor on the one node that runs it.
+//   each actor on the one node that runs it. Only a forwarder may have to correct a cached name.
 //
 // With `has_moves`, the actors also get messages, and are drained, rebalanced and moved during the
 // faults. A node drains before it leaves. The invariants of moves::Ledger and moves::Workload then

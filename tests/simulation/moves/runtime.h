@@ -71,6 +71,8 @@ class Runtime final : public goakt::cluster::Peers {
 
   bool runs(const std::string& name) const;
 
+  bool forwards(const std::string& name) const { return forwarders_.contains(name); }
+
   bool is_paused() const { return is_suspended_ || is_split_off_; }
 
   bool is_cordoned() const { return is_cordoned_; }
