@@ -1,10 +1,12 @@
 #include "tests/simulation/failover/cluster.h"
 
+#include "goakt/cluster/store/keys.h"
 #include "tests/simulation/moves/actor_names.h"
 
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <map>
 #include <utility>
 
 namespace sim::failover {
@@ -72,8 +74,10 @@ void Cluster::run() {
     world.run_for(1ms + world.up_to(1s));
   }
   recover();
+  if (!options_.uses_etcd) watch_records();
   for (int round = 0; round < 2; ++round) {
-    may_lose_ = false;
+    may_spawn_.clear();
+    copies_.clear();
     may_double_ = has_skew_ && !options_.uses_etcd;
     if (has_moves_) {
       workload.begin();
@@ -156,7 +160,7 @@ void Cluster::split() {
     std::swap(winners, losers);
   if (!has_lease && !should_win(winners, losers))
     for (const MachineId id : std::exchange(winners, {})) losers.push_back(id);
-  if (losers.size() >= options_.map.replicas) may_lose_ = may_double_ = true;
+  if (losers.size() >= options_.map.replicas) may_double_ = true;
   wait_until("split", kRecoveryTime, [this, &won = winners, &lost = losers] {
     for (const MachineId id : lost) {
       if (node(id).is_working()) throw Violation("split", std::to_string(id) + " continues");
@@ -178,7 +182,7 @@ void Cluster::lose_majority() {
   separate(left, sides.second);
   for (const MachineId id : sides.second) kill(id);
   if (!options_.uses_etcd) {
-    if (sides.second.size() >= options_.map.replicas) may_lose_ = may_double_ = true;
+    if (sides.second.size() >= options_.map.replicas) may_double_ = true;
     run_for(options_.split_brain.timeout + 1s + world.up_to(30s));
     const MachineId id = any(left);
     log("the operator lets " + std::to_string(id) + " continue");
@@ -189,7 +193,7 @@ void Cluster::lose_majority() {
 
 void Cluster::disturb() {
   auto& random = world.random();
-  spawns_singletons_ = may_lose_ = true;
+  spawns_singletons_ = true;
   may_double_ = !options_.uses_etcd;
   if (random.chance(0.3)) world.conditions = {.loss = 0.1, .duplication = 0.05, .max_delay = 100ms};
   // Two new processes that find only each other would be a cluster of their own.
@@ -281,7 +285,9 @@ void Cluster::drain_and_leave(MachineId id) {
 
 void Cluster::kill(MachineId id) {
   log(std::to_string(id) + " ends");
+  find_lost_records();
   world.crash(id);
+  copies_.on_exit(id);
   frozen_.erase(id);
   for (const MachineId other : running())
     if (!frozen_.contains(other))
@@ -315,6 +321,37 @@ void Cluster::run_for(Duration how_long) {
 }
 
 // -- invariants
+
+void Cluster::find_lost_records() {
+  if (options_.uses_etcd) return;
+  std::map<MachineId, map::Node*> members;
+  for (const MachineId id : running()) members[id] = &node(id).map_member();
+  copies_.update(workload.names, members);
+  for (const MachineId id : running()) {
+    if (frozen_.contains(id) || !node(id).is_working()) continue;
+    const std::set<std::string> lost = copies_.lost_for(node(id).members());
+    for (const std::string& name : kActors) {
+      if (!lost.contains(cluster::actor_key(name))) continue;
+      if (may_spawn_.insert(name).second) log("the map has lost the record of " + name);
+      may_double_.insert(name);
+    }
+    for (const std::string& key : lost) {
+      if (!key.starts_with(cluster::kSessionPrefix)) continue;
+      const auto session = cluster::NodeSession::parse(key.substr(cluster::kSessionPrefix.size()));
+      const MachineId owner = machine_at(session->node.text());
+      if (!world.is_up(owner) || node(owner).birthdate() != session->birthdate ||
+          !node(owner).resolver().check())
+        continue;
+      for (const auto& [name, actor] : node(owner).runtime().actors())
+        if (may_double_.insert(name).second) log("the map has lost the session of " + name);
+    }
+  }
+}
+
+void Cluster::watch_records() {
+  find_lost_records();
+  world.after(100ms, [this] { watch_records(); });
+}
 
 void Cluster::check_once(MachineId id) {
   frozen_.erase(id);
@@ -354,7 +391,7 @@ std::string Cluster::check_actors(const Ids& ids) {
     const Ids hosts = hosts_of(name, able);
     if (able.empty() || hosts.size() == 1) continue;
     problems += name + " runs on " + text_of(hosts) + ". ";
-    if (!hosts.empty() || !may_lose_) continue;
+    if (!hosts.empty() || !may_spawn_.contains(name)) continue;
     const MachineId id = any(able);
     world.call(id, [&](TimePoint) { node(id).spawn(name); });
   }

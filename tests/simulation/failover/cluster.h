@@ -1,6 +1,7 @@
 #pragma once
 
 #include "tests/simulation/failover/node.h"
+#include "tests/simulation/failover/record_copies.h"
 #include "tests/simulation/moves/workload.h"
 #include "tests/simulation/names/store.h"
 #include "tests/simulation/world.h"
@@ -34,8 +35,8 @@ namespace sim::failover {
 // What is not guaranteed:
 // - The map loses records if all of their copies are cut off, and lets sessions expire early if the
 //   clocks differ. An actor that is no singleton may then run twice for some seconds.
-// - An actor whose record is lost, or whose relocation is interrupted by a further fault, may have
-//   to be spawned again.
+// - An actor may have to be spawned again if a working node has had no member with a copy of its
+//   record in that round (RecordCopies). With etcd, none has to.
 class Cluster {
  public:
   Cluster(std::uint64_t seed, bool has_moves);
@@ -71,6 +72,9 @@ class Cluster {
   void run_for(Duration how_long);
 
   // -- invariants
+  // Finds the actors to which the exceptions above apply.
+  void find_lost_records();
+  void watch_records();
   void check_once(MachineId id);
   void wait_until(const std::string& invariant, Duration most, const Check& check);
   std::string check_working(const Ids& ids);
@@ -95,7 +99,9 @@ class Cluster {
   bool spawns_singletons_ = false;
   // The exceptions above apply to this round.
   bool& may_double_ = workload.ledger.may_double;
-  bool may_lose_ = true;
+  // The actors that the checker may spawn: at first all, then those whose records are lost.
+  std::set<std::string> may_spawn_{workload.names.begin(), workload.names.end()};
+  RecordCopies copies_;
   std::set<MachineId> frozen_;
 };
 

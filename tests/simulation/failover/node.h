@@ -55,6 +55,8 @@ class Node final : public Machine {
 
   cluster::SplitBrainResolver& resolver() { return resolver_; }
 
+  map::Node& map_member() { return member_; }
+
   bool has_left() const { return member_.has_left(); }
 
   // Returns true if its actors handle messages.
