@@ -54,8 +54,9 @@ Cluster::Cluster(std::uint64_t seed, bool has_moves)
   options_.split_brain.timeout = random.chance(0.7) ? 4s : 10s;
   options_.split_brain.stable_after = random.chance(0.5) ? 20s : 3s;
   has_skew_ = random.chance(0.4);
+  options_.map.shares_time = has_skew_ && seed % 4 != 2;
   log(std::string(options_.uses_etcd ? "etcd" : options_.split_brain.strategy.name()) +
-      (has_skew_ ? ", clocks differ" : "") + ", timeout " +
+      (has_skew_ ? ", clocks differ" : "") + (options_.map.shares_time ? ", time is shared" : "") + ", timeout " +
       std::to_string(options_.split_brain.timeout / 1s));
   world.on_step = [this](MachineId id, std::string_view) { check_once(id); };
 }
@@ -78,7 +79,8 @@ void Cluster::run() {
   for (int round = 0; round < 2; ++round) {
     may_spawn_.clear();
     copies_.clear();
-    may_double_ = has_skew_ && !options_.uses_etcd;
+    may_double_.clear();
+    if (sessions_expire_early()) may_double_.insert(std::begin(kActors), std::end(kActors));
     if (has_moves_) {
       workload.begin();
       world.run_for(world.up_to(5s));
@@ -112,7 +114,7 @@ void Cluster::end_one_node() {
     return world.start(id);
   }
   const Duration failover = options_.uses_etcd ? kEtcdLease + 3s : 3s;
-  wait_until("relocation", may_double_ || leaves || has_moves_ ? 40s : failover, [&] {
+  wait_until("relocation", sessions_expire_early() || leaves || has_moves_ ? 40s : failover, [&] {
     for (const MachineId other : others)
       if (!options_.uses_etcd && !node(other).resolver().check())
         throw Violation("relocation", std::to_string(other) + " has paused");
@@ -149,18 +151,11 @@ void Cluster::split() {
   separate(winners, losers);
   spawns_singletons_ = world.random().chance(0.5);
   if (has_lease && world.random().chance(0.5)) separate(losers, {kEtcd});
-  // By then the losing side has paused, and the other one may begin to miss its records.
-  world.after(options_.split_brain.timeout, [this] {
-    const auto has_lost = [this](MachineId id) { return !node(id).resolver().check(); };
-    if (std::cmp_greater_equal(std::ranges::count_if(running(), has_lost), options_.map.replicas))
-      may_double_ = true;
-  });
   run_for(2 * options_.split_brain.timeout);
   if (has_lease ? node(losers.front()).resolver().check().has_value() : should_win(losers, winners))
     std::swap(winners, losers);
   if (!has_lease && !should_win(winners, losers))
     for (const MachineId id : std::exchange(winners, {})) losers.push_back(id);
-  if (losers.size() >= options_.map.replicas) may_double_ = true;
   wait_until("split", kRecoveryTime, [this, &won = winners, &lost = losers] {
     for (const MachineId id : lost) {
       if (node(id).is_working()) throw Violation("split", std::to_string(id) + " continues");
@@ -182,7 +177,6 @@ void Cluster::lose_majority() {
   separate(left, sides.second);
   for (const MachineId id : sides.second) kill(id);
   if (!options_.uses_etcd) {
-    if (sides.second.size() >= options_.map.replicas) may_double_ = true;
     run_for(options_.split_brain.timeout + 1s + world.up_to(30s));
     const MachineId id = any(left);
     log("the operator lets " + std::to_string(id) + " continue");
@@ -194,7 +188,6 @@ void Cluster::lose_majority() {
 void Cluster::disturb() {
   auto& random = world.random();
   spawns_singletons_ = true;
-  may_double_ = !options_.uses_etcd;
   if (random.chance(0.3)) world.conditions = {.loss = 0.1, .duplication = 0.05, .max_delay = 100ms};
   // Two new processes that find only each other would be a cluster of their own.
   bool may_start = true;
@@ -338,10 +331,8 @@ void Cluster::find_lost_records() {
     for (const std::string& key : lost) {
       if (!key.starts_with(cluster::kSessionPrefix)) continue;
       const auto session = cluster::NodeSession::parse(key.substr(cluster::kSessionPrefix.size()));
-      const MachineId owner = machine_at(session->node.text());
-      if (!world.is_up(owner) || node(owner).birthdate() != session->birthdate ||
-          !node(owner).resolver().check())
-        continue;
+      const MachineId owner = machine_at(session->node);
+      if (!world.is_up(owner) || node(owner).birthdate() != session->birthdate || !node(owner).resolver().check()) continue;
       for (const auto& [name, actor] : node(owner).runtime().actors())
         if (may_double_.insert(name).second) log("the map has lost the session of " + name);
     }
@@ -357,11 +348,15 @@ void Cluster::check_once(MachineId id) {
   frozen_.erase(id);
   if (id == kEtcd || !node(id).is_working()) return;
   for (const auto& [name, actor] : node(id).runtime().actors()) {
-    if (!node(id).runtime().runs(name) || (may_double_ && !is_singleton(name))) continue;
-    for (MachineId other = 1; other < world.size(); ++other)
-      if (other != id && world.is_up(other) && node(other).runtime().runs(name) &&
-          node(other).is_working() && !frozen_.contains(other))
+    if (!node(id).runtime().runs(name)) continue;
+    for (MachineId other = 1; other < world.size(); ++other) {
+      if (other == id || !world.is_up(other) || !node(other).runtime().runs(name) ||
+          !node(other).is_working() || frozen_.contains(other))
+        continue;
+      if (!may_double_.contains(name)) find_lost_records();
+      if (is_singleton(name) || !may_double_.contains(name))
         throw Violation("once", name + " runs on " + text_of({id, other}));
+    }
   }
 }
 

@@ -33,8 +33,9 @@ namespace sim::failover {
 // apply in addition, and "placement" does not.
 //
 // What is not guaranteed:
-// - The map loses records if all of their copies are cut off, and lets sessions expire early if the
-//   clocks differ. An actor that is no singleton may then run twice for some seconds.
+// - An actor that is no singleton may run twice in the rest of a round once the map has lost all
+//   copies of its record or of its node's session. So it may if the clocks differ and the members
+//   do not share their time, as beside GoAkt (Go) members: sessions then expire early.
 // - An actor may have to be spawned again if a working node has had no member with a copy of its
 //   record in that round (RecordCopies). With etcd, none has to.
 class Cluster {
@@ -83,6 +84,10 @@ class Cluster {
   std::string check_lookups();
   bool should_win(const Ids& side, const Ids& other);
 
+  bool sessions_expire_early() const {
+    return has_skew_ && !options_.uses_etcd && !options_.map.shares_time;
+  }
+
   // Returns the nodes that are up, the oldest first.
   Ids running();
   Ids hosts_of(const std::string& name, Ids ids);
@@ -97,8 +102,8 @@ class Cluster {
   const bool has_moves_;
   bool has_skew_ = false;
   bool spawns_singletons_ = false;
-  // The exceptions above apply to this round.
-  bool& may_double_ = workload.ledger.may_double;
+  // The actors that may run twice in the rest of this round, unless they are singletons.
+  std::set<std::string>& may_double_ = workload.ledger.may_double;
   // The actors that the checker may spawn: at first all, then those whose records are lost.
   std::set<std::string> may_spawn_{workload.names.begin(), workload.names.end()};
   RecordCopies copies_;

@@ -41,8 +41,9 @@ class Ledger {
   // Both the source and the target of a move may get the name, each on its side of a split. The one
   // that has paused may continue later, if the other one has failed.
   bool uses_map = false;
-  // The store may lose records, so that an actor runs twice until one of the two is stopped.
-  bool may_double = false;
+  // The names that the store does not protect, so that their actors may run twice until one of the
+  // two is stopped. That may become known after its effects.
+  std::set<std::string> may_double;
   // Nothing fails, so that a message must not be refused even before an actor has accepted it.
   bool must_accept = false;
 
