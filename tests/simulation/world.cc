@@ -221,7 +221,8 @@ void World::connect(const End& from, MachineId to, Port port) {
   const bool blocked =
       cut_between(from.machine, to) == Cut::all || cut_between(to, from.machine) == Cut::all;
   const bool is_listening = to < machines_.size() && machines_[to].core;
-  if (!is_listening && !(blocked && cuts_hide_refusals)) return fail(from, "connection refused");
+  const bool is_refused = blocked ? cuts_refuse || (!is_listening && !cuts_hide_refusals) : !is_listening;
+  if (is_refused) return fail(from, "connection refused");
   if (blocked || machines_[to].paused)
     return after(kRetransmit, [this, from, to, port] { connect(from, to, port); });
 
@@ -246,7 +247,7 @@ void World::connect(const End& from, MachineId to, Port port) {
 
 void World::write_stream(MachineId from, StreamId stream, std::string bytes) {
   const auto found = pipes_.find(end(from, stream));
-  if (found == pipes_.end()) return;
+  if (found == pipes_.end() || found->second.is_reset) return;
   stream_bytes_ += bytes.size();
   // Sometimes arrives in two pieces.
   if (bytes.size() > 1 && random_.chance(0.2)) {
@@ -281,8 +282,16 @@ void World::deliver(const End& from) {
   const auto found = pipes_.find(from);
   if (found == pipes_.end()) return;
   auto& pipe = found->second;
-  if (pipe.connected && cut_between(from.machine, pipe.to.machine) == Cut::all)
+  if (pipe.connected && cut_between(from.machine, pipe.to.machine) == Cut::all) {
+    // A paused machine could not be told before the pipe is gone.
+    if (cuts_refuse && !pipe.closing && !machines_[from.machine].paused) {
+      // The other end learns of it when the cut has healed.
+      pipe.chunks.clear();
+      pipe.closing = pipe.is_reset = true;
+      fail(from, "connection reset");
+    }
     return deliver_later(from, kRetransmit);
+  }
   if (pipe.chunks.empty()) {
     pipe.delivering = false;
     if (!pipe.closing) return;
@@ -298,7 +307,7 @@ void World::deliver(const End& from) {
   deliver_later(from, delay());
   if (!is_alive(to)) return;
   input(to.machine, to.generation, [this, to, bytes = std::move(bytes)] {
-    if (!pipes_.contains(to)) return;
+    if (!pipes_.contains(to) || pipes_.at(to).is_reset) return;
     machines_[to.machine].core->stream_received(local_now(to.machine), to.stream, bytes);
     stepped(to.machine, "bytes", bytes.size());
   });

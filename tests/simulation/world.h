@@ -100,6 +100,8 @@ class World {
   NetworkConditions conditions;
   // A machine without a process does not refuse connections across a cut, so that it seems lost.
   bool cuts_hide_refusals = false;
+  // Cuts refuse connections and reset those that send, as a firewall that rejects does.
+  bool cuts_refuse = false;
   void cut(MachineId from, MachineId to, Cut how);
   void heal();
 
@@ -188,6 +190,8 @@ class World {
     MachineId from = 0;
     bool connected = false;
     bool closing = false;
+    // A cut has reset the stream at this end, which neither sends nor receives any more.
+    bool is_reset = false;
     std::deque<std::string> chunks;
     bool delivering = false;
   };

@@ -47,6 +47,8 @@ Cluster::Cluster(std::uint64_t seed, bool has_moves)
       [this](MachineId id) { return std::make_unique<names::StoreServer>(world, id, *disk_); });
   disk_ = std::make_unique<names::Disk>(world, kEtcd);
   options_.uses_etcd = seed % 4 == 0;
+  // With the map, a firewall that rejects defeats the resolver.
+  world.cuts_refuse = options_.uses_etcd && seed % 8 == 0;
   workload.ledger.uses_map = !options_.uses_etcd;
   options_.map.partitions = 3 + random.below(5);
   options_.split_brain.strategy.kind = static_cast<Strategy>(random.below(5) % 4);
@@ -282,9 +284,11 @@ void Cluster::kill(MachineId id) {
   world.crash(id);
   copies_.on_exit(id);
   frozen_.erase(id);
-  for (const MachineId other : running())
-    if (!frozen_.contains(other))
-      world.call(other, [&](TimePoint) { node(other).connection_lost(id); });
+  for (const MachineId other : running()) report_lost_connection(other, id);
+}
+
+void Cluster::report_lost_connection(MachineId id, MachineId peer) {
+  if (!frozen_.contains(id)) world.call(id, [&](TimePoint) { node(id).connection_lost(peer); });
 }
 
 void Cluster::separate(const Ids& one, const Ids& other) {
@@ -293,6 +297,9 @@ void Cluster::separate(const Ids& one, const Ids& other) {
     for (const MachineId b : other) {
       world.cut(a, b, Cut::all);
       world.cut(b, a, Cut::all);
+      if (!world.cuts_refuse || b == kEtcd) continue;
+      report_lost_connection(a, b);
+      report_lost_connection(b, a);
     }
 }
 

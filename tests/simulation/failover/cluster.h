@@ -16,7 +16,8 @@
 namespace sim::failover {
 
 // Two to six nodes with singletons and other actors. A seed chooses the store, the strategy of the
-// split-brain resolver, whether the clocks are hours apart, and two rounds of faults.
+// split-brain resolver, whether the clocks are hours apart, and two rounds of faults. With etcd,
+// it also chooses whether cuts refuse connections. With the map they never do: a known limitation.
 //
 // Invariants:
 // - once: no two nodes handle the messages of a singleton at the same time, whatever happens. The
@@ -66,6 +67,7 @@ class Cluster {
   void begin_moves();
   void drain_and_leave(MachineId id);
   void kill(MachineId id);
+  void report_lost_connection(MachineId id, MachineId peer);
   void separate(const Ids& one, const Ids& other);
   // Returns two random sides, each with its oldest node first.
   std::pair<Ids, Ids> choose_sides();

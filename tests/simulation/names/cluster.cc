@@ -32,6 +32,7 @@ Cluster::Cluster(std::uint64_t seed, bool has_relocation)
     : world(seed), disk_(world, kStore), has_relocation_(has_relocation) {
   auto& random = world.random();
   can_watch_ = random.chance(0.7);
+  world.cuts_refuse = seed % 3 == 0;
   const Duration ttl = random.chance(0.5) ? 10s : 4s;
   records_watch_ = disk_.store.watch({}, WatchedChanges::all,
                                      [this](const StoreChange& change) { on_record(change); });
