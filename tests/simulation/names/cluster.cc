@@ -156,9 +156,6 @@ void Cluster::cause_fault() {
 }
 
 void Cluster::lose_data() {
-  // The request that opens a store may be repeated, and would open the next one too early.
-  if (world.now() < may_lose_data_) return;
-  may_lose_data_ = world.now() + kRecovery;
   if (world.is_up(kStore)) world.crash(kStore);
   disk_.lose_data();
   forget_records();

@@ -109,8 +109,6 @@ class Cluster {
   TimePoint calm_since_;
   // The nodes still have time to correct the store, so no invariant applies.
   bool is_damaged_ = false;
-  // Not before the nodes have recovered from an earlier loss.
-  TimePoint may_lose_data_{};
   // Callbacks cannot throw. The next step does.
   std::optional<Violation> violation_;
 };
