@@ -589,6 +589,22 @@ TEST_CASE("a lost response to the transfer to a new session does not lose the na
   CHECK(a.resolve("x") == "10.0.0.1:1");
 }
 
+TEST_CASE("a late request does not open a store that has lost its data again") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  a.claim("x");
+  world.store.clear();
+  pass(world, 5s, {&a});
+  a.link.on_create = [&] { world.store.clear(); };
+  for (int tick = 0; tick < 30 && a.link.on_create; ++tick) pass(world, 500ms, {&a});
+  REQUIRE(!a.link.on_create);
+  pass(world, 5s, {&a});
+  CHECK(a.claim("y") == "cluster_quorum");
+  pass(world, 10s, {&a});
+  CHECK(a.claim("y") == "ok");
+  CHECK(a.resolve("x") == "10.0.0.1:1");
+}
+
 TEST_CASE("a node that stops releases its names and its address") {
   World world;
   Node a(world, "10.0.0.1:1");

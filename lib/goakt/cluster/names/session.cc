@@ -5,11 +5,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string_view>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
+
+// Begins an identity that does not open the store yet.
+constexpr std::string_view kUnconfirmed = "unconfirmed ";
 
 // Returns true if each member has a session, and each session is the first one of its process.
 bool are_first_sessions(const std::vector<StoreEntry>& sessions,
@@ -128,7 +132,7 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
   const std::string key(kStoreIdentityKey);
   const auto entry = co_await store_.get(key);
   if (!entry || session != id_) co_return std::nullopt;
-  if (*entry) co_return (*entry)->value;
+  if (*entry && !(*entry)->value.starts_with(kUnconfirmed)) co_return (*entry)->value;
   if (store_state_ == StoreState::unknown) {
     store_state_ = StoreState::founding;
     founding_since_ = strand_.now();
@@ -141,8 +145,23 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
     const bool is_new = co_await is_new_cluster();
     if (!is_new || session != id_) co_return std::nullopt;
   }
-  const auto written = co_await store_.create(key, session.to_string(), Duration::zero());
-  if (!written) co_return std::nullopt;
+  co_return co_await write_identity(session);
+}
+
+// A request can reach a store that has lost its data again, and must not open that one. So the
+// first write opens no store, and the second one applies only where the first one did.
+coro::Task<std::optional<std::string>> Session::write_identity(NodeSession session) {
+  const std::string key(kStoreIdentityKey);
+  const std::string identity = session.to_string();
+  auto written = co_await store_.create(key, std::string(kUnconfirmed) + identity, Duration::zero());
+  if (written && written->entry.value.starts_with(kUnconfirmed)) {
+    const auto held = co_await lease_.check();
+    if (!held || *held != session) co_return std::nullopt;
+    const Expected unconfirmed = unchanged(written->entry);
+    written = co_await store_.put(key, identity, unconfirmed);
+  }
+  if (!written || written->entry.version == 0 || written->entry.value.starts_with(kUnconfirmed))
+    co_return std::nullopt;
   co_return written->entry.value;
 }
 
