@@ -221,7 +221,8 @@ void World::connect(const End& from, MachineId to, Port port) {
   const bool blocked =
       cut_between(from.machine, to) == Cut::all || cut_between(to, from.machine) == Cut::all;
   const bool is_listening = to < machines_.size() && machines_[to].core;
-  const bool is_refused = blocked ? cuts_refuse || (!is_listening && !cuts_hide_refusals) : !is_listening;
+  const bool is_refused =
+      blocked ? cuts_refuse || (!is_listening && !cuts_hide_refusals) : !is_listening;
   if (is_refused) return fail(from, "connection refused");
   if (blocked || machines_[to].paused)
     return after(kRetransmit, [this, from, to, port] { connect(from, to, port); });

@@ -58,8 +58,8 @@ Cluster::Cluster(std::uint64_t seed, bool has_moves)
   has_skew_ = random.chance(0.4);
   options_.map.shares_time = has_skew_ && seed % 4 != 2;
   log(std::string(options_.uses_etcd ? "etcd" : options_.split_brain.strategy.name()) +
-      (has_skew_ ? ", clocks differ" : "") + (options_.map.shares_time ? ", time is shared" : "") + ", timeout " +
-      std::to_string(options_.split_brain.timeout / 1s));
+      (has_skew_ ? ", clocks differ" : "") + (options_.map.shares_time ? ", time is shared" : "") +
+      ", timeout " + std::to_string(options_.split_brain.timeout / 1s));
   world.on_step = [this](MachineId id, std::string_view) { check_once(id); };
 }
 
@@ -343,7 +343,9 @@ void Cluster::find_lost_records() {
       if (!key.starts_with(cluster::kSessionPrefix)) continue;
       const auto session = cluster::NodeSession::parse(key.substr(cluster::kSessionPrefix.size()));
       const MachineId owner = machine_at(session->node);
-      if (!world.is_up(owner) || node(owner).birthdate() != session->birthdate || !node(owner).resolver().check()) continue;
+      if (!world.is_up(owner) || node(owner).birthdate() != session->birthdate ||
+          !node(owner).resolver().check())
+        continue;
       for (const auto& [name, actor] : node(owner).runtime().actors())
         if (may_double_.insert(name).second) log("the map has lost the session of " + name);
     }
@@ -411,15 +413,15 @@ std::string Cluster::check_lookups() {
   for (const std::string& name : kActors)
     for (const MachineId id : ids) {
       wrong->insert(name);
-      node(id).registry().resolve(
-          name, [=, this, host = hosts_of(name, ids).front()](const auto& address) {
-            if (!address) return;
-            const MachineId found = machine_at(address->host_port());
-            if (found == host) wrong->erase(wrong->find(name));
-            // The announcement of a move may be lost. A forwarder then notifies the sender's node.
-            else if (options_.uses_etcd && world.is_up(found) && node(found).runtime().forwards(name))
-              node(id).registry().forget(*address);
-          });
+      node(id).registry().resolve(name, [=, this,
+                                         host = hosts_of(name, ids).front()](const auto& address) {
+        if (!address) return;
+        const MachineId found = machine_at(address->host_port());
+        if (found == host) wrong->erase(wrong->find(name));
+        // The announcement of a move may be lost. A forwarder then notifies the sender's node.
+        else if (options_.uses_etcd && world.is_up(found) && node(found).runtime().forwards(name))
+          node(id).registry().forget(*address);
+      });
     }
   world.run_for(500ms);
   return wrong->empty() ? "" : *wrong->begin() + " is not found";

@@ -18,7 +18,8 @@ class RecordCopies {
   using Ids = std::set<MachineId>;
 
   // Notes which members have the records of these actors, and the sessions of their owners.
-  void update(const std::vector<std::string>& names, const std::map<MachineId, map::Node*>& members);
+  void update(const std::vector<std::string>& names,
+              const std::map<MachineId, map::Node*>& members);
   // The process has ended, and its copies are gone.
   void on_exit(MachineId id);
 

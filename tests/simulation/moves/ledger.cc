@@ -78,7 +78,8 @@ void Ledger::on_accept(Message message, Life life) {
 void Ledger::on_handle(Message message, Life life, std::uint64_t count) {
   History& history = lives_[life];
   if (open_.erase(message) == 0) report("no message lost", history.name + " has got one twice");
-  if (count != history.count && !(may_double.contains(history.name) && !is_singleton(history.name))) {
+  if (count != history.count &&
+      !(may_double.contains(history.name) && !is_singleton(history.name))) {
     history.was_outdated = true;
     if (!uses_map) report("state travels", history.name + " continues with an outdated state");
   }
@@ -149,7 +150,8 @@ void Ledger::check(const std::set<Life>& running) {
     if (!stay.end && !stay.loss.empty()) throw Violation("no message lost", stay.loss);
   for (Life life = 0; life < lives_.size(); ++life) {
     History& history = lives_[life];
-    if (std::exchange(history.has_rival, false) && may_double.contains(history.name)) history.is_excused = true;
+    if (std::exchange(history.has_rival, false) && may_double.contains(history.name))
+      history.is_excused = true;
     if (history.is_suspended && history.is_name_taken) history.is_excused = true;
     history.is_suspended = history.is_name_taken = false;
     if (!history.is_excused && (history.was_outdated || !running.contains(life)))

@@ -153,7 +153,8 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
 coro::Task<std::optional<std::string>> Session::write_identity(NodeSession session) {
   const std::string key(kStoreIdentityKey);
   const std::string identity = session.to_string();
-  auto written = co_await store_.create(key, std::string(kUnconfirmed) + identity, Duration::zero());
+  auto written =
+      co_await store_.create(key, std::string(kUnconfirmed) + identity, Duration::zero());
   if (written && written->entry.value.starts_with(kUnconfirmed)) {
     const auto held = co_await lease_.check();
     if (!held || *held != session) co_return std::nullopt;
