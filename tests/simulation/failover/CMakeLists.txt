@@ -3,7 +3,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
      ../../unit/cluster_core/memory_store.cc
-     ../moves/ledger.cc ../moves/runtime.cc ../moves/workload.cc
+     ../moves/ledger.cc ../moves/messages.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/store/io/map_store.cc)
 goakt_simulation(failover LINK gossip dmap/io cluster/placement base SWEEP 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)

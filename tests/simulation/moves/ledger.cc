@@ -1,7 +1,9 @@
 #include "tests/simulation/moves/ledger.h"
 
+#include "goakt/cluster/timing.h"
 #include "tests/simulation/moves/actor_names.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -55,9 +57,25 @@ void Ledger::on_end(Life life, MachineId node) {
 
 // -- Messages
 
-Ledger::Message Ledger::on_send(const std::string& name, MachineId node) {
-  open_[++last_message_] = {name, node};
+Ledger::Message Ledger::on_send(const std::string& name, MachineId node,
+                                std::optional<Sender> sender) {
+  open_[++last_message_] = {name, node, sender, world_.now()};
   return last_message_;
+}
+
+void Ledger::excuse_order(const std::string& name) {
+  for (auto& [message, open] : open_)
+    if (open.name == name) open.sender.reset();
+}
+
+void Ledger::check_order(Message message, Life life) {
+  const auto open = open_.find(message);
+  if (open == open_.end() || !open->second.sender) return;
+  Message& latest = latest_[{life, *open->second.sender}];
+  if (message < latest && world_.now() - open->second.sent_at < goakt::cluster::kMaxTravelTime)
+    report("order kept",
+           "a message to " + open->second.name + " has been overtaken at " + world_.time_text());
+  latest = std::max(latest, message);
 }
 
 void Ledger::on_transmit(Message message, MachineId to) {
@@ -77,6 +95,7 @@ void Ledger::on_accept(Message message, Life life) {
 
 void Ledger::on_handle(Message message, Life life, std::uint64_t count) {
   History& history = lives_[life];
+  check_order(message, life);
   if (open_.erase(message) == 0) report("no message lost", history.name + " has got one twice");
   if (count != history.count &&
       !(may_double.contains(history.name) && !is_singleton(history.name))) {

@@ -18,6 +18,7 @@ namespace sim::moves {
 //   state travels      An actor continues after a move, on its target or its source, and has
 //                      counted all messages so far.
 //   no message lost    Each message that an actor or its forwarder has accepted is handled once.
+//   order kept         An actor handles the messages that one process sends to its name in order.
 //   node confirmed     Such a message is sent only to a node that has had the actor in the last 5
 //                      seconds, and not to one whose end the sender has noticed.
 //
@@ -29,12 +30,16 @@ namespace sim::moves {
 // - A message is lost with the process that has it or to which it is being sent, or with the actor
 //   that its node has had to stop. Both happen without a move, too.
 // - A forwarder makes a dead letter of it if no node has the actor, except those that will lose it.
+// - Messages can be overtaken if a flush fails or finds no member, if they have travelled for 20
+//   seconds, or if the actor returns to a node that has forwarded its messages.
 // Connections do not break here; a cut delays them. No fault lasts as long as a forwarder waits.
 class Ledger {
  public:
   // An actor from its spawn on, through all of its moves.
   using Life = std::size_t;
   using Message = std::uint64_t;
+  // A process that sends by name. Messages without one have no order.
+  using Sender = std::uint64_t;
 
   explicit Ledger(World& world) : world_(world) {}
 
@@ -73,7 +78,11 @@ class Ledger {
   void on_end(Life life, MachineId node);
 
   // -- Messages
-  Message on_send(const std::string& name, MachineId node);
+  Sender new_sender() { return ++last_sender_; }
+
+  Message on_send(const std::string& name, MachineId node, std::optional<Sender> sender);
+  // The messages that are on their way to the name may be overtaken.
+  void excuse_order(const std::string& name);
   void on_transmit(Message message, MachineId to);
   void on_accept(Message message, Life life);
   void on_handle(Message message, Life life, std::uint64_t count);
@@ -130,9 +139,12 @@ class Ledger {
   struct OpenMessage {
     std::string name;
     MachineId node = 0;
+    std::optional<Sender> sender = {};
+    TimePoint sent_at = {};
     std::optional<Life> accepted_by = {};
   };
 
+  void check_order(Message message, Life life);
   std::string describe(const OpenMessage& refused) const;
   // Throws after the current step, because exceptions must not pass the registry.
   void report(const std::string& invariant, const std::string& what);
@@ -141,6 +153,9 @@ class Ledger {
   std::vector<History> lives_;
   std::map<Message, OpenMessage> open_;
   Message last_message_ = 0;
+  Sender last_sender_ = 0;
+  // The latest message of each sender that an actor has handled.
+  std::map<std::pair<Life, Sender>, Message> latest_;
   // By name and node.
   std::map<std::pair<std::string, MachineId>, Stay> stays_;
 };

@@ -26,7 +26,14 @@ Node::Node(Workload& workload, MachineId id, names::Disk& disk, bool can_watch)
       clock_(world_, id),
       store_(world_, id, kStore, disk, can_watch),
       runtime_(workload, id, store_, clock_,
-               {.node = NodeAddress(address_of(id)), .birthdate = clock_.wall()},
+               {.node = NodeAddress(address_of(id)),
+                .birthdate = clock_.wall(),
+                .members =
+                    [&workload, id] {
+                      auto others = running_nodes(workload);
+                      std::erase(others, NodeAddress(address_of(id)));
+                      return others;
+                    }},
                {.present = [&workload] { return running_nodes(workload); }}) {}
 
 Node::~Node() {

@@ -1,7 +1,6 @@
 #include "tests/simulation/moves/runtime.h"
 
 #include "goakt/base/errors.h"
-#include "goakt/cluster/timing.h"
 #include "tests/simulation/addresses.h"
 #include "tests/simulation/moves/actor_names.h"
 #include "tests/simulation/moves/workload.h"
@@ -20,16 +19,11 @@ using goakt::ErrorCode;
 using goakt::Result;
 using goakt::Status;
 using goakt::cluster::ActorLocator;
-using goakt::cluster::kRelocationWait;
 
 namespace {
 
 // An internalpb.Actor with an empty field `singleton`.
 constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
-
-Address actor_address(MachineId node, const std::string& name, goakt::Uuid incarnation = {}) {
-  return *Address::parse("goakt://sys@" + address_of(node) + "/" + name, incarnation);
-}
 
 // Calls start(i, Callback<void>) for each of `count` operations, and `done` when all have ended.
 template <class Start>
@@ -110,6 +104,7 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       world_(workload.world),
       ledger_(workload.ledger),
       id_(id),
+      sender_(ledger_.new_sender()),
       registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
           registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
@@ -126,6 +121,7 @@ void Runtime::close() {
   is_closed_ = true;
   mover_.close();
   registry_->close();
+  for (const HandlePtr& handle : all_forwarders_) handle->forwarder.reset();
   workload_.runtimes.erase(id_);
   report_failure();
   for (const auto& [name, actor] : actors_)
@@ -192,7 +188,8 @@ void Runtime::spawn(const std::string& name, Callback<void> done) {
 void Runtime::run(const std::string& name) {
   Actor& actor = actors_.at(name);
   actor.phase = Phase::running;
-  forwarders_.erase(name);
+  if (forwarders_.erase(name) != 0) ledger_.excuse_order(name);
+  for (const auto& done : std::exchange(actor.handle->flushes, {})) after({}, [done] { done({}); });
   ledger_.on_run(*actor.life, id_);
   for (const Ledger::Message message : actor.mailbox) ledger_.on_accept(message, *actor.life);
   if (!actor.must_stop) return handle_mailbox(name);
@@ -213,6 +210,8 @@ void Runtime::discard(const std::string& name) {
   const auto actor = actors_.extract(name);
   if (actor.mapped().phase != Phase::starting) ledger_.on_end(*actor.mapped().life, id_);
   for (const Ledger::Message message : actor.mapped().mailbox) ledger_.on_refuse(message);
+  actor.mapped().handle->has_stopped = true;
+  actor.mapped().handle->flushes.clear();
 }
 
 void Runtime::set_split_off(bool is_split_off) {
@@ -246,40 +245,6 @@ bool Runtime::is_idle() const {
 
 // -- Messages
 
-void Runtime::tell(const std::string& name) {
-  const Ledger::Message message = ledger_.on_send(name, id_);
-  const bool uses_former_handle = forwarders_.contains(name) && world_.random().chance(0.5);
-  if (uses_former_handle) return receive(name, message);
-  route(name, message, kRelocationWait);
-}
-
-Runtime::ForwarderPtr Runtime::new_forwarder(const std::string& name, Ledger::Life life,
-                                             MachineId expected) {
-  return std::make_shared<Forwarder>(Forwarder{
-      life, std::make_shared<ActorLocator>(locator_environment_, actor_address(expected, name))});
-}
-
-// As cluster::NamedRoute does for a forwarder.
-void Runtime::forward(const std::string& name, const ForwarderPtr& forwarder,
-                      Ledger::Message message) {
-  const auto local = actors_.find(name);
-  if (forwarder->waiting.empty() && local != actors_.end() &&
-      local->second.phase != Phase::starting)
-    return receive(name, message);
-  forwarder->waiting.push_back(message);
-  if (forwarder->waiting.size() > 1) return;
-  forwarder->locator->locate([=, this](const goakt::Result<Address>& actor) {
-    if (is_closed_) return;
-    if (!actor) log("cannot forward to " + name + ": " + actor.error().message());
-    for (const Ledger::Message held : std::exchange(forwarder->waiting, {})) {
-      if (actor)
-        transmit(name, held, machine_at(actor->host_port()));
-      else
-        ledger_.on_give_up(held);
-    }
-  });
-}
-
 // As cluster::ActorQueries and RemoteAccess::has_actor do.
 void Runtime::has_actor(const Address& actor, goakt::cluster::Registry::Callback<bool> done) {
   const auto ask = [name = std::string(actor.name())](Runtime& node,
@@ -293,50 +258,6 @@ void Runtime::has_actor(const Address& actor, goakt::cluster::Registry::Callback
   const MachineId node = machine_at(actor.host_port());
   if (node == id_) return ask(*this, done);
   call<bool>(node, 2s, ask, std::move(done));
-}
-
-// As cluster::NamedRoute does for other senders.
-void Runtime::route(const std::string& name, Ledger::Message message, Duration time_left) {
-  const auto local = actors_.find(name);
-  if (local != actors_.end() && local->second.phase != Phase::starting)
-    return receive(name, message);
-  registry_->resolve(name, [=, this](const goakt::Result<Address>& address) {
-    if (is_closed_) return;
-    const bool is_here = address && machine_at(address->host_port()) == id_;
-    if (address && !is_here) return transmit(name, message, machine_at(address->host_port()));
-    if (is_here) registry_->forget(*address);
-    const bool is_relocated =
-        is_here || address.error().is(goakt::ErrorCode::relocation_in_progress);
-    const bool is_starting = actors_.contains(name);
-    if (!is_starting && (!is_relocated || time_left <= 0s)) return ledger_.on_give_up(message);
-    after(100ms,
-          [=, this] { route(name, message, is_starting ? kRelocationWait : time_left - 100ms); });
-  });
-}
-
-void Runtime::transmit(const std::string& name, Ledger::Message message, MachineId to) {
-  ledger_.on_transmit(message, to);
-  send(to, [=](Runtime& owner) { owner.receive(name, message); });
-}
-
-// As remoting::internal::LocalNode::find_receiver does.
-void Runtime::receive(const std::string& name, Ledger::Message message) {
-  const auto local = actors_.find(name);
-  if (local != actors_.end() && local->second.phase != Phase::starting) {
-    ledger_.on_accept(message, *local->second.life);
-    local->second.mailbox.push_back(message);
-    handle_mailbox(name);
-  } else if (forwarders_.contains(name)) {
-    const ForwarderPtr forwarder = forwarders_.at(name);
-    ledger_.on_accept(message, forwarder->life);
-    // Without a delay, two forwarders with outdated routes would take most of the run time.
-    after(20ms, [=, this] { forward(name, forwarder, message); });
-  } else if (local != actors_.end()) {
-    if (local->second.life) ledger_.on_accept(message, *local->second.life);
-    local->second.mailbox.push_back(message);
-  } else {
-    ledger_.on_refuse(message);
-  }
 }
 
 void Runtime::handle_mailbox(const std::string& name) {
@@ -427,17 +348,14 @@ void Runtime::arrive(const MovingActor& arriving, const Callback<void>& done) {
 
 void Runtime::abandon_arrival(const std::string& name, const MovingName& moving) {
   const Actor actor = std::move(actors_.extract(name).mapped());
-  const MachineId source = machine_at(moving.record.address.host_port());
-  forwarders_.try_emplace(name, new_forwarder(name, *actor.life, source));
-  for (const Ledger::Message message : actor.mailbox) receive(name, message);
+  make_forwarder(name, actor, machine_at(moving.record.address.host_port()));
 }
 
 void Runtime::finish_move(const std::string& name, MachineId target) {
   log("forwards " + name + " to " + std::to_string(target));
   const Actor actor = std::move(actors_.extract(name).mapped());
-  const ForwarderPtr forwarder = forwarders_[name] = new_forwarder(name, *actor.life, target);
   ledger_.on_forward(*actor.life, id_);
-  for (const Ledger::Message message : actor.mailbox) forward(name, forwarder, message);
+  make_forwarder(name, actor, target);
 }
 
 // -- Requests to other nodes

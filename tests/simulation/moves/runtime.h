@@ -8,6 +8,7 @@
 #include "tests/simulation/world.h"
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -23,12 +24,25 @@ using goakt::cluster::NodeAddress;
 class Workload;
 
 // The actors of one node, which count their messages and can move, and its requests to other nodes.
-// The registry, the mover, the search of forwarders for their actors, the plans and their course
-// are those of goaktd. Mailboxes and routes are a model, which has no flushes and does not keep the
-// order of messages; their own code is tested in tests/unit/cluster.
+// The registry, the mover, the routes, the search of forwarders for their actors, the plans and
+// their course are those of goaktd. Mailboxes and connections are a model (messages.cc).
 class Runtime final : public goakt::cluster::Peers {
  public:
   enum class Phase : std::uint8_t { starting, running, moving };
+
+  class Route;
+
+  // What a Pid of this node refers to. It outlasts the actor.
+  struct Handle {
+    // Set when the actor has moved away, or has failed to move here.
+    std::shared_ptr<Route> forwarder = {};
+    Ledger::Life life = 0;
+    bool has_stopped = false;
+    // They wait for the end of a move.
+    std::vector<Callback<void>> flushes = {};
+  };
+
+  using HandlePtr = std::shared_ptr<Handle>;
 
   struct Actor {
     Phase phase = Phase::starting;
@@ -38,6 +52,7 @@ class Runtime final : public goakt::cluster::Peers {
     std::vector<Ledger::Message> mailbox = {};
     // It stops instead of running on this node.
     bool must_stop = false;
+    HandlePtr handle = std::make_shared<Handle>();
   };
 
   using Planner = std::function<goakt::cluster::MovePlan(const goakt::cluster::MoveProgress&)>;
@@ -101,15 +116,6 @@ class Runtime final : public goakt::cluster::Peers {
 
   using MovingName = goakt::cluster::MovingName;
 
-  struct Forwarder {
-    Ledger::Life life = 0;
-    std::shared_ptr<goakt::cluster::ActorLocator> locator;
-    // The messages that wait for the locator.
-    std::vector<Ledger::Message> waiting = {};
-  };
-
-  using ForwarderPtr = std::shared_ptr<Forwarder>;
-
   goakt::cluster::RegistryOptions with_callbacks(goakt::cluster::RegistryOptions options);
   goakt::cluster::ActorRecord new_record(const std::string& name);
   void report_failure();
@@ -118,14 +124,18 @@ class Runtime final : public goakt::cluster::Peers {
   // Removes the actor, and refuses the messages in its mailbox.
   void discard(const std::string& name);
 
-  ForwarderPtr new_forwarder(const std::string& name, Ledger::Life life, MachineId expected);
-  void forward(const std::string& name, const ForwarderPtr& forwarder, Ledger::Message message);
+  // messages.cc
+  // Lets the mailbox of the actor, and all later messages, go to wherever the actor is.
+  void make_forwarder(const std::string& name, const Actor& actor, MachineId expected);
   void has_actor(const goakt::Address& actor, goakt::cluster::Registry::Callback<bool> done);
-  // Repeats the lookup for `time_left` while the actor is being relocated, and without a limit
-  // while it starts on this node.
-  void route(const std::string& name, Ledger::Message message, Duration time_left);
-  void transmit(const std::string& name, Ledger::Message message, MachineId to);
-  void receive(const std::string& name, Ledger::Message message);
+  // Returns null unless the actor has started here.
+  HandlePtr find_started(const std::string& name) const;
+  // Returns what gets the messages of other nodes, or null.
+  HandlePtr find_receiver(const std::string& name) const;
+  void deliver(const std::string& name, const HandlePtr& handle, Ledger::Message message);
+  void flush(const std::string& name, const HandlePtr& handle, Callback<void> done);
+  // As send(), on the connection of tells, which keeps the order.
+  void send_in_order(MachineId to, std::function<void(Runtime&)> task);
   void handle_mailbox(const std::string& name);
   void handle_mailboxes();
 
@@ -147,6 +157,7 @@ class Runtime final : public goakt::cluster::Peers {
   World& world_;
   Ledger& ledger_;
   const MachineId id_;
+  const Ledger::Sender sender_;
   std::shared_ptr<goakt::cluster::Registry> registry_;
   std::shared_ptr<const goakt::cluster::ActorLocator::Environment> locator_environment_;
   bool is_suspended_ = false;
@@ -154,7 +165,12 @@ class Runtime final : public goakt::cluster::Peers {
   bool is_cordoned_ = false;
   bool is_closed_ = false;
   std::map<std::string, Actor> actors_;
-  std::map<std::string, ForwarderPtr> forwarders_;
+  std::map<std::string, HandlePtr> forwarders_;
+  std::map<std::string, std::shared_ptr<Route>> routes_;
+  // What is on its way to this process, by sender.
+  std::map<MachineId, std::deque<std::function<void(Runtime&)>>> connections_;
+  // All forwarders. Their routes may refer to each other, so close() must end them.
+  std::vector<HandlePtr> all_forwarders_;
   std::optional<goakt::cluster::MoveProgress> progress_;
   Planner planner_;
   goakt::cluster::Mover mover_;
