@@ -41,7 +41,7 @@ namespace sim::failover {
 //   record in that round (RecordCopies). With etcd, none has to.
 // - So it may if its record has no copy left after a process has begun a map of its own, because it
 //   has found no member for 10 s. That is a fault of the map: the process takes its empty
-//   partitions for complete, and erases their backups when it joins (seed 257).
+//   partitions for complete, and erases their backups when it joins.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
 class Cluster {
  public:
