@@ -63,9 +63,10 @@ void freeze(const SecondProcess& node) {
 }
 
 // `end` makes the node disappear. `store_kind`: the value of cluster.store.
-void measure(Run& run, void (*end)(const SecondProcess&), const std::string& store_kind) {
+void measure(Run& run, void (*end)(const SecondProcess&), const std::string& store_kind,
+             std::uint64_t count = kActors) {
   const NameStore store(store_kind);
-  const std::uint64_t actors = run.count(kActors);
+  const std::uint64_t actors = run.count(count);
   const std::uint16_t seed = free_port();
   const SecondProcess leaving([&](int in, int out) {
     if (receive(in) == '\0') return;
@@ -109,7 +110,11 @@ GOAKT_BENCHMARK("relocate-crash", "10,000 actors run again after their process w
   measure(run, crash, "map");
 }
 
-GOAKT_BENCHMARK("relocate-crash-etcd", "the same with the names in etcd") {
+GOAKT_BENCHMARK("relocate-crash-100k", "the same with 100,000 actors") {
+  measure(run, crash, "map", 100'000);
+}
+
+GOAKT_BENCHMARK("relocate-crash-etcd", "10,000 actors again, with the names in etcd") {
   measure(run, crash, "etcd");
 }
 
