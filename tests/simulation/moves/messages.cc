@@ -142,7 +142,8 @@ void Runtime::tell(const std::string& name) {
 }
 
 void Runtime::make_forwarder(const std::string& name, const Actor& actor, MachineId expected) {
-  const HandlePtr& handle = all_forwarders_.emplace_back(forwarders_[name] = actor.handle);
+  const HandlePtr& handle = all_forwarders_.emplace_back(actor.handle);
+  forwarders_.try_emplace(name, handle);
   handle->life = *actor.life;
   handle->forwarder = std::make_shared<Route>(
       *this, name,

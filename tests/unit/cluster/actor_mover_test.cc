@@ -521,6 +521,14 @@ TEST_CASE_FIXTURE(Trio, "an actor that does not start on the target continues wi
   CHECK(a.move(c));
 }
 
+TEST_CASE_FIXTURE(Trio,
+                  "after a failed return, flushes follow the messages of the first forwarder") {
+  REQUIRE(a.move(b));
+  a.script.fails_to_restore = true;
+  REQUIRE_FALSE(b.move(a));
+  CHECK(RemoteAccess(*a.system).find_moved("x") == x);
+}
+
 TEST_CASE_FIXTURE(Trio, "an actor that starts on neither node moves on with state and messages") {
   send(2);
   a.script.fails_to_start = true;

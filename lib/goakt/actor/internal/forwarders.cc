@@ -119,13 +119,16 @@ void Forwarders::convert(Cell& cell, const std::string& address,
     // Before the name is given up, so that the address always leads somewhere.
     MutexLock lock(mutex_);
     last_use_ = system_.clock.now();
-    by_name_.insert_or_assign(std::string(cell.name()), pid_of(cell));
+    // After a failed return of the actor, the earlier forwarder keeps the address: it has got the
+    // messages of other nodes, and their flushes must follow those.
+    Pid& named = by_name_[std::string(cell.name())];
+    if (!named.is_running()) named = pid_of(cell);
     all_.push_back(pid_of(cell));
     if (all_.size() > kMaxForwarders) {
       oldest = all_.front();
       all_.pop_front();
-      const auto named = by_name_.find(oldest.name());
-      if (named != by_name_.end() && named->second == oldest) by_name_.erase(named);
+      const auto entry = by_name_.find(oldest.name());
+      if (entry != by_name_.end() && entry->second == oldest) by_name_.erase(entry);
     }
   }
   if (oldest) stop_forwarder(oldest);
