@@ -35,6 +35,8 @@ void Ledger::on_forward(Life life, MachineId source) {
 
 void Ledger::on_return(Life life, std::uint64_t count) {
   History& history = lives_[life];
+  for (History& other : lives_)
+    if (other.name == history.name && &other != &history) other.is_name_taken = true;
   if (count == history.count) return history.target.reset();
   history.was_outdated = true;
   // The source of an earlier move has taken the name from a node that has continued the actor.
