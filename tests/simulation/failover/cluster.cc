@@ -342,7 +342,7 @@ void Cluster::find_lost_records() {
     for (const std::string& key : lost) {
       if (!key.starts_with(cluster::kSessionPrefix)) continue;
       const auto session = cluster::NodeSession::parse(key.substr(cluster::kSessionPrefix.size()));
-      const MachineId owner = machine_at(session->node);
+      const MachineId owner = machine_at(session->node.text());
       if (!world.is_up(owner) || node(owner).birthdate() != session->birthdate ||
           !node(owner).resolver().check())
         continue;

@@ -7,6 +7,7 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
