@@ -126,6 +126,10 @@ static_assert(kBusyRelocatorInterval <= kMinReadInterval &&
               kMinReadInterval <= kGraceReadInterval && kGraceReadInterval <= kRetryReadInterval &&
               kRetryReadInterval <= kIdleReadInterval);
 
+// After kUnsettledTime without a change, the interval is at least this time for each record, so
+// that the cost of an idle leader does not grow with their number.
+inline constexpr Duration kIdleTimePerRecord = std::chrono::milliseconds(10);
+
 // A member that does not tell its kinds and its load within this time gets no actors.
 inline constexpr Duration kRelocationSurveyTimeout = std::chrono::seconds(1);
 // For the start of a batch, whose actors may have slow start hooks.

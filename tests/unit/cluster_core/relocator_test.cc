@@ -67,7 +67,6 @@ struct Leader final : Peers {
                              .owner = {"gone:1", 1},
                              .relocatable = true};
     store.create(actor_key(name), record.encode(), {}, [](const auto&) {});
-    relocator->wake();
   }
 
   void run_for(Duration how_long) {
@@ -96,6 +95,7 @@ TEST_CASE("the relocator does not wait for one start before it requests another"
   leader.abandon("slow");
   leader.run_for(1s);
   leader.abandon("fast");
+  leader.relocator->wake();
   leader.run_for(1ms);
   REQUIRE(leader.requests.size() == 2);
   leader.requests[1](std::vector<Peers::Failure>());
@@ -114,6 +114,25 @@ TEST_CASE("the relocator begins only when the members are settled and have their
   CHECK(leader.requests.empty());
   leader.view.is_settled = true;
   leader.run_for(kUnsettledRelocatorInterval);
+  CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("an idle relocator reads many records less often than few, but at once after a change") {
+  Leader leader;
+  const int count = 2 * (kIdleReadInterval / kIdleTimePerRecord);
+  for (int i = 0; i < count; ++i)
+    leader.store.create(actor_key(std::to_string(i)), "?", {}, [](const auto&) {});
+  leader.run_for(kUnsettledTime + 10s);
+  leader.abandon("x");
+  leader.run_for(kIdleReadInterval);
+  CHECK(leader.requests.empty());
+  SUBCASE("the interval ends") {
+    leader.run_for(kIdleReadInterval);
+  }
+  SUBCASE("the members change") {
+    leader.relocator->wake();
+    leader.run_for(1ms);
+  }
   CHECK(leader.requests.size() == 1);
 }
 

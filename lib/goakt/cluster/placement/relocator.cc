@@ -106,10 +106,15 @@ TimePoint Relocator::next_read() const {
   if (!read_at_) return changed_at_;
   // A list of many records would keep the members waiting for their next requests.
   if (relocation_.has_backlog()) return TimePoint::max();
-  Duration longest = relocation_.has_missing() ? kRetryReadInterval : kIdleReadInterval;
+  const Duration unchanged_for = *read_at_ - changed_at_;
+  const auto doubling_up_to = [&](Duration longest) {
+    return *read_at_ + std::clamp(unchanged_for, kMinReadInterval, longest);
+  };
   if (relocation_.is_in_grace_period() || options_.departed_go_nodes->is_waiting())
-    longest = kGraceReadInterval;
-  return *read_at_ + std::clamp<Duration>(*read_at_ - changed_at_, kMinReadInterval, longest);
+    return doubling_up_to(kGraceReadInterval);
+  if (relocation_.has_missing()) return doubling_up_to(kRetryReadInterval);
+  if (unchanged_for < kUnsettledTime) return doubling_up_to(kIdleReadInterval);
+  return *read_at_ + std::max(kIdleReadInterval, kIdleTimePerRecord * record_count_);
 }
 
 coro::Task<Status> Relocator::look() {
@@ -152,6 +157,7 @@ coro::Task<Status> Relocator::read_records() {
                       {{"node", id_of(node)}, {"actors", count}});
     options_.on_begun(id_of(node), count);
   }
+  record_count_ = std::ssize(records);
   read_at_ = strand_->now();
   co_return Status();
 }

@@ -132,6 +132,7 @@ class Relocator {
   TimePoint changed_at_{};
   // When the records were read. Empty if that was before the last change.
   std::optional<TimePoint> read_at_;
+  std::ptrdiff_t record_count_ = 0;
 };
 
 }  // namespace goakt::cluster
