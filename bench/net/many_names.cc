@@ -43,7 +43,8 @@ GOAKT_BENCHMARK("cluster-idle-1m", "three idle members with a million actors, na
   const std::uint16_t seed = free_port();
   std::vector<std::unique_ptr<node::Node>> nodes;
   for (int i = 0; i < kNodes; ++i)
-    nodes.push_back(start_member(i == 0 ? seed : free_port(), seed, {}));
+    nodes.push_back(
+        start_member(i == 0 ? seed : free_port(), seed, {}, {{"shutdown.drain", "false"}}));
   const std::uint64_t memory_before = memory::used();
   const std::uint64_t count = run.count(kNames);
   for (std::uint64_t first = 0; first < count; first += kNamesAtOnce) {
