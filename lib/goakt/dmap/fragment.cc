@@ -38,8 +38,10 @@ std::optional<Entry> Fragment::find(std::uint64_t hash, std::string_view key) co
 void Fragment::put(std::uint64_t hash, const Entry& entry) {
   // A copy, because the views of the entry may refer to entries_.
   const std::string bytes = entry.encode();
+  if (entry.expiry != 0) ++expiring_;
   if (const auto at = index_of(hash, entry.key)) {
     auto& offset = slots_[*at].offset;
+    if (entry_at(offset).expiry != 0) --expiring_;
     const std::size_t replaced = entry_at(offset).size();
     if (replaced == bytes.size()) {
       entries_.replace(offset, replaced, bytes);
@@ -80,6 +82,7 @@ bool Fragment::erase(std::uint64_t hash, std::string_view key) {
   }
   std::size_t at = *found;
   garbage_ += entry_at(slots_[at].offset).size();
+  if (entry_at(slots_[at].offset).expiry != 0) --expiring_;
   --size_;
   for (; !slots_[at + 1].is_empty() && home(slots_[at + 1].hash) <= at; ++at)
     slots_[at] = slots_[at + 1];

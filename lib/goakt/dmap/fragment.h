@@ -29,6 +29,9 @@ class GOAKT_API Fragment {
 
   bool empty() const noexcept { return size_ == 0; }
 
+  // Returns true if an entry has an expiry, which may have passed.
+  bool has_expiring() const noexcept { return expiring_ != 0; }
+
   // The views are valid until the next change.
   std::optional<Entry> find(std::uint64_t hash, std::string_view key) const;
   // Stores the entry, whose views may refer to this fragment.
@@ -90,6 +93,7 @@ class GOAKT_API Fragment {
   // The number of slots that are the home of hashes is 2 to the power of (64 - shift_).
   int shift_ = 64;
   std::size_t size_ = 0;
+  std::size_t expiring_ = 0;
 };
 
 }  // namespace goakt::dmap

@@ -45,6 +45,7 @@ struct OpenRequest {
 
 void remove_expired(Partition::Maps& maps, WallTime now) {
   for (auto& [name, fragment] : maps) {
+    if (!fragment.has_expiring()) continue;
     std::vector<std::pair<std::uint64_t, std::string>> expired;
     fragment.scan(0, fragment.size(), [&](std::uint64_t hash, const Entry& entry) {
       if (entry.is_expired(now)) expired.emplace_back(hash, entry.key);

@@ -79,6 +79,20 @@ TEST_CASE("a fragment has the same entries as a map after any changes") {
   }
 }
 
+TEST_CASE("a fragment knows whether one of its entries expires") {
+  Fragment fragment;
+  const Entry lasting = entry_of("k", "v");
+  Entry expiring = lasting;
+  expiring.expiry = 1;
+  fragment.put(1, lasting);
+  CHECK_FALSE(fragment.has_expiring());
+  for (const std::uint64_t hash : {1u, 2u, 2u}) fragment.put(hash, expiring);
+  fragment.put(1, lasting);
+  CHECK(fragment.has_expiring());
+  fragment.erase(2, "k");
+  CHECK_FALSE(fragment.has_expiring());
+}
+
 TEST_CASE("the lowest and highest hashes are stored") {
   Fragment fragment;
   const std::vector<std::uint64_t> hashes = {0, 1, ~std::uint64_t{0} - 1, ~std::uint64_t{0}};
