@@ -81,7 +81,7 @@ TEST_CASE("a fragment has the same entries as a map after any changes") {
 
 TEST_CASE("a fragment knows whether one of its entries expires") {
   Fragment fragment;
-  const Entry lasting = entry_of("k", "v");
+  const Entry lasting{.key = "k", .timestamp = 1, .value = "v"};
   Entry expiring = lasting;
   expiring.expiry = 1;
   fragment.put(1, lasting);
