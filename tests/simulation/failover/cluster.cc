@@ -126,7 +126,8 @@ void Cluster::end_one_node() {
   for (const std::string& name : moved) {
     Ids expected = able_to_run(name, others);
     expected.resize(std::min<std::size_t>(expected.size(), 1));
-    if (!has_moves_ && is_singleton(name) && hosts_of(name, others) != expected)
+    if (!has_moves_ && !sessions_expire_early() && is_singleton(name) &&
+        hosts_of(name, others) != expected)
       throw Violation("placement", name + " does not run on " + text_of(expected));
   }
   if (!leaves) return;

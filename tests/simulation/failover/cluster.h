@@ -24,7 +24,8 @@ namespace sim::failover {
 //   same holds for other actors, with the exceptions below.
 // - relocation: when a node leaves or is killed, its actors soon run elsewhere (with etcd, after
 //   its lease has expired), and the resolver pauses no other node.
-// - placement: such a singleton runs on the oldest member that has its role.
+// - placement: such a singleton runs on the oldest member that has its role, unless sessions expire
+//   early: a member refuses actors while it has none.
 // - split: the side that the strategy names continues, and all others stop their actors.
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find
 //   each actor on the one node that runs it. Only a forwarder may have to correct a cached name.
@@ -43,6 +44,10 @@ namespace sim::failover {
 //   has found no member for 10 s. That is a fault of the map: the process takes its empty
 //   partitions for complete, and erases their backups when it joins.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
+//
+// With the map and --moves, about one seed in a thousand fails for a known limitation, which no
+// exception covers: a node restarts during a split and records are lost (1002139, 1002599), or a
+// move meets a broken link and both nodes continue the actor (1002223).
 class Cluster {
  public:
   Cluster(std::uint64_t seed, bool has_moves);
