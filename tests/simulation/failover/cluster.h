@@ -45,7 +45,7 @@ namespace sim::failover {
 //   partitions for complete, and erases their backups when it joins.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
 //
-// With the map and --moves, about one seed in a thousand fails for a known limitation, which no
+// With the map, about one seed in a thousand fails for a known limitation, which no
 // exception covers: a node restarts during a split and records are lost (1002139, 1002599), or a
 // move meets a broken link and both nodes continue the actor (1002223).
 class Cluster {

@@ -309,11 +309,14 @@ void Cluster::on_record(const StoreChange& change) {
       if (record.owner == session) gone_.emplace(record.address.incarnation(), now);
   } else if (key.starts_with(kActorPrefix)) {
     const std::string name(key.substr(kActorPrefix.size()));
-    if (const auto old = records_.extract(name))
-      gone_.emplace(old.mapped().address.incarnation(), now);
+    const auto old = records_.extract(name);
+    if (old) gone_.emplace(old.mapped().address.incarnation(), now);
     if (change.kind == StoreChange::Kind::removed) return;
     const auto record = ActorRecord::decode(change.entry.value);
     const auto owner = record->owner.to_string();
+    if (is_damaged_ && old && old.mapped().address.text() == record->address.text() &&
+        !old.mapped().address.same_incarnation(record->address))
+      successors_[old.mapped().address.incarnation()] = record->address.incarnation();
     // A late request may write the record of a session that has ended.
     if (sessions_.contains(owner))
       gone_.erase(record->address.incarnation());
@@ -322,6 +325,11 @@ void Cluster::on_record(const StoreChange& change) {
     records_[name] = {.address = record->address, .owner = owner};
     if (record->owner.number == goakt::cluster::NodeSession::kNone) offered_[name] = now;
   }
+}
+
+goakt::Uuid Cluster::reached_by(const Address& address) const {
+  const auto successor = successors_.find(address.incarnation());
+  return successor == successors_.end() ? address.incarnation() : successor->second;
 }
 
 bool Cluster::is_too_old(TimePoint since) const {
@@ -361,7 +369,7 @@ void Cluster::check_lookup(MachineId id, const std::string& name, TimePoint begu
                            const Result<Address>& found) {
   const std::string lookup = "the lookup of " + name + " by " + membership::name_of(id);
   if (found) {
-    const auto gone = gone_.find(found->incarnation());
+    const auto gone = gone_.find(reached_by(*found));
     if (gone != gone_.end() && is_too_old(gone->second))
       report("lookup", lookup + " has found a former actor");
   } else if (found.error().is(ErrorCode::actor_not_found)) {
@@ -413,8 +421,8 @@ void Cluster::check_end() {
     for (const auto& [name, actor] : actors) {
       const auto found = std::make_shared<std::string>("no response");
       world.call(id, [&](TimePoint) {
-        node(id).resolve(name, [found](const Result<Address>& address) {
-          *found = address ? address->incarnation().to_string() : address.error().message();
+        node(id).resolve(name, [this, found](const Result<Address>& address) {
+          *found = address ? reached_by(*address).to_string() : address.error().message();
         });
       });
       world.run_for(1s);

@@ -31,7 +31,8 @@ namespace sim::names {
 // - relocated: with relocation, each record that is left when the faults have ended has an actor
 //   that runs: those of nodes that have failed run again.
 // - repaired: if a key is deleted or a backup is restored, all invariants hold again 15 s after the
-//   store is back. If nothing is spawned or stopped meanwhile, the same actors still run.
+//   store is back. If nothing is spawned or stopped meanwhile, the same actors still run. A cache
+//   may keep the incarnation from the backup if the current actor has the same node.
 class Cluster {
  public:
   explicit Cluster(std::uint64_t seed, bool has_relocation = false);
@@ -88,6 +89,8 @@ class Cluster {
   const Node::Actor* actor_of(const std::string& name);
   // Returns true if the actor has handled messages since then without interruption.
   bool has_run_since(const std::string& name, TimePoint begun);
+  // Returns the incarnation that gets the messages to a resolved address.
+  goakt::Uuid reached_by(const Address& address) const;
   // Returns true if a result that is outdated since then should have been replaced.
   bool is_too_old(TimePoint since) const;
   void report(const std::string& invariant, const std::string& what);
@@ -106,6 +109,8 @@ class Cluster {
   std::set<std::string> sessions_;
   // When the store forgot an actor, by incarnation.
   std::map<goakt::Uuid, TimePoint> gone_;
+  // The actors whose nodes have overwritten a record of a backup, by its incarnation.
+  std::map<goakt::Uuid, goakt::Uuid> successors_;
   TimePoint calm_since_;
   // The nodes still have time to correct the store, so no invariant applies.
   bool is_damaged_ = false;
