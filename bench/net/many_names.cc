@@ -43,8 +43,7 @@ GOAKT_BENCHMARK("cluster-idle-1m", "three idle members with a million actors, na
   const std::uint16_t seed = free_port();
   std::vector<std::unique_ptr<node::Node>> nodes;
   for (int i = 0; i < kNodes; ++i)
-    nodes.push_back(
-        start_member(i == 0 ? seed : free_port(), seed, {}, {{"shutdown.drain", "false"}}));
+    nodes.push_back(start_member(i == 0 ? seed : free_port(), seed, {}));
   const std::uint64_t memory_before = memory::used();
   const std::uint64_t count = run.count(kNames);
   for (std::uint64_t first = 0; first < count; first += kNamesAtOnce) {
@@ -66,7 +65,8 @@ GOAKT_BENCHMARK("cluster-idle-1m", "three idle members with a million actors, na
   const double node_seconds = kNodes * seconds_since(start);
   run.report("cpu", 100 * (cpu_seconds() - cpu_before) / node_seconds, "%cpu");
   run.report("sent", (loopback_bytes() - bytes_before) / node_seconds, "B/s");
-  for (const auto& node : nodes) static_cast<void>(node->stop());
+  // The nodes end with the process, because releasing all names would take minutes.
+  for (auto& node : nodes) static_cast<void>(node.release());
 }
 
 }  // namespace goakt::bench
