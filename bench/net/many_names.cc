@@ -21,7 +21,6 @@ constexpr std::uint64_t kNamesAtOnce = 10'000;
 constexpr int kNodes = 3;
 // For a minute after the members have changed, the nodes read all of their records.
 constexpr std::uint64_t kRestSeconds = 75;
-// As long as the leader's longest interval between two reads of the records.
 constexpr std::uint64_t kIdleSeconds = 60;
 
 class Idle final : public Actor {

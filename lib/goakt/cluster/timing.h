@@ -26,7 +26,7 @@ struct SessionTimes {
   // The session cannot have expired before, even if the clock of this node is slow.
   constexpr Duration safe_for() const { return ttl * 19 / 20; }
 
-  // A node waits for so long for its first session.
+  // A node waits this long for its first session.
   constexpr Duration start_timeout() const { return 3 * ttl; }
 
   // Within this time after the store has lost or changed data, every other node has either
@@ -59,7 +59,7 @@ inline constexpr Duration kAuditInterval = std::chrono::seconds(5);
 inline constexpr Duration kUnsettledTime = std::chrono::seconds(60);
 inline constexpr std::size_t kAuditTicks = 10;
 inline constexpr std::size_t kSettledReads = 32;
-// A comparison of all records yields after so many, so that it does not delay the lease.
+// A comparison of all records yields after this many records, so that it does not delay the lease.
 inline constexpr std::size_t kComparisonsPerTick = 100'000;
 
 // The lifetime of a cached name if the store has no watch, and if it has one. Moves are announced
@@ -67,7 +67,7 @@ inline constexpr std::size_t kComparisonsPerTick = 100'000;
 inline constexpr Duration kCacheTime = std::chrono::seconds(5);
 inline constexpr Duration kWatchedCacheTime = std::chrono::minutes(10);
 
-// The run of a schedule is skipped if the store does not respond for so long.
+// The run of a schedule is skipped if the store does not respond for this time.
 inline constexpr Duration kRunRetryInterval = std::chrono::milliseconds(500);
 inline constexpr Duration kRunClaimTimeout = std::chrono::seconds(10);
 
@@ -86,13 +86,13 @@ inline constexpr Duration kCacheConfirmationTimeout = std::chrono::milliseconds(
 inline constexpr Duration kMaxTravelTime = std::chrono::seconds(20);
 inline constexpr Duration kRouteSweepInterval = std::chrono::seconds(2);
 
-// A forwarder sends to a node for so long after it has asked whether that node has the actor. The
+// A forwarder sends to a node for this time after it has asked whether that node has the actor. The
 // confirmation ends earlier if the connection is lost.
 inline constexpr Duration kConfirmationTime = std::chrono::seconds(5);
 // For the wait of that question in a queue, and again for its response.
 inline constexpr Duration kActorQueryTimeout = std::chrono::seconds(2);
 static_assert(2 * kActorQueryTimeout < kConfirmationTime);
-// A forwarder searches its actor for so long. Further searches end after their first attempt.
+// A forwarder searches its actor for this time. Further searches end after their first attempt.
 inline constexpr Duration kActorSearchTimeout = std::chrono::minutes(5);
 inline constexpr Duration kMaxSearchInterval = std::chrono::seconds(1);
 static_assert(kActorSearchTimeout > kUnusedRecordAge);
@@ -140,7 +140,7 @@ static_assert(kSlowStartTime < kRelocationStartTimeout);
 // A failure is reported when the starts of an actor have failed for this time, and thus repeatedly.
 inline constexpr Duration kStartFailureReportDelay = std::chrono::milliseconds(1500);
 static_assert(kStartFailureReportDelay > 2 * kMinReadInterval);
-// A node that stops waits for so long until the store has the record of a singleton that it offers.
+// A node that stops waits this long until the store has the record of a singleton that it offers.
 inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
 
 // -- Moves
@@ -160,7 +160,7 @@ inline constexpr Duration kMoveQuestionTimeout = std::chrono::seconds(2);
 inline constexpr Duration kMoveGatherTime = std::chrono::milliseconds(3);
 // How often a move checks whether it has been cancelled.
 inline constexpr Duration kMoveCancelInterval = std::chrono::milliseconds(50);
-// An uncertain move is tried to settle at this interval. Its caller waits for so long, which is
+// An uncertain move is tried to settle at this interval. Its caller waits this long, which is
 // longer than the session of a target that has failed lasts by default.
 inline constexpr Duration kMoveSettleInterval = std::chrono::milliseconds(100);
 inline constexpr Duration kMoveSettleTime = std::chrono::seconds(15);
@@ -171,10 +171,10 @@ inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500
 
 // -- GoAkt (Go) members
 
-// After a spawn, the record of the actor is awaited for so long, at intervals that double.
+// After a spawn, the record of the actor is awaited for this time, at intervals that double.
 inline constexpr Duration kGoRecordTimeout = std::chrono::seconds(2);
 inline constexpr Duration kGoRecordInterval = std::chrono::milliseconds(3);
-// After a stop, the removal of the record is awaited for so long.
+// After a stop, the removal of the record is awaited for this time.
 inline constexpr Duration kGoRecordRemovalTimeout = std::chrono::seconds(5);
 // For each request of the last goaktd, which hands its actors over to Go members.
 inline constexpr Duration kGoHandOverTimeout = std::chrono::seconds(2);
@@ -182,7 +182,7 @@ inline constexpr Duration kGoHandOverTimeout = std::chrono::seconds(2);
 inline constexpr Duration kUnknownGoNodeGrace = std::chrono::seconds(5);
 // A Go leader has so much time to relocate the actors of other Go nodes itself.
 inline constexpr Duration kGoLeaderTime = std::chrono::seconds(60);
-// The records that a Go node has sent before it left are written again for so long, because the
+// The records that a Go node has sent before it left are written again for this time, because the
 // map may lose them while the partitions of that node move.
 inline constexpr Duration kGoRecordRewriteTime = std::chrono::seconds(10);
 static_assert(kGraceReadInterval < kUnknownGoNodeGrace && kGraceReadInterval < kLostSessionGrace);
