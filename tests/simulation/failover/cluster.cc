@@ -81,7 +81,6 @@ void Cluster::run() {
   for (int round = 0; round < 2; ++round) {
     may_spawn_.clear();
     copies_.clear();
-    has_second_map_ = false;
     may_double_.clear();
     if (sessions_expire_early()) may_double_.insert(std::begin(kActors), std::end(kActors));
     if (has_moves_) {
@@ -330,9 +329,6 @@ void Cluster::find_lost_records() {
   for (const MachineId id : running()) members[id] = &node(id).map_member();
   copies_.update(workload.names, members);
   for (const MachineId id : running()) {
-    if (members[id]->member().is_ready() && node(id).members().size() == 1 &&
-        node(id).registry().store_identity().empty())
-      has_second_map_ = true;
     if (frozen_.contains(id) || !node(id).is_working()) continue;
     const std::set<std::string> lost = copies_.lost_for(node(id).members());
     for (const std::string& name : kActors) {
@@ -400,8 +396,7 @@ std::string Cluster::check_actors(const Ids& ids) {
     const Ids hosts = hosts_of(name, able);
     if (able.empty() || hosts.size() == 1) continue;
     problems += name + " runs on " + text_of(hosts) + ". ";
-    const bool is_erased = has_second_map_ && !copies_.contains(cluster::actor_key(name));
-    if (!hosts.empty() || !(is_erased || may_spawn_.contains(name))) continue;
+    if (!hosts.empty() || !may_spawn_.contains(name)) continue;
     const MachineId id = any(able);
     world.call(id, [&](TimePoint) { node(id).spawn(name); });
   }

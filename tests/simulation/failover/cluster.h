@@ -40,14 +40,7 @@ namespace sim::failover {
 //   do not share their time, as beside GoAkt (Go) members: sessions then expire early.
 // - An actor may have to be spawned again if a working node has had no member with a copy of its
 //   record in that round (RecordCopies). With etcd, none has to.
-// - So it may if its record has no copy left after a process has begun a map of its own, because it
-//   has found no member for 10 s. That is a fault of the map: the process takes its empty
-//   partitions for complete, and erases their backups when it joins.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
-//
-// With the map, about one seed in a thousand fails for a known limitation, which no
-// exception covers: a node restarts during a split and records are lost (1002139, 1002599), or a
-// move meets a broken link and both nodes continue the actor (1002223).
 class Cluster {
  public:
   Cluster(std::uint64_t seed, bool has_moves);
@@ -118,8 +111,6 @@ class Cluster {
   // The actors that the checker may spawn: at first all, then those whose records are lost.
   std::set<std::string> may_spawn_{workload.names.begin(), workload.names.end()};
   RecordCopies copies_;
-  // In this round, a process has begun a map of its own.
-  bool has_second_map_ = false;
   std::set<MachineId> frozen_;
 };
 

@@ -72,11 +72,6 @@ void RecordCopies::on_exit(MachineId id) {
     for (auto& [value, copies] : known) copies.holders.erase(id);
 }
 
-bool RecordCopies::contains(const std::string& key) const {
-  const auto has_holder = [](const auto& value) { return !value.second.holders.empty(); };
-  return entries_.contains(key) && std::ranges::any_of(entries_.at(key), has_holder);
-}
-
 std::set<std::string> RecordCopies::lost_for(const std::vector<MachineId>& members) const {
   std::set<std::string> keys;
   for (const auto& [key, known] : entries_)

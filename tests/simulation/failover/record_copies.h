@@ -25,8 +25,6 @@ class RecordCopies {
 
   void clear() { entries_.clear(); }
 
-  // Returns true if any member has a copy.
-  bool contains(const std::string& key) const;
   // Returns the keys of the entries of which these members have no copy.
   std::set<std::string> lost_for(const std::vector<MachineId>& members) const;
 

@@ -66,9 +66,10 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
 coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mode mode,
                                        Expected expected) {
   const NodeSession session = session_.id();
-  // Two instances of a singleton are never acceptable, so all members are asked.
-  if (is_store_lossy())
-    GOAKT_CO_CHECK(co_await admit(name, ActorRecord::is_of_singleton(claim.value)));
+  // Two instances of a singleton are never acceptable, so all members are asked. They are also
+  // asked after a failed move, because the fault may have given the target another copy of the map.
+  const bool asks_all = mode == Mode::take_back || ActorRecord::is_of_singleton(claim.value);
+  if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, asks_all));
   auto written = co_await store_.put(actor_key(name), claim.value, expected);
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());

@@ -117,15 +117,15 @@ void Core::install(RoutingTable routing_table, std::uint64_t table_signature) {
       continue;
     }
     if (!has_others(next.owners)) promote(i);
-    // A member that owned the partition before has all that its backups have. The coordinator may
-    // only now have learned of another one, which should have no copy but has entries.
-    const auto is_found = [&](const MemberRecord& member) {
+    // A member that owned the partition before has all that its known backups have. A new one may
+    // have entries from another table, such as one from before this member joined the others.
+    const auto is_new = [&](const MemberRecord& member) {
       const auto& known = previous->routes[i].backups;
-      return !is_self(member) && is_alive(member) && !is_backup(next, member) &&
+      return !is_self(member) && is_alive(member) &&
              std::find(known.begin(), known.end(), member) == known.end();
     };
     const bool had_all =
-        partition.is_complete && std::none_of(next.backups.begin(), next.backups.end(), is_found);
+        partition.is_complete && std::none_of(next.backups.begin(), next.backups.end(), is_new);
     partition.is_complete = !has_others(next.owners) && (had_all || !has_others(next.backups));
     const bool had_same_backups =
         had_all && have_same_ids(previous->routes[i].backups, next.backups);
