@@ -51,6 +51,7 @@ void Fragment::put(std::uint64_t hash, const Entry& entry) {
     offset = entries_.size();
   } else {
     insert({hash, entries_.size()});
+    if (entry.key.starts_with(kIndexedPrefix)) indexed_.emplace(entry.key, hash);
   }
   entries_ += bytes;
   compact();
@@ -80,6 +81,7 @@ bool Fragment::erase(std::uint64_t hash, std::string_view key) {
     (void)std::exchange(*this, Fragment());
     return true;
   }
+  if (key.starts_with(kIndexedPrefix)) indexed_.erase(std::string(key));
   std::size_t at = *found;
   garbage_ += entry_at(slots_[at].offset).size();
   if (entry_at(slots_[at].offset).expiry != 0) --expiring_;
@@ -105,6 +107,20 @@ std::uint64_t Fragment::scan(
     visit(slot.hash, entry_at(slot.offset));
   }
   return 0;
+}
+
+std::vector<Entry> Fragment::with_prefix(std::string_view prefix) const {
+  std::vector<Entry> entries;
+  if (prefix.starts_with(kIndexedPrefix)) {
+    for (auto at = indexed_.lower_bound(prefix);
+         at != indexed_.end() && at->first.starts_with(prefix); ++at)
+      entries.push_back(*find(at->second, at->first));
+  } else {
+    scan(0, size_, [&](std::uint64_t, const Entry& entry) {
+      if (entry.key.starts_with(prefix)) entries.push_back(entry);
+    });
+  }
+  return entries;
 }
 
 std::size_t Fragment::allocated() const noexcept {

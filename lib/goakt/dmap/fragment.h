@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +25,10 @@ namespace goakt::dmap {
 // Not thread-safe.
 class GOAKT_API Fragment {
  public:
+  // Keys with this prefix are also in an ordered index. A cluster has few of them among its names,
+  // and lists them every few seconds.
+  static constexpr std::string_view kIndexedPrefix = "goaktd.";
+
   // Number of entries, including expired ones.
   std::size_t size() const noexcept { return size_; }
 
@@ -52,6 +57,10 @@ class GOAKT_API Fragment {
   std::uint64_t scan(
       std::uint64_t from, std::size_t count,
       const std::function<void(std::uint64_t hash, const Entry& entry)>& visit) const;
+
+  // Returns the entries whose keys start with `prefix`, in any order. Reads all entries, unless the
+  // prefix starts with kIndexedPrefix. The views are valid until the next change.
+  std::vector<Entry> with_prefix(std::string_view prefix) const;
 
   // Bytes of the entries, and those of removed and replaced ones.
   std::size_t used() const noexcept { return entries_.size() - garbage_; }
@@ -94,6 +103,8 @@ class GOAKT_API Fragment {
   int shift_ = 64;
   std::size_t size_ = 0;
   std::size_t expiring_ = 0;
+  // The hashes of the keys with kIndexedPrefix.
+  std::map<std::string, std::uint64_t, std::less<>> indexed_;
 };
 
 }  // namespace goakt::dmap

@@ -181,4 +181,21 @@ TEST_CASE("the space of replaced entries is reclaimed") {
   CHECK(fragment.used() == 29 + 1 + 99);
 }
 
+TEST_CASE("a fragment finds the current entries with a prefix, with and without its index") {
+  Fragment fragment;
+  for (const std::string prefix : {"actors::", "goaktd.nodes::", "goaktd.store::"}) {
+    CAPTURE(prefix);
+    fragment.put(1, entry_of(prefix + "removed", "old"));
+    fragment.put(2, entry_of(prefix + "replaced", "old"));
+    fragment.put(2, entry_of(prefix + "replaced", "longer"));
+    fragment.erase(1, prefix + "removed");
+    const std::vector<Entry> found = fragment.with_prefix(prefix);
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].value == "longer");
+  }
+  CHECK(fragment.with_prefix("goaktd.").size() == 2);
+  CHECK(fragment.with_prefix("goaktd.nodes::").size() == 1);
+  CHECK(fragment.with_prefix("").size() == 3);
+}
+
 }  // namespace fragment_test

@@ -43,6 +43,17 @@ class MapCluster {
     run();
   }
 
+  // A new process replaces the member. It begins a map of its own before it meets the others, which
+  // have not noticed the end of its predecessor.
+  void restart_alone(const std::string& name) {
+    const auto record = MemberRecord::make(name, clock_.wall().time_since_epoch().count(), "{}");
+    nodes_[name] = std::make_unique<Node>(*this, record, config_);
+    member(name).start();
+    advance(std::chrono::milliseconds(100));
+    announce();
+    run();
+  }
+
   void advance(Duration duration) {
     constexpr Duration kStep = std::chrono::milliseconds(50);
     for (Duration passed{}; passed < duration; passed += kStep) {

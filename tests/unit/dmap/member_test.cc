@@ -179,6 +179,17 @@ TEST_CASE("a former process loses its partitions, also if its successor has seem
   CHECK(missing(cluster, kSecond, 20) == 0);
 }
 
+TEST_CASE("a member that has begun a map of its own keeps the backups that it finds") {
+  MapCluster cluster;
+  cluster.add(kFirst);
+  cluster.add(kSecond);
+  put_keys(cluster, 100);
+  cluster.advance(3s);
+  cluster.restart_alone(kSecond);
+  cluster.advance(3s);
+  CHECK(missing(cluster, kFirst, 100) == 0);
+}
+
 TEST_CASE("a coordinator that has not noticed its replacement sends its table again") {
   MapCluster cluster;
   std::vector<MemberRecord> records;

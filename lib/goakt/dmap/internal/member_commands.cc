@@ -497,8 +497,9 @@ Task<Result<std::string>> MemberCommands::list_as_owner(std::size_t partition,
   const auto& maps = core_.partitions[partition].primary;
   if (const auto map = maps.find(arguments[1]); map != maps.end()) {
     const WallTime now = core_.map_clock.wall();
-    map->second.scan(0, map->second.size(), [&](std::uint64_t, const Entry& entry) {
-      if (is_listed(entry.key, arguments) && !entry.is_expired(now)) entries.push_back(entry);
+    entries = map->second.with_prefix(arguments[3]);
+    std::erase_if(entries, [&](const Entry& entry) {
+      return !is_listed(entry.key, arguments) || entry.is_expired(now);
     });
   }
   std::ranges::sort(entries, {}, &Entry::key);
