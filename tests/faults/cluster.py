@@ -12,6 +12,8 @@ from support.node import Node
 
 # The exit code of a node that has not found its members or its store in time. A service manager starts it again.
 TRY_AGAIN = 75
+# The exit code after a drain that has left actors behind.
+NOT_DRAINED = 81
 
 
 class FaultyCluster:
@@ -43,6 +45,9 @@ class FaultyCluster:
         """Starts the nodes that have ended. One that has ended without a reason fails the test."""
         for number, node in enumerate(self.nodes):
             if (code := node.process.poll()) is not None and number not in self.held_down:
+                # Another fault can keep the drain of a shutdown from moving the actors.
+                if code == NOT_DRAINED and node.lines("the drain has ended before all actors have moved"):
+                    code = 0
                 assert code == self.exit_codes.pop(number, TRY_AGAIN), f"node {number} has ended with {code}: {node.stderr()}"
                 self.nodes[number] = self.start(number)
 

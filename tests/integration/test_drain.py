@@ -178,8 +178,11 @@ def check_moves_under_load(cluster, ids):
             assert "cannot be pinned" in second.ctl("placement", "pin", "single0", ids[2], code=4)
             assert "would move 20 actors; 2 would stay" in second.ctl("drain", ids[0], "--dry-run")
 
-            assert outcomes(document(second, "drain", ids[0], "--concurrency", "4")) == \
-                {**dict.fromkeys(names, "moved"), "bound0": "stayed", "single0": "stayed"}
+            drain = second.try_ctl("drain", ids[0], "--concurrency", "4", "-y", "-o", "json")
+            assert drain.returncode == 0, drain.stderr
+            assert outcomes(json.loads(drain.stdout)) == {**dict.fromkeys(names, "moved"), "bound0": "stayed", "single0": "stayed"}
+            assert drain.stderr.splitlines() == [f"2 actors have not moved from {ids[0]}", "  bound0: it is not relocatable",
+                                                 "  single0: a singleton moves when its node leaves"]
             assert [len(actors(node)) for node in (first, second, third)] == [2, 10, 10]
             assert "the node is drained" in first.ctl("health", code=11)
             third.ctl("wait", f"node/{ids[0]}", "--for", "drained")
@@ -441,6 +444,18 @@ def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folde
         second.send(signal.SIGTERM)
         second.process.wait(DEADLINE)
         eventually("the rest is relocated", lambda: actors(first) == {"n0", "busy"})
+
+
+def test_a_shutdown_says_how_many_actors_its_drain_has_left(folder):
+    cluster, _ = trio(folder, "--shutdown.linger=1ms")
+    with cluster.start(0).ready() as first, cluster.start(1, "--shutdown.drain-timeout=1ms") as second:
+        settle(first, second.ready())
+        spawn(second, "n", 100)
+        second.send(signal.SIGTERM)
+        second.ends(81)
+        [line] = second.lines("the drain has ended before all actors have moved")
+        assert line["level"] == "warn"
+        assert line["remaining"] == 100 - line["moved"] > 0
 
 
 def test_a_signal_does_not_wait_for_the_grace_period_of_other_operations(folder):

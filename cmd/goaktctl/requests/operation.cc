@@ -61,6 +61,21 @@ std::string failure_lines(const Json& operation) {
   return text;
 }
 
+// "2 actors have not moved from NODE\n  billing: a singleton moves when its node leaves", or "".
+std::string remaining_lines(const Json& operation) {
+  const auto remaining = operation.count("result.remaining").value_or(0);
+  if (operation.text("type") != "node.drain" || remaining == 0) return {};
+  std::string text = std::to_string(remaining) + (remaining == 1 ? " actor has" : " actors have") +
+                     " not moved from " + cell_at(operation, "target");
+  std::size_t shown = 0;
+  for (const Json& actor : operation.items("result.actors"))
+    if (actor.text("outcome") == "stayed" && shown++ < kFailuresShown)
+      text += "\n  " + cell_at(actor, "name") + ": " + cell_at(actor, "reason");
+  if (remaining > std::min(shown, kFailuresShown))
+    text += "\n  all actors: goaktctl op get " + cell_at(operation, "id") + " -o json";
+  return text;
+}
+
 }  // namespace
 
 bool is_finished(const Json& operation) {
@@ -122,6 +137,8 @@ int await_operation(Session& session, Json& operation) {
     session.info("operation " + id + ": " + progress_line(operation) +
                  (reason.empty() ? "" : "\n  " + printable(reason)) + failure_lines(operation));
   }
+  if (const std::string remaining = remaining_lines(operation); !remaining.empty())
+    session.info(remaining);
   return exit;
 }
 

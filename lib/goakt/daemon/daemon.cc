@@ -342,7 +342,9 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   events.reset();
   if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
   log->logger.info("goaktd stopped");
-  return cause == StopCause::quorum_lost ? kQuorumLost : kOk;
+  if (cause == StopCause::quorum_lost) return kQuorumLost;
+  node::Maintenance* const maintenance = (*node)->maintenance();
+  return maintenance != nullptr && maintenance->drainer().is_drain_incomplete() ? kNotDrained : kOk;
 }
 
 }  // namespace

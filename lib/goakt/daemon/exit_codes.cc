@@ -18,6 +18,7 @@ std::span<const ExitMeaning> exit_meanings() {
       {kConfiguration, "the configuration is invalid; every error was printed"},
       {kQuorumLost, "the quorum was lost for longer than shutdown.exit-on-quorum-loss"},
       {kNotClean, "stopped, but some actors did not stop in time"},
+      {kNotDrained, "stopped, but the drain did not move all actors; those lose their state"},
       {kInterrupted, "ended at once by a third INT"},
       {kTerminated, "ended at once by a third TERM"},
   };

@@ -22,6 +22,7 @@ enum Exit : int {
   kConfiguration = 78,
   kQuorumLost = 79,
   kNotClean = 80,
+  kNotDrained = 81,
   kInterrupted = 130,
   kTerminated = 143,
 };

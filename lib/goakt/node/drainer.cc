@@ -109,6 +109,13 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
   return actors;
 }
 
+std::size_t Drainer::count_movable_actors() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(local_actors(), [](const cluster::PlacedActor& actor) {
+        return actor.is_relocatable && !actor.is_singleton;
+      }));
+}
+
 cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& actors,
                                     const DrainRequest& request) const {
   if (actors.empty()) return {};
@@ -171,8 +178,16 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   const OperationStatus status = operation.status();
   for (const OperationFailure& failure : status.failures)
     log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
-  log_.info("drain finished",
-            {{"moved", status.done}, {"failed", status.failed}, {"skipped", status.skipped}});
+  if (ended && status.failed == 0 && !operation.is_cancelled()) {
+    log_.info("drain finished", {{"moved", status.done}, {"skipped", status.skipped}});
+  } else {
+    const char* const why =
+        operation.is_cancelled() ? "it has timed out or was cancelled" : "moves have failed";
+    log_.warn("the drain has ended before all actors have moved",
+              {{"moved", status.done},
+               {"remaining", count_movable_actors()},
+               {"reason", ended ? why : ended.error().message()}});
+  }
   return ended;
 }
 
@@ -220,20 +235,31 @@ void Drainer::drain_for_shutdown(const Cause& cause) {
     return;
   if (node_.is_paused() || !node_.cluster()->has_quorum() || count_active_others() == 0) {
     if (node_.system().num_actors() != 0)
-      log_.warn("the node stops without a drain, because no member can take its actors now");
+      log_.warn("the node stops without a drain, because no member can take its actors now",
+                {{"remaining", count_movable_actors()}});
     return;
   }
   const MoveLimits limits{.grace = settings.duration("shutdown.actor-grace"),
                           .deadline = settings.duration("shutdown.drain-timeout")};
+  const bool has_succeeded = run_forced_drain(cause, limits);
+  // If all other members stop too, there was no place for the actors.
+  is_drain_incomplete_ =
+      !has_succeeded && count_active_others() != 0 && count_movable_actors() != 0;
+}
+
+bool Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
   MutexLock lock(mutex_);
-  if (is_hurried_) return;
+  if (is_hurried_) return false;
   const auto operation =
       start_locked({.cause = cause, .limits = limits, .leaves = true, .is_forced = true});
   lock.unlock();
-  if (!operation)
-    return log_.log(LogLevel::warn, "the node stops without a drain", operation.error());
+  if (!operation) {
+    log_.log(LogLevel::warn, "the node stops without a drain", operation.error());
+    return false;
+  }
   (*operation)->wait(limits.deadline);
   node_.operations().abort(**operation);
+  return (*operation)->status().state == OperationState::succeeded;
 }
 
 void Drainer::shut_down() {

@@ -8,6 +8,8 @@
 #include "goakt/node/operations.h"
 #include "goakt/node/refusal.h"
 
+#include <atomic>
+#include <cstddef>
 #include <functional>
 #include <string>
 #include <vector>
@@ -76,24 +78,33 @@ class GOAKT_API Drainer {
   // changes nothing.
   bool hurry();
 
+  // Returns true if the drain of shut_down() has left actors that should have moved, although
+  // another member was active. They are relocated without their state and messages.
+  bool is_drain_incomplete() const { return is_drain_incomplete_; }
+
  private:
   OrRefusal<> check_idle_locked() const GOAKT_REQUIRES(mutex_);
   OrRefusal<> check_survivors() const;
   std::size_t count_active_others() const;
   void set_state(cluster::NodeState state, const Cause& cause);
   std::vector<cluster::PlacedActor> local_actors() const;
+  // Singletons are not counted, because they are handed over afterwards.
+  std::size_t count_movable_actors() const;
   cluster::MovePlan plan_for(const std::vector<cluster::PlacedActor>& actors,
                              const DrainRequest& request) const;
   Result<OperationPtr> start_locked(DrainRequest request) GOAKT_REQUIRES(mutex_);
   Status run(Operation& operation, const DrainRequest& request);
   Status drain(Operation& operation, const DrainRequest& request);
   void drain_for_shutdown(const Cause& cause);
+  // Blocks. Returns true if the drain has succeeded.
+  bool run_forced_drain(const Cause& cause, const MoveLimits& limits);
 
   Node& node_;
   cluster::PlacementService& placement_;
   cluster::SharedRules& rules_;
   const Logger log_;
   const std::function<void()> on_leave_;
+  std::atomic<bool> is_drain_incomplete_{false};
 
   mutable Mutex mutex_;
   CondVar hurried_;

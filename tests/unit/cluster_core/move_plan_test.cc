@@ -192,7 +192,7 @@ TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with anot
   CHECK(
       outcomes_json(outcomes, 1) ==
       R"({"actors":[{"from":"a","name":"n0","outcome":"failed","reason":"moving to b: no room"}],)"
-      R"("actorsTruncated":1})");
+      R"("actorsTruncated":1,"remaining":1})");
 }
 
 TEST_CASE_FIXTURE(Fleet, "moves that are cancelled after any step account for every actor") {

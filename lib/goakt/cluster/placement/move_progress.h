@@ -47,7 +47,8 @@ struct MoveOutcome {
 
 // Returns the name of the enumerator.
 GOAKT_API std::string_view to_string(MoveOutcome::Kind kind);
-// Returns {"actors": [...], "actorsTruncated": N} with the first `limit` outcomes.
+// Returns {"actors": [...], "actorsTruncated": N, "remaining": N} with the first `limit` outcomes,
+// and the number of all actors that are still on their former nodes.
 GOAKT_API std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit);
 
 // The course of a drain, a rebalance or a move: divides plans into batches, repeats failed moves,

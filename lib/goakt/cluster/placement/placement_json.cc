@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 // The JSON forms of the values of placement, in one file because the library compiles slowly. The
 // names of the members are the keys, which nodes of other versions read: do not rename them.
 // Unknown keys are ignored, and missing ones have their defaults.
@@ -109,6 +111,11 @@ std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t 
   nlohmann::json json;
   json["actorsTruncated"] = outcomes.size() - actors.size();
   json["actors"] = std::move(actors);
+  json["remaining"] = std::ranges::count_if(outcomes, [](const MoveOutcome& outcome) {
+    using Kind = MoveOutcome::Kind;
+    return outcome.kind == Kind::failed || outcome.kind == Kind::unattempted ||
+           outcome.kind == Kind::stayed;
+  });
   return write_json(json);
 }
 
