@@ -191,7 +191,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, split-brain.paused, split-brain.down, split-brain.resolved, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -960,5 +960,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost"}
+        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

@@ -176,7 +176,7 @@ def test_a_node_that_stops_frees_its_names_and_leaves(folder, etcd):
         eventually("event about the leave", lambda: events(first, "node.left") == [cluster.id(1)])
         assert events(first, "node.failed") == []
         first.stop()
-        assert etcd.actor_names() == [], "names after the last node has stopped"
+        assert etcd.actor_names() == ["sum"], "the relocatable actor waits for the next node"
 
 
 def test_new_actors_are_placed_on_nodes(folder, etcd):

@@ -52,14 +52,14 @@ def test_actors_are_found_by_name_on_every_node(folder):
         eventually("the partitions are distributed", lambda: settled(second, ids))
         found = partitions(second)
         assert [one["id"] for one in found] == list(range(271))
-        # The names, a session for each node, and the identity of the store.
-        assert sum(one["entries"] for one in found) == 30 + 3 + 1
-        assert {len(one["backups"]) for one in found} == {1}
+        # The names, a session for each node, the identity of the store, and a marker in each partition.
+        assert sum(one["entries"] for one in found) == 30 + 3 + 1 + 271
+        assert {len(one["backups"]) for one in found} == {2}
         [place] = partitions(first, "--name", "n1")
         assert place["entries"] > 0, "the partition of a name"
         assert partitions(third, "--name", "n1") == [place], "the same for all members"
         assert "MOVING FROM" in first.ctl("cluster", "partitions")
-        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == 34
+        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == 34 + 271
         assert sum(metric(node, "goakt_map_partitions_owned") for node in nodes) == 271
         assert len({metric(node, "goakt_map_epoch") for node in nodes}) == 1
 
@@ -162,7 +162,8 @@ def test_names_survive_joins_and_leaves(folder):
             assert "already-exists" in spawn(last, name, code=4), "after the leaves"
         for name in ("own-0", "own-1"):
             spawn(last, name)
-        assert sum(one["entries"] for one in partitions(last)) == len(names) + 2 + 1 + 1
+        assert sum(one["entries"] for one in partitions(last)) == len(names) + 2 + 1 + 1 + 271
+        assert metric(last, "goakt_map_partitions_lost_total") == 0
         assert last.lines("the store of names does not respond; actors wait until it does") == [], "the actors have not paused"
 
 

@@ -1,5 +1,6 @@
 """Tests that the actors of a member that leaves or fails continue on other members."""
 import collections
+import contextlib
 import json
 import signal
 
@@ -7,8 +8,8 @@ import pytest
 
 from support import build
 from support.actors import ask_while_relocated, places, wait_until_relocated
-from support.admin import metric
-from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, three_nodes, wait_for_members
+from support.admin import metric, post
+from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.waiting import eventually
 
@@ -17,7 +18,7 @@ def relocation_event(node, kind):
     """Returns the node and the text of the only event of that type."""
     items = eventually(kind, lambda: json.loads(node.ctl("event", "list", "--type", kind, "-o", "json"))["items"])
     assert len(items) == 1, f"number of {kind}"
-    return items[0]["actor"], items[0].get("reason", "")
+    return items[0].get("actor"), items[0].get("reason", "")
 
 
 def check_relocation_after_a_leave(cluster):
@@ -158,3 +159,87 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
         with cluster.start(2, "--cluster.roles=batch") as again:
             again.said("goaktd ready", 2)  # The log of the first process continues.
             eventually("the actor runs again", lambda: places(first, ["job"]) == [("job", ids[2])])
+
+
+def spawn_many(node, prefix, count, **options):
+    names = [f"{prefix}{number}" for number in range(count)]
+    for name in names:
+        status, actor = post(node, "/v1/actors", {"name": name, "kind": "demo.counter", **options})
+        assert status == 201, f"status of {actor}"
+    return names
+
+
+def running(node):
+    """Returns the names of the actors of all members that respond, in order."""
+    listed = node.try_ctl("ls", "--nodes", "all", "--limit", "1000", "-o", "json").stdout
+    return sorted(one["name"] for one in json.loads(listed or "{}").get("items", []))
+
+
+@contextlib.contextmanager
+def five_nodes_after_crashes(folder, count):
+    """Kills the oldest node, which runs the singletons, and others with it, such that some partitions had no other holder.
+    Yields the new leader, the names of the singletons, those of the other actors, and the partitions that had no copy left."""
+    cluster = Cluster(folder, 5)
+    cluster.seeds = cluster.gossip[:1]
+    ids = [cluster.id(number) for number in range(5)]
+    with contextlib.ExitStack() as started:
+        nodes = [started.enter_context(cluster.start(number)).ready() for number in range(5)]
+        for node in nodes:
+            wait_for_members(node, ids)
+            node.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        singletons, others = spawn_many(nodes[0], "single", 40, singleton=True), spawn_many(nodes[0], "n", 60)
+        holders = {one["id"]: [one["owner"], *one["backups"]] for node in nodes for one in rows(node, "cluster", "partitions")[0]}
+        doomed = next(members for members in holders.values() if members[0] == ids[0])[:count]
+        for end in (signal.SIGSTOP, signal.SIGKILL):  # None of them copies a partition after the first crash.
+            for member in doomed:
+                nodes[ids.index(member)].send(end)
+        leader = next(node for node, member in zip(nodes, ids) if member not in doomed)
+        yield leader, singletons, others, [number for number, members in holders.items() if set(members) <= set(doomed)]
+
+
+@pytest.mark.slow
+def test_no_actor_is_lost_when_two_of_five_nodes_are_killed(folder):
+    with five_nodes_after_crashes(folder, 2) as (leader, singletons, others, _):
+        eventually("all actors run", lambda: running(leader) == sorted(singletons + others), CRASH_DETECTION)
+        assert relocation_event(leader, "relocation.finished")[1] == "100 actors relocated, 0 failed"
+        assert metric(leader, "goakt_map_partitions_lost_total") == 0
+
+
+@pytest.mark.slow
+def test_lost_partitions_are_reported_and_their_singletons_return(folder):
+    with five_nodes_after_crashes(folder, 3) as (leader, singletons, others, lost):
+        eventually("all singletons run", lambda: set(singletons) <= set(running(leader)), CRASH_DETECTION)
+        assert relocation_event(leader, "partitions.lost")[1] == f"{len(lost)} of 271 partitions have lost all copies"
+        assert relocation_event(leader, "relocation.finished")[1].endswith(f"an unknown number lost with {len(lost)} partitions")
+        assert metric(leader, "goakt_map_partitions_lost_total") == len(lost)
+        leader.said("partitions of the map have lost all copies; actors of failed nodes may not restart")
+        assert not set(others) <= set(running(leader)), "the loss is real"
+
+
+@pytest.mark.slow
+def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
+    cluster = Cluster(folder, 3, *etcd.store_flags, "--shutdown.linger=1ms")
+    names = []
+
+    def stop_at_once(nodes):
+        for node in nodes:
+            node.send(signal.SIGTERM)
+        for node in nodes:
+            node.ends(0)
+
+    def stop_in_turn(nodes):
+        for node in nodes:
+            node.stop()
+
+    for life, stop in enumerate((stop_at_once, stop_in_turn, None)):
+        cluster.folder = folder / f"life{life}"
+        with three_nodes(cluster) as nodes:
+            if not names:
+                names = sorted(spawn_many(nodes[0], "single", 3, singleton=True) +
+                               [name for number, node in enumerate(nodes) for name in spawn_many(node, f"n{number}-", 40)])
+                nodes[1].ctl("spawn", "bound", "--kind", "demo.counter", "--no-relocatable")
+            else:
+                eventually("all actors run", lambda node=nodes[0]: running(node) == names)
+            if stop:
+                stop(nodes)
+                assert etcd.actor_names() == names

@@ -6,7 +6,8 @@ import pytest
 
 from support import build
 from support.actors import actors_of
-from support.go_peers import GoMember, Peer, mixed_cluster, news_of, string
+from support.admin import metric
+from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.node import Node
 from support.ports import free_ports
 from support.waiting import eventually
@@ -72,8 +73,21 @@ def test_actors_of_a_go_node_that_is_killed_continue(folder):
         for name in names:
             go.asks("spawn", name, event="spawned")
         names &= names_stored_by(node)
+        assert metric(node, "goakt_map_partitions_lost_total") == 0, "a join loses nothing"
         go.process.kill()
         eventually("the actors run on goaktd", lambda: names <= set(actors_of(node)))
+        eventually("the report of its partitions", lambda: metric(node, "goakt_map_partitions_lost_total"))
+
+
+def test_the_default_number_of_copies_is_reported_beside_a_go_node(folder):
+    theirs, ours, peers, remoting = free_ports(4)
+    seed = f"127.0.0.1:{theirs}"
+    with GoMember(seed, theirs), \
+            Node(folder, "--system.name=mixed", "--cluster.enabled=true", f"--discovery.static.hosts={seed}",
+                 f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}") as node:
+        node.said("a member runs GoAkt (Go); set cluster.replica-count to its value")
+        [line] = node.said("cluster.replica-count differs from that of the leader; set the same on all members")
+        assert (line["configured"], line["copies"]) == (3, 1)
 
 
 def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
@@ -108,7 +122,7 @@ def test_topics_in_a_cluster(folder):
     with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}") as peer, \
             Node(folder, "--system.name=mixed", "--cluster.enabled=true", f"--discovery.static.hosts={seed}",
                  f"--cluster.discovery-port={our_gossip}", f"--cluster.peers-port={our_peers}",
-                 f"--remoting.port={our_remoting}") as node, \
+                 f"--remoting.port={our_remoting}", GO_REPLICAS) as node, \
             open(node.folder / "news", "wb") as news:
         node.ready().said("member joined")
         with subprocess.Popen([build.goaktctl(), "topic", "tail", "news", "-o", "ndjson"], stdout=news,
@@ -134,7 +148,7 @@ def test_singletons_behind_a_go_leader(folder):
     with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}") as peer, \
             Node(folder, "--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
                  f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={our_gossip}",
-                 f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}") as node:
+                 f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}", GO_REPLICAS) as node:
         node.ready().said("member joined")
         for _ in range(2):
             made = json.loads(node.ctl("spawn", "ours", "--kind", "main.echo", "--singleton", "-o", "json"))
@@ -148,7 +162,7 @@ def test_singletons_of_go_nodes_run_on_our_leader(folder):
     seed = f"127.0.0.1:{our_gossip}"
     with Node(folder, "--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
               f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={our_gossip}",
-              f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}") as node:
+              f"--cluster.peers-port={our_peers}", f"--remoting.port={our_remoting}", GO_REPLICAS) as node:
         node.ready()
         with Peer("-name", "mixed", "-port", str(remoting), "-cluster", f"{gossip},{peers},{seed}") as peer:
             node.said("member joined")

@@ -89,7 +89,7 @@ class Cpp(Node):
         peers, remoting = free_ports(2)
         super().__init__(folder, "--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
                          f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={gossip}",
-                         f"--cluster.peers-port={peers}", f"--remoting.port={remoting}")
+                         f"--cluster.peers-port={peers}", f"--remoting.port={remoting}", "--cluster.replica-count=2")
 
     def json(self, *words):
         return json.loads(self.ctl(*words, "-o", "json"))

@@ -4,7 +4,7 @@ import pytest
 from support.cluster import wait_for_members
 from support.consul import Consul
 from support.discovery import DiscoveringCluster, providers
-from support.go_peers import Peer
+from support.go_peers import GO_REPLICAS, Peer
 from support.kubernetes import KubeServer
 from support.nats import Nats
 
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.go
 
 def find_each_other(folder, url, *flags, add=lambda port: None, **process):
     """goaktd finds a Go node, and a second Go node finds goaktd. `add` lists a node that does not publish itself."""
-    cluster = DiscoveringCluster(folder, 3, "--system.name=mixed", *flags)
+    cluster = DiscoveringCluster(folder, 3, "--system.name=mixed", GO_REPLICAS, *flags)
 
     def start_go_node(number):
         add(cluster.gossip[number])

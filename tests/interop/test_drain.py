@@ -9,7 +9,7 @@ import pytest
 from support import build
 from support.actors import actors_of
 from support.frames import field, frame, tell_at
-from support.go_peers import GoMember, mixed_cluster
+from support.go_peers import GO_REPLICAS, GoMember, mixed_cluster
 from support.node import Node
 from support.ports import free_ports
 from support.waiting import DEADLINE, eventually
@@ -91,7 +91,7 @@ def test_three_goaktd_are_replaced_among_two_go_nodes(folder):
                 home, "--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
                 f"--cluster.app-version={version}", "--shutdown.linger=100ms", f"--discovery.static.hosts={seeds[seed]}",
                 f"--cluster.discovery-port={ports[number]}", f"--cluster.peers-port={ports[3 + number]}",
-                f"--remoting.port={ports[6 + number]}", "--cluster.state-sync-interval=2s")).ready()
+                f"--remoting.port={ports[6 + number]}", "--cluster.state-sync-interval=2s", GO_REPLICAS)).ready()
 
         def update():
             for number in (2, 1, 0):

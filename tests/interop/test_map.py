@@ -95,7 +95,7 @@ class Ports:
 
 
 def our_member(folder, ports, seeds):
-    return Node(folder, "--system.name=ours", "--cluster.enabled=true", "--cluster.store=map",
+    return Node(folder, "--system.name=ours", "--cluster.enabled=true", "--cluster.store=map", "--cluster.replica-count=2",
                 f"--cluster.peers-port={ports.map}", f"--cluster.discovery-port={ports.gossip}",
                 f"--remoting.port={ports.remoting}", f"--discovery.static.hosts={seeds}")
 

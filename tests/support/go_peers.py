@@ -14,6 +14,9 @@ from support.node import Node
 from support.ports import free_ports
 from support.waiting import DEADLINE, eventually
 
+# GoAkt 4.2.13 keeps one copy of each record.
+GO_REPLICAS = "--cluster.replica-count=1"
+
 
 def peer_program(name, variable):
     """Returns the program that the environment variable names, or else the one beside the build folder."""
@@ -97,7 +100,7 @@ def mixed_cluster(folder, leader, *flags):
     """A cluster of a goaktd and a Go node. The older one is the leader."""
     ours, peers, remoting, theirs = free_ports(4)
     seed = f"127.0.0.1:{theirs if leader == 'go' else ours}"
-    flags = ("--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true",
+    flags = ("--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true", GO_REPLICAS,
              f"--discovery.static.hosts={seed}", f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}",
              f"--remoting.port={remoting}", *flags)
     with contextlib.ExitStack() as stack:

@@ -122,7 +122,7 @@ std::vector<Flag> with_watch_flags(std::vector<Flag> flags, EventOptions& o) {
        "actor.started|actor.stopped|actor.passivated|actor.restarted|actor.suspended|"
        "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node.joined|"
        "node.left|node.failed|node.state|node.leader-changed|relocation.started|"
-       "relocation.finished|relocation.failed|placement.changed|operation.changed|"
+       "relocation.finished|relocation.failed|partitions.lost|placement.changed|operation.changed|"
        "split-brain.paused|split-brain.down|split-brain.resolved|config.reloaded|dc.changed"});
   flags.push_back(
       {"--since", &o.since,

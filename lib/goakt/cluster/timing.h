@@ -142,6 +142,11 @@ inline constexpr Duration kStartFailureReportDelay = std::chrono::milliseconds(1
 static_assert(kStartFailureReportDelay > 2 * kMinReadInterval);
 // A node that stops waits this long until the store has the record of a singleton that it offers.
 inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
+// For a report of this node's singletons to a member, and the delay before it is repeated. A
+// warning is logged after so many failures, which take longer than gossip needs to detect a crash.
+inline constexpr Duration kSingletonReportTimeout = std::chrono::seconds(2);
+inline constexpr Duration kSingletonReportInterval = std::chrono::seconds(1);
+inline constexpr int kQuietSingletonReports = 30;
 
 // -- Moves
 

@@ -22,6 +22,7 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/remoting.h"
 #include "goakt/datacenter/datacenters.h"
@@ -322,11 +323,12 @@ Status Node::join() {
   if (store_->store) {
     GOAKT_TRY(names_,
               ActorNames::open(
-                  *store_, *system_, *remoting_, cluster_, birthdate_, *events_,
-                  options_.log.named("cluster"), options_.is_cancelled,
+                  *store_, *system_, *remoting_, cluster_, birthdate_, placement_->singletons(),
+                  *events_, options_.log.named("cluster"), options_.is_cancelled,
                   [this, is_on = settings.flag("system.relocation")](const std::string& kind) {
                     return is_on && kinds_.find(kind) != nullptr;
                   }));
+    store_->check_replica_count(settings, options_.log.named("cluster"));
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
   }
   cluster::ActorPlacer::Cluster places{cluster_, remoting_->shared_client(), nullptr};
@@ -370,6 +372,11 @@ void Node::start_relocator() {
   options.states = placement_->states();
   options.rules = maintenance_->rules();
   options.departed_go_nodes = departed_go_nodes_;
+  if (store_->map) {
+    const auto count = static_cast<std::size_t>(settings().number("cluster.partition-count"));
+    options.partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
+  }
+  options.singletons = placement_->singletons();
   options.log = options_.log.named("cluster");
   options.on_event = [this](std::string_view type, std::string subject, std::string text) {
     events_->add({0, SystemClock::instance().wall(), std::string(type), std::move(subject),
@@ -377,7 +384,7 @@ void Node::start_relocator() {
   };
   relocator_ = std::make_unique<cluster::RelocationService>(*system_, std::move(options));
   SubscribeOptions changes;
-  changes.filter = only_events<NodeLeft, NodeFailed, LeaderChanged>();
+  changes.filter = only_events<NodeJoined, NodeLeft, NodeFailed, LeaderChanged>();
   changes.callback = [this](const Event&) { relocator_->wake(); };
   static_cast<void>(system_->subscribe(std::move(changes)));
 }

@@ -14,6 +14,7 @@
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
+#include <internal/placement.pb.h>
 #include <internal/remoting.pb.h>
 #include <memory>
 #include <string_view>
@@ -259,6 +260,12 @@ void Peer::forget_names(const std::vector<std::string>& names, Callback<void> do
   goaktd::v1::ForgetNamesRequest request;
   for (const std::string& name : names) request.add_names(name);
   send<goaktd::v1::ForgetNamesResponse>(request, std::move(done), &ignore_response);
+}
+
+void Peer::report_singletons(const std::string& report, Callback<void> done) const {
+  goaktd::v1::SingletonReport request;
+  request.ParseFromString(report);
+  send<goaktd::v1::SingletonReportResponse>(request, std::move(done), &ignore_response);
 }
 
 void Peer::spawn_again(const std::string& record, bool may_run_elsewhere,

@@ -117,6 +117,8 @@ class GOAKT_API Peer {
   void has_actor(std::string_view name, Callback<bool> done) const;
   // Lets a goaktd member look up these names again.
   void forget_names(const std::vector<std::string>& names, Callback<void> done) const;
+  // Passes an encoded report to PlacementHandler::take_singletons of a goaktd member.
+  void report_singletons(const std::string& report, Callback<void> done) const;
 
   // Lets a GoAkt (Go) member start an actor from its encoded record. The store must not have a
   // record of the name. GoAkt chooses the member of a singleton itself, so a singleton remains one

@@ -12,6 +12,8 @@ namespace goakt::remoting {
 
 using goaktd::v1::MoveActorsRequest;
 using goaktd::v1::MoveActorsResponse;
+using goaktd::v1::SingletonReport;
+using goaktd::v1::SingletonReportResponse;
 using goaktd::v1::SparedActorsRequest;
 using goaktd::v1::SparedActorsResponse;
 using goaktd::v1::StatusExchange;
@@ -115,6 +117,10 @@ void add_placement_requests(Handlers& handlers, LocalNode& node) {
     StatusExchange ours;
     ours.set_status(node.options.placement->exchange_status(theirs.status()));
     return RequestResult<StatusExchange>(std::move(ours));
+  });
+  handle<SingletonReport>(handlers, [&node](const SingletonReport& report, const Request&) {
+    node.options.placement->take_singletons(report.SerializeAsString());
+    return RequestResult<SingletonReportResponse>();
   });
   handle<SparedActorsRequest>(handlers, [&node](const SparedActorsRequest& query, const Request&) {
     return select_spared(node, query);

@@ -60,6 +60,10 @@ class PlacementHandler {
                                                   const std::string& role) = 0;
   // Takes the encoded status of another member, and returns that of this one. Does not block.
   virtual std::string exchange_status(const std::string& status) = 0;
+
+  // Takes the encoded report of another member's singletons. Does not block.
+  virtual void take_singletons(const std::string& /*report*/) {}
+
   // Moves actors of this node, and returns a result for each. Blocks.
   virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
 };

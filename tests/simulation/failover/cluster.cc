@@ -80,6 +80,7 @@ void Cluster::run() {
   if (!options_.uses_etcd) watch_records();
   for (int round = 0; round < 2; ++round) {
     may_spawn_.clear();
+    must_return_.clear();
     copies_.clear();
     may_double_.clear();
     if (sessions_expire_early()) may_double_.insert(std::begin(kActors), std::end(kActors));
@@ -177,6 +178,8 @@ void Cluster::lose_majority() {
   const auto sides = choose_sides();
   const Ids& left = sides.first;
   begin_moves();
+  if (!has_moves_)
+    std::ranges::copy_if(kActors, std::inserter(must_return_, must_return_.end()), is_singleton);
   separate(left, sides.second);
   for (const MachineId id : sides.second) kill(id);
   if (!options_.uses_etcd) {
@@ -396,7 +399,7 @@ std::string Cluster::check_actors(const Ids& ids) {
     const Ids hosts = hosts_of(name, able);
     if (able.empty() || hosts.size() == 1) continue;
     problems += name + " runs on " + text_of(hosts) + ". ";
-    if (!hosts.empty() || !may_spawn_.contains(name)) continue;
+    if (!hosts.empty() || !may_spawn_.contains(name) || must_return_.contains(name)) continue;
     const MachineId id = any(able);
     world.call(id, [&](TimePoint) { node(id).spawn(name); });
   }

@@ -39,7 +39,8 @@ namespace sim::failover {
 //   copies of its record or of its node's session. So it may if the clocks differ and the members
 //   do not share their time, as beside GoAkt (Go) members: sessions then expire early.
 // - An actor may have to be spawned again if a working node has had no member with a copy of its
-//   record in that round (RecordCopies). With etcd, none has to.
+//   record in that round (RecordCopies). With etcd, none has to. Nor has a singleton when
+//   machines are lost for good, unless it was moving.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
 //
 // With the map and moves, about one seed in 3,000 fails for a known limitation, which no exception
@@ -113,6 +114,8 @@ class Cluster {
   std::set<std::string>& may_double_ = workload.ledger.may_double;
   // The actors that the checker may spawn: at first all, then those whose records are lost.
   std::set<std::string> may_spawn_{workload.names.begin(), workload.names.end()};
+  // The singletons that it must not spawn nevertheless.
+  std::set<std::string> must_return_;
   RecordCopies copies_;
   std::set<MachineId> frozen_;
 };

@@ -136,7 +136,7 @@ void Node::on_event(const goakt::gossip::MemberEvent& event) {
   known_[other] = {cluster::NodeAddress(record.name), wall_time(record.birthdate),
                    event.member.is_gone()};
   if (other == id_) return;
-  if (relocator_ && event.member.is_gone()) relocator_->wake();
+  if (relocator_) relocator_->wake();
   log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
   const Presence absence =
       event.member.state == goakt::gossip::State::left ? Presence::left : Presence::failed;
@@ -167,6 +167,14 @@ void Node::start_relocator() {
   options.view = [this] { return view(); };
   options.rules = [] { return std::make_shared<const cluster::PlacementRules>(); };
   options.trusts_gossip = !options_.uses_etcd;
+  if (!options_.uses_etcd) {
+    const std::size_t count = options_.map.partitions;
+    options.partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
+    options.singletons = runtime_.singletons();
+  }
+  options.on_partitions_lost = [this](std::size_t lost) {
+    log("finds that " + std::to_string(lost) + " partitions are lost");
+  };
   relocator_.emplace(clock_, std::bind_front(&moves::Runtime::after, &runtime_), store_, runtime_,
                      std::move(options));
 }

@@ -131,6 +131,7 @@ void Runtime::close() {
 }
 
 goakt::cluster::RegistryOptions Runtime::with_callbacks(goakt::cluster::RegistryOptions options) {
+  options.on_singleton = [this](const auto& record) { singletons_->set_own(record); };
   options.on_suspended = [this] {
     log("has lost its session");
     ledger_.on_suspended(id_);
@@ -419,6 +420,15 @@ void Runtime::forget_names(const NodeAddress& node, const std::vector<std::strin
   if (workload_.has_trouble()) return done(goakt::fail(ErrorCode::connection_lost));
   const auto handler = [names](Runtime& peer, const Callback<void>& respond) {
     for (const std::string& name : names) peer.registry_->forget_name(name);
+    respond({});
+  };
+  call<void>(machine_at(node.text()), timeout, handler, std::move(done));
+}
+
+void Runtime::report_singletons(const NodeAddress& node, const std::string& report,
+                                Duration timeout, Callback<void> done) {
+  const auto handler = [report](Runtime& peer, const Callback<void>& respond) {
+    peer.singletons_->receive(report);
     respond({});
   };
   call<void>(machine_at(node.text()), timeout, handler, std::move(done));

@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/mover.h"
 #include "tests/simulation/moves/ledger.h"
@@ -65,6 +66,8 @@ class Runtime final : public goakt::cluster::Peers {
 
   goakt::cluster::Registry& registry() { return *registry_; }
 
+  const std::shared_ptr<goakt::cluster::KnownSingletons>& singletons() const { return singletons_; }
+
   // Starts an actor without state, if the name is free.
   void spawn(
       const std::string& name, Callback<void> done = [](const auto&) {});
@@ -108,6 +111,8 @@ class Runtime final : public goakt::cluster::Peers {
                  Callback<std::vector<goakt::Status>> done) override;
   void forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                     Duration timeout, Callback<void> done) override;
+  void report_singletons(const NodeAddress& node, const std::string& report, Duration timeout,
+                         Callback<void> done) override;
   void spawn_on_go_node(const NodeAddress& node, const std::string& record, bool may_run_elsewhere,
                         Duration timeout, Callback<void> done) override;
 
@@ -158,6 +163,8 @@ class Runtime final : public goakt::cluster::Peers {
   Ledger& ledger_;
   const MachineId id_;
   const Ledger::Sender sender_;
+  const std::shared_ptr<goakt::cluster::KnownSingletons> singletons_ =
+      std::make_shared<goakt::cluster::KnownSingletons>();
   std::shared_ptr<goakt::cluster::Registry> registry_;
   std::shared_ptr<const goakt::cluster::ActorLocator::Environment> locator_environment_;
   bool is_suspended_ = false;

@@ -638,24 +638,15 @@ TEST_CASE("a relocatable actor of a node that stops can be started by another no
   CHECK(b.resolve("moves") == "10.0.0.2:1");
 }
 
-TEST_CASE("a node that stops last removes its own records, and only those") {
+TEST_CASE("the records of relocatable actors outlast the last node, also if they did not stop") {
   World world;
   Node a(world, "10.0.0.1:1");
-  Node b(world, "10.0.0.2:1");
-  const auto records = [&] {
-    return store_contract::wait<std::vector<StoreEntry>>(
-               [&](auto done) { world.store.list(std::string(kActorPrefix), done); })
-        ->size();
-  };
-  a.claim("x", true);
-  b.claim("y", true);
-  a.registry->hand_over("x");
-  b.registry->hand_over("y");
+  for (const char* name : {"handed-over", "stuck"}) a.claim(name, true);
+  a.registry->hand_over("handed-over");
   CHECK(a.stop() == "ok");
-  CHECK(records() == 2);
-  CHECK(b.stop() == "ok");
-  CHECK(records() == 1);
-  CHECK(world.entry("actors::x").version != 0);
+  Node later(world, "10.0.0.2:1");
+  for (const char* name : {"handed-over", "stuck"})
+    CHECK(later.resolve(name) == "relocation_in_progress");
 }
 
 TEST_CASE("after the restore of a backup, the records are again those of the running actors") {

@@ -57,6 +57,9 @@ struct Leader final : Peers {
   void forget_names(const NodeAddress&, const std::vector<std::string>&, Duration,
                     Callback<void>) override {}
 
+  void report_singletons(const NodeAddress&, const std::string&, Duration,
+                         Callback<void>) override {}
+
   void spawn_on_go_node(const NodeAddress&, const std::string&, bool, Duration,
                         Callback<void>) override {}
 

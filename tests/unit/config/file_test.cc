@@ -232,7 +232,7 @@ TEST_CASE("combinations of values that are invalid are reported with their locat
   CHECK(errors_of({{"remoting.bind", "10.0.0.1"}, {"remoting.enabled", "false"}}) == "none");
   CHECK(errors_of({{"remoting.bind", "127.0.0.2"}}) == "none");
   has(errors_of({{"cluster.peers-port", "3322"}}), "3322 is also the value of cluster.peers-port");
-  has(errors_of({{"cluster.write-quorum", "3"}}), "3 exceeds cluster.replica-count, which is 2");
+  has(errors_of({{"cluster.write-quorum", "4"}}), "4 exceeds cluster.replica-count, which is 3");
   has(errors_of({{"tls.ca", "/dev/null"}}), "requires tls.cert");
   has(errors_of({{"remoting.bind", "::1"}}), "must be an IPv4 address");
   has(errors_of({{"datacenter.enabled", "true"}, {"cluster.enabled", "true"}}),

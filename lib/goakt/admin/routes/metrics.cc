@@ -275,6 +275,13 @@ void distributed_map(Exposition& out, node::Node& node) {
             "Identifies the distribution of the partitions; members with different values for long "
             "do not agree.",
             static_cast<double>(status.epoch % (std::uint64_t{1} << 32)));
+  if (const cluster::RelocationService* const relocator = node.relocator()) {
+    out.counter("goakt_map_partitions_lost_total",
+                "Partitions that have lost all copies, as found by this node as the leader.",
+                static_cast<double>(relocator->lost_partitions()));
+    out.gauge("goakt_map_last_loss_timestamp_seconds", "When it found the last of them, or 0.",
+              std::chrono::duration<double>(relocator->last_loss().time_since_epoch()).count());
+  }
 }
 
 void discovery_providers(Exposition& out, node::Node& node) {

@@ -2,7 +2,6 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/map_store.h"
-#include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/node.h"
 
@@ -63,7 +62,7 @@ HandlerResult list_partitions(const Request& request, const node::Node& node) {
   std::size_t end = partitions->size();
   if (const std::string_view actor = request.query_value("actor"); !actor.empty()) {
     const std::string key = std::string(cluster::kActorPrefix) + std::string(actor);
-    first = dmap::hash_key(cluster::kMapName, key) % partitions->size();
+    first = cluster::partition_of_key(partitions->size(), key);
     end = first + 1;
   }
   const bool only_owned = query_flag(request, "owned");

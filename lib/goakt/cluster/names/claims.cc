@@ -49,6 +49,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   record.owner = session_.id();
   Name& claim = names_[name];
   claim.value = record.encode();
+  claim.is_singleton = ActorRecord::is_of_singleton(claim.value);
   if (mode == Mode::take_over) claim.fallback = expected.value;
   Status written = co_await write_claim(name, claim, mode, std::move(expected));
   if (!written) {
@@ -68,7 +69,7 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   const NodeSession session = session_.id();
   // Two instances of a singleton are never acceptable, so all members are asked. They are also
   // asked after a failed move, because the fault may have given the target another copy of the map.
-  const bool asks_all = mode == Mode::take_back || ActorRecord::is_of_singleton(claim.value);
+  const bool asks_all = mode == Mode::take_back || claim.is_singleton;
   if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, asks_all));
   auto written = co_await store_.put(actor_key(name), claim.value, expected);
   while (written && !written->applied) {
@@ -146,7 +147,10 @@ void Claims::hold(const std::string& name, Name& claim) {
   claim.state = State::held;
   claim.is_disputed = false;
   session_.note_version(claim.version);
-  if (claim.release) strand_.start(give_up(name, claim));
+  if (claim.release)
+    strand_.start(give_up(name, claim));
+  else if (claim.is_singleton)
+    options_.on_singleton({actor_key(name), claim.value, claim.version});
 }
 
 // -- Releasing
@@ -155,7 +159,8 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
   const auto found = names_.find(name);
   if (found == names_.end()) co_return Status();
   Name& claim = found->second;
-  if (reason != Reason::stopped) has_left_records_ = true;
+  if (reason == Reason::stopped && claim.is_singleton)
+    options_.on_singleton({actor_key(name), {}, 0});
   if (reason == Reason::node_stopping && claim.state == State::held &&
       ActorRecord::decode(claim.value)->relocatable) {
     kept_.try_emplace(name);
@@ -202,33 +207,20 @@ void Claims::erase(const std::string& name) {
   auto erased = names_.extract(name);
   GOAKT_ASSERT(!erased.empty());
   options_.on_change(name);
+  if (erased.mapped().is_singleton) options_.on_singleton({actor_key(name), {}, 0});
   erased.mapped().released.finish(strand_.executor(), Status());
 }
 
 coro::Task<> Claims::release_all() {
   is_stopping_ = true;
-  std::vector<std::string> names;
-  for (const auto& [name, claim] : names_) names.push_back(name);
+  std::vector<std::pair<std::string, Reason>> names;
+  for (const auto& [name, claim] : names_)
+    names.emplace_back(
+        name, claim.state == State::acquiring ? Reason::start_failed : Reason::node_stopping);
   std::vector<coro::Pending<Status>> releases;
-  for (std::string& name : names)
-    releases.push_back(strand_.executor().spawn(release(std::move(name), Reason::stopped)));
+  for (auto& [name, reason] : names)
+    releases.push_back(strand_.executor().spawn(release(std::move(name), reason)));
   for (auto& released : releases) static_cast<void>(co_await released);
-}
-
-coro::Task<> Claims::remove_unwanted_records() {
-  if (!has_left_records_) co_return;
-  const auto sessions = co_await store_.list(kSessionPrefix);
-  if (!sessions || !sessions->empty()) co_return;
-  const auto entries = co_await store_.list(kActorPrefix);
-  if (!entries) co_return;
-  // A node without a session may only have lost the store, so its records are left alone.
-  std::vector<coro::Pending<Result<StoreWrite>>> removals;
-  for (const StoreEntry& entry : *entries) {
-    const auto record = ActorRecord::decode(entry.value);
-    if (record && record->owner.is_same_process(session_.id()))
-      removals.push_back(store_.remove(entry.key, unchanged(entry)));
-  }
-  for (auto& removed : removals) static_cast<void>(co_await removed);
 }
 
 std::optional<std::string> Claims::prepare_offer(const std::string& name) {

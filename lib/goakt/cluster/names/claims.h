@@ -53,6 +53,8 @@ class Claims {
     // This node has acquired or given up the name, or is about to.
     std::function<void(const std::string& name)> on_change;
     std::function<void(const std::string& name)> on_lost;
+    // See RegistryOptions::on_singleton.
+    std::function<void(StoreEntry record)> on_singleton;
   };
 
   Claims(coro::Strand& strand, StoreClient& store, Session& session, Options options);
@@ -61,10 +63,8 @@ class Claims {
   coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
-  // Refuses further claims and releases all names.
+  // Refuses further claims and releases all names. The records of relocatable actors remain.
   coro::Task<> release_all();
-  // Removes the records that this process has left for other nodes, if none of them has a session.
-  coro::Task<> remove_unwanted_records();
 
   // The actor is stopping for an offer. Returns the record that will be offered, if any.
   std::optional<std::string> prepare_offer(const std::string& name);
@@ -109,6 +109,7 @@ class Claims {
     // Set by release(). It takes effect as soon as the name is held.
     std::optional<Reason> release = {};
     bool is_leaving = false;
+    bool is_singleton = false;
     // The session has expired since the record was written, so another node may own the name.
     bool is_disputed = false;
     // The encoded record, and its version in the current store; 0 if that is another store.
@@ -184,7 +185,6 @@ class Claims {
   std::unordered_map<std::string, Obstacle> kept_;
   std::unordered_map<std::string, InDoubt> in_doubt_;
   bool is_stopping_ = false;
-  bool has_left_records_ = false;
 
   // The names whose records the next tick reads.
   std::unordered_set<std::string> suspects_;

@@ -48,6 +48,10 @@ struct Registry::Parts {
             .on_lost =
                 [this, &options](const std::string& name) {
                   strand->output(std::bind_front(options.on_lost, name));
+                },
+            .on_singleton =
+                [this, &options](StoreEntry record) {
+                  strand->output(std::bind_front(options.on_singleton, std::move(record)));
                 }};
   }
 
@@ -69,9 +73,7 @@ struct Registry::Parts {
 
   coro::Task<Status> stop() {
     co_await claims.release_all();
-    GOAKT_CO_CHECK(co_await session.end());
-    co_await claims.remove_unwanted_records();
-    co_return Status();
+    co_return co_await session.end();
   }
 
   coro::Task<Result<std::optional<std::string>>> offer(std::string name) {

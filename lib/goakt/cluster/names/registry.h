@@ -43,6 +43,8 @@ struct RegistryOptions {
   std::function<void()> on_resumed = [] {};
   // Another node has taken over the name. Stop the actor.
   std::function<void(const std::string& name)> on_lost = [](const std::string&) {};
+  // This node has written the record of a singleton or, if the value is empty, no longer runs it.
+  std::function<void(const StoreEntry& record)> on_singleton = [](const StoreEntry&) {};
 };
 
 // The names of the actors of a cluster. Each name belongs to at most one actor, wherever it runs.
@@ -80,8 +82,8 @@ class GOAKT_API Registry {
   // another one, and so has this one when it has lost its data. Empty while there is no such store.
   std::string store_identity();
 
-  // Releases all names and ends the session. Stop the actors first. If no other node has a session,
-  // this node also removes the records that it has handed over, but never those of other nodes.
+  // Releases all names and ends the session. Stop the actors first. The records of relocatable
+  // actors remain, also if this is the last node, so that any later node starts them again.
   void stop(Callback<void> done);
 
   // Lets open and later calls fail without using the store, which may be destroyed then. Names that

@@ -54,6 +54,9 @@ class Peers {
   // Lets a goaktd look up these names again.
   virtual void forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                             Duration timeout, Callback<void> done) = 0;
+  // Passes a report to KnownSingletons::receive of a goaktd.
+  virtual void report_singletons(const NodeAddress& node, const std::string& report,
+                                 Duration timeout, Callback<void> done) = 0;
 
   // Lets a GoAkt (Go) node start an actor from its encoded record, whose name must be free. GoAkt
   // chooses the node of a singleton itself, so a singleton remains one only with

@@ -58,6 +58,8 @@ class GOAKT_API Relocation {
     NodeAddress departed;
     std::size_t relocated = 0;
     std::vector<Failure> failures = {};
+    // Set by Relocator. Unless it is 0, the node may have had more actors, whose records are lost.
+    std::size_t lost_partitions = 0;
   };
 
   Relocation() = default;

@@ -16,9 +16,15 @@ Relocator::Relocator(Clock& clock, PostTask post, Store& store, Peers& peers,
       store_(*strand_, store),
       peers_(peers),
       options_(std::move(options)),
+      reporter_(*strand_, peers_, *options_.singletons, options_.log),
+      recovery_(store_, options_.partitioning, *options_.singletons,
+                std::bind_front(&Relocator::report_loss, this)),
       relocation_(options_.max_batch_bytes),
       wakeup_(*strand_) {
   strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
+  options_.singletons->set_listener([this] {
+    strand_->after(Duration::zero(), [this] { reporter_.update(options_.view().members); });
+  });
 }
 
 Relocator::~Relocator() {
@@ -27,12 +33,14 @@ Relocator::~Relocator() {
 
 void Relocator::wake() {
   strand_->after(Duration::zero(), [this] {
+    reporter_.update(options_.view().members);
     have_members_changed_ = true;
     wakeup_.set();
   });
 }
 
 void Relocator::close() {
+  options_.singletons->set_listener(nullptr);
   strand_->close();
 }
 
@@ -45,6 +53,7 @@ coro::Task<> Relocator::run() {
 
 coro::Task<Duration> Relocator::step() {
   view_ = options_.view();
+  reporter_.update(view_.members);
   // A session may have begun and ended since the last look.
   if (std::exchange(have_members_changed_, false)) note_change();
   take_responses();
@@ -147,6 +156,8 @@ coro::Task<Status> Relocator::read_records() {
   // The copies that belong to open requests must remain. The first read after a change omits this
   // rare case, so that the usual relocation does not wait for it.
   if (read_at_ && open_requests_ == 0) GOAKT_CO_CHECK(co_await restore_record_copies(store_));
+  if (!relocation_.is_busy()) recovery_.forget_old_losses();
+  GOAKT_CO_CHECK(co_await recovery_.recover(view_.members));
   GOAKT_CO_TRY(auto records, co_await store_.list(kActorPrefix));
   GOAKT_CO_CHECK(co_await adopt_go_actors(records));
   // Again, because an owner's session may have begun after the first list.
@@ -247,13 +258,24 @@ void Relocator::report() {
       options_.log.warn("an actor of a node that has left could not be started",
                         {{"node", id_of(departed)}, {"actor", name}, {"reason", reason}});
   }
-  for (const Relocation::Summary& summary : relocation_.take_summaries()) {
+  for (Relocation::Summary& summary : relocation_.take_summaries()) {
     const std::string departed = id_of(summary.departed);
-    options_.log.info("relocation finished", {{"node", departed},
-                                              {"relocated", summary.relocated},
-                                              {"failed", summary.failures.size()}});
+    summary.lost_partitions = recovery_.recently_lost();
+    const bool is_complete = summary.failures.empty() && summary.lost_partitions == 0;
+    options_.log.log(is_complete ? LogLevel::info : LogLevel::warn, "relocation finished",
+                     {{"node", departed},
+                      {"relocated", summary.relocated},
+                      {"failed", summary.failures.size()},
+                      {"lostPartitions", summary.lost_partitions}});
     options_.on_finished(departed, summary);
   }
+}
+
+void Relocator::report_loss(std::size_t partitions) {
+  options_.log.error(
+      "partitions of the map have lost all copies; actors of failed nodes may not restart",
+      {{"lost", partitions}, {"partitions", options_.partitioning.count}});
+  options_.on_partitions_lost(partitions);
 }
 
 }  // namespace goakt::cluster

@@ -4,8 +4,11 @@
 #include "goakt/base/log.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
+#include "goakt/cluster/placement/known_singletons.h"
+#include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/placement/relocation.h"
+#include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store_client.h"
 
@@ -37,6 +40,9 @@ struct RelocatorOptions {
   std::size_t max_batch_bytes = Relocation::kMaxBatchBytes;
   // Has what GoAkt nodes have sent before they left.
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
+  // These two are for a store that can lose partitions.
+  Partitioning partitioning = {};
+  std::shared_ptr<KnownSingletons> singletons = std::make_shared<KnownSingletons>();
   Logger log = {};
 
   // Nodes are named by their ids.
@@ -48,12 +54,16 @@ struct RelocatorOptions {
   std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
   std::function<void(const std::string& departed, const Relocation::Summary&)> on_finished =
       [](const std::string&, const Relocation::Summary&) {};
+  // So many partitions have lost all their copies.
+  std::function<void(std::size_t partitions)> on_partitions_lost = [](std::size_t) {};
 };
 
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
 // failed on other members, while this node is the oldest goaktd and the quorum is present. The
 // leader of the cluster can be a GoAkt (Go) node, which then does this for the other nodes of
 // GoAkt; what it has left after a minute is done here.
+//
+// On every node, it also reports the singletons to the other members.
 //
 // One coroutine reads the store and lets Relocation plan. Each request has another one, so a slow
 // start delays no other. They run as tasks of `post`, which take long if there are many records.
@@ -109,12 +119,15 @@ class Relocator {
   coro::Task<std::vector<Peers::Failure>> send_to_go_node(const Relocation::Batch& batch);
   void take_responses();
   void report();
+  void report_loss(std::size_t partitions);
 
   const std::shared_ptr<coro::Strand> strand_;
   StoreClient store_;
   Peers& peers_;
   const RelocatorOptions options_;
 
+  SingletonReporter reporter_;
+  PartitionRecovery recovery_;
   Relocation relocation_;
   // Of the current step.
   ClusterView view_;

@@ -15,6 +15,8 @@ inline constexpr std::string_view kActorPrefix = "actors::";
 inline constexpr std::string_view kGrainPrefix = "grains::";
 // Followed by a NodeSession. The entry exists while that session lasts.
 inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
+// Followed by a number. Each partition of the distributed map has one such entry.
+inline constexpr std::string_view kMarkerPrefix = "goaktd.marker::";
 // The value identifies the store. The entry is missing if the store is new or has lost its data.
 inline constexpr std::string_view kStoreIdentityKey = "goaktd.store";
 

@@ -206,18 +206,21 @@ bool has_cluster_names(const config::Settings& settings) {
 
 Result<std::unique_ptr<ActorNames>> ActorNames::open(
     const SharedStore& shared, ActorSystem& system, Remoting& remoting,
-    std::shared_ptr<cluster::Membership> membership, WallTime birthdate, EventLog& events,
-    const Logger& log, const std::function<bool()>& is_cancelled,
+    std::shared_ptr<cluster::Membership> membership, WallTime birthdate,
+    std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
+    const std::function<bool()>& is_cancelled,
     std::function<bool(const std::string& kind)> is_relocatable) {
   const RemoteAccess runtime(system);
   std::unique_ptr<ActorNames> names(
       new ActorNames(system, shared.store,
                      std::static_pointer_cast<cluster::ActorDirectory>(runtime.ports().directory)));
   const auto announcer = std::make_shared<StoreAnnouncer>(shared.map ? nullptr : membership);
-  names->registry_ =
-      Registry::create(*names->store_, runtime.clock(),
-                       registry_options(system, remoting, membership, birthdate, shared.session_ttl,
-                                        log, names->pause_, announcer));
+  auto options = registry_options(system, remoting, membership, birthdate, shared.session_ttl, log,
+                                  names->pause_, announcer);
+  if (shared.map)
+    options.on_singleton =
+        std::bind_front(&cluster::KnownSingletons::set_own, std::move(singletons));
+  names->registry_ = Registry::create(*names->store_, runtime.clock(), std::move(options));
   if (shared.resolver) {
     shared.resolver->start({.on_state = obey_resolver(system, names->pause_, events, log),
                             .use_of = [weak = std::weak_ptr(names->registry_)](const auto& name) {

@@ -7,6 +7,7 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/internal/shared_store.h"
@@ -35,8 +36,9 @@ class ActorNames {
   // other members use another store).
   [[nodiscard]] static Result<std::unique_ptr<ActorNames>> open(
       const SharedStore& shared, ActorSystem& system, Remoting& remoting,
-      std::shared_ptr<cluster::Membership> membership, WallTime birthdate, EventLog& events,
-      const Logger& log, const std::function<bool()>& is_cancelled,
+      std::shared_ptr<cluster::Membership> membership, WallTime birthdate,
+      std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
+      const std::function<bool()>& is_cancelled,
       std::function<bool(const std::string& kind)> is_relocatable);
 
   ~ActorNames() { close(); }

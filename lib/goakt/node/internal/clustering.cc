@@ -10,6 +10,8 @@
 #include "goakt/node/internal/providers.h"
 
 #include <algorithm>
+#include <atomic>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -102,10 +104,17 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   };
   options.on_peers =
       [client = remoting.shared_client(), log = options.log,
+       warns_of_go =
+           std::make_shared<std::atomic<bool>>(settings.is_default("cluster.replica-count")),
        topics = std::static_pointer_cast<cluster::RemoteTopics>(
            RemoteAccess(system).ports().topic_relay)](const std::vector<cluster::NodeMeta>& peers) {
         if (const Status set = topics->set_peers(*client, peers); !set)
           log.log(LogLevel::warn, "a member gets no published messages", set.error());
+        // GoAkt does not tell its number of copies, but its defaults are not ours.
+        const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
+        if (std::ranges::any_of(peers, is_go) && warns_of_go->exchange(false))
+          log.warn("a member runs GoAkt (Go); set cluster.replica-count to its value",
+                   {{"hint", "1 for GoAkt 4.2.13; later versions have the default 2"}});
       };
   auto opened = cluster::Membership::open(std::move(options));
   if (!opened && opened.error().is(ErrorCode::address_in_use)) {

@@ -8,10 +8,12 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <future>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -102,6 +104,22 @@ Result<std::shared_ptr<dmap::MapService>> open_map(const config::Settings& setti
 }
 
 }  // namespace
+
+void SharedStore::check_replica_count(const config::Settings& settings, const Logger& log) const {
+  const dmap::MapStatus status = map ? map->status() : dmap::MapStatus();
+  if (status.partitions.empty()) return;
+  // Some partitions also list members that are about to drop their copies.
+  std::size_t copies = SIZE_MAX;
+  std::set<std::string> owners;
+  for (const dmap::PartitionStatus& partition : status.partitions) {
+    copies = std::min(copies, 1 + partition.backups.size());
+    owners.insert(partition.owners.front());
+  }
+  const auto wanted = static_cast<std::size_t>(settings.number("cluster.replica-count"));
+  if (copies <= wanted && copies >= std::min(wanted, owners.size())) return;
+  log.warn("cluster.replica-count differs from that of the leader; set the same on all members",
+           {{"configured", wanted}, {"leader", status.coordinator}, {"copies", copies}});
+}
 
 Status SharedStore::check(const config::Settings& settings) {
   if (!uses_etcd(settings)) return {};

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/config/settings.h"
@@ -37,6 +38,10 @@ struct SharedStore {
   // yet. Errors: address_in_use and others of the network.
   [[nodiscard]] static Result<SharedStore> open(const config::Settings& settings,
                                                 const Remoting& remoting);
+
+  // Logs a warning if the leader distributes another number of copies than this node expects, as
+  // far as the number of members shows that. Call it when the node has its partitions. Blocks.
+  void check_replica_count(const config::Settings& settings, const Logger& log) const;
 
   // Reads from the server of the store, if it has one.
   [[nodiscard]] static Status check(const config::Settings& settings);

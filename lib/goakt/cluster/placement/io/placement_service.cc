@@ -257,6 +257,10 @@ std::string PlacementService::exchange_status(const std::string& status) {
   return states_->own().encode();
 }
 
+void PlacementService::take_singletons(const std::string& report) {
+  singletons_->receive(report);
+}
+
 std::vector<Status> PlacementService::move_away(const remoting::MoveRequest& request) {
   return move({states_->own().id, request.target, request.names}, request.grace,
               [] { return false; });

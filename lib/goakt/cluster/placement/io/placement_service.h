@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/remoting/placement_requests.h"
 
@@ -49,6 +50,8 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
 
   const std::shared_ptr<MemberStates>& states() const { return states_; }
 
+  const std::shared_ptr<KnownSingletons>& singletons() const { return singletons_; }
+
   // Returns null unless the service is open. close() waits until the result has been released.
   std::shared_ptr<Store> store() const;
 
@@ -94,6 +97,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
                                           const std::string& role) override;
   std::string exchange_status(const std::string& status) override;
+  void take_singletons(const std::string& report) override;
   std::vector<Status> move_away(const remoting::MoveRequest& request) override;
 
  private:
@@ -102,6 +106,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
                                        const std::function<bool()>& is_cancelled);
 
   const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
+  const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();
   const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};
   std::atomic<bool> abandons_delegated_{false};

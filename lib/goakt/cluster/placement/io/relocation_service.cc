@@ -56,6 +56,8 @@ RelocatorOptions RelocationService::relocator_options() {
   options.trusts_gossip = cluster_.trusts_gossip;
   options.max_batch_bytes = cluster_.client->max_batch_bytes();
   options.departed_go_nodes = cluster_.departed_go_nodes;
+  options.partitioning = cluster_.partitioning;
+  options.singletons = cluster_.singletons;
   options.log = cluster_.log;
   options.on_begun = [this](const std::string& departed, std::size_t actors) {
     publish(system_, RelocationStarted{departed, SystemClock::instance().wall(), actors, 0, false});
@@ -65,14 +67,22 @@ RelocatorOptions RelocationService::relocator_options() {
   };
   options.on_failed = [this](std::size_t actors) { failed_ += actors; };
   options.on_finished = [this](const std::string& departed, const Relocation::Summary& summary) {
-    const auto& [address, relocated, failures] = summary;
+    const auto& [address, relocated, failures, lost] = summary;
     relocated_ += relocated;
     if (!failures.empty())
       publish(system_, RelocationFailed{departed, SystemClock::instance().wall(), failures.size(),
                                         0, describe_failures(failures)});
-    cluster_.on_event("relocation.finished", departed,
-                      std::to_string(relocated) + " actors relocated, " +
-                          std::to_string(failures.size()) + " failed");
+    std::string text = std::to_string(relocated) + " actors relocated, " +
+                       std::to_string(failures.size()) + " failed";
+    if (lost != 0) text += ", an unknown number lost with " + std::to_string(lost) + " partitions";
+    cluster_.on_event("relocation.finished", departed, std::move(text));
+  };
+  options.on_partitions_lost = [this](std::size_t lost) {
+    last_loss_ = SystemClock::instance().wall();
+    lost_partitions_ += lost;
+    cluster_.on_event("partitions.lost", "",
+                      std::to_string(lost) + " of " + std::to_string(cluster_.partitioning.count) +
+                          " partitions have lost all copies");
   };
   return options;
 }

@@ -1,9 +1,11 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/task_thread.h"
 #include "goakt/cluster/placement/io/remote_peers.h"
+#include "goakt/cluster/placement/partition_recovery.h"
 
 #include <atomic>
 #include <cstdint>
@@ -39,9 +41,12 @@ class GOAKT_API RelocationService {
     std::shared_ptr<const MemberStates> states;
     std::shared_ptr<const SharedRules> rules;
     std::shared_ptr<DepartedGoNodes> departed_go_nodes;
+    Partitioning partitioning;
+    std::shared_ptr<KnownSingletons> singletons;
     Logger log;
-    // Called for "actor.relocated" with the name and the new node, and for "relocation.finished"
-    // with the node that has left and the numbers. The other events are on the system's stream.
+    // Called for "actor.relocated" with the name and the new node, for "relocation.finished"
+    // with the node that has left and the numbers, and for "partitions.lost". The other events are
+    // on the system's stream.
     std::function<void(std::string_view type, std::string subject, std::string text)> on_event;
   };
 
@@ -62,6 +67,12 @@ class GOAKT_API RelocationService {
 
   std::uint64_t failed() const { return failed_; }
 
+  // The number of partitions of the map that have lost all copies while this node was the oldest
+  // goaktd, and when it has found the last of them; the epoch if there is none.
+  std::uint64_t lost_partitions() const { return lost_partitions_; }
+
+  WallTime last_loss() const { return last_loss_; }
+
  private:
   RelocatorOptions relocator_options();
   void hand_over(const Pid& actor, const Host& target);
@@ -70,6 +81,8 @@ class GOAKT_API RelocationService {
   const Cluster cluster_;
   std::atomic<std::uint64_t> relocated_{0};
   std::atomic<std::uint64_t> failed_{0};
+  std::atomic<std::uint64_t> lost_partitions_{0};
+  std::atomic<WallTime> last_loss_{WallTime()};
   RemotePeers peers_;
   TaskThread thread_;
   const std::unique_ptr<Relocator> relocator_;  // last: uses everything above

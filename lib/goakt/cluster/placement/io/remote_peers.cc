@@ -62,6 +62,11 @@ void RemotePeers::forget_names(const NodeAddress& node, const std::vector<std::s
   peer_at(client_, node, timeout).forget_names(names, std::move(done));
 }
 
+void RemotePeers::report_singletons(const NodeAddress& node, const std::string& report,
+                                    Duration timeout, Callback<void> done) {
+  peer_at(client_, node, timeout).report_singletons(report, std::move(done));
+}
+
 void RemotePeers::spawn_on_go_node(const NodeAddress& node, const std::string& record,
                                    bool may_run_elsewhere, Duration timeout, Callback<void> done) {
   peer_at(client_, node, timeout).spawn_again(record, may_run_elsewhere, std::move(done));

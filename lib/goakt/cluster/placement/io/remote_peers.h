@@ -32,6 +32,8 @@ class RemotePeers final : public Peers {
                  Callback<std::vector<Status>> done) override;
   void forget_names(const NodeAddress& node, const std::vector<std::string>& names,
                     Duration timeout, Callback<void> done) override;
+  void report_singletons(const NodeAddress& node, const std::string& report, Duration timeout,
+                         Callback<void> done) override;
   void spawn_on_go_node(const NodeAddress& node, const std::string& record, bool may_run_elsewhere,
                         Duration timeout, Callback<void> done) override;
 

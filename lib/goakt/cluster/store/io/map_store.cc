@@ -1,6 +1,7 @@
 #include "goakt/cluster/store/io/map_store.h"
 
 #include "goakt/dmap/entry.h"
+#include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member.h"
 
@@ -71,6 +72,10 @@ std::string milliseconds(Duration time) {
 }
 
 }  // namespace
+
+std::size_t partition_of_key(std::size_t partitions, std::string_view key) {
+  return dmap::hash_key(kMapName, key) % partitions;
+}
 
 // Asks all partitions for their entries, several at a time.
 class MapStore::Listing : public std::enable_shared_from_this<Listing> {

@@ -27,6 +27,9 @@ namespace goakt::cluster {
 // The map that contains all data of a cluster. GoAkt's nodes use the same one.
 inline constexpr std::string_view kMapName = "goakt.dmap";
 
+// Returns the partition of a key in that map.
+GOAKT_API std::size_t partition_of_key(std::size_t partitions, std::string_view key);
+
 struct MapStoreOptions {
   // The number of partitions of the map.
   std::size_t partitions = 271;

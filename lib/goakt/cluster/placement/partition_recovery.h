@@ -1,0 +1,67 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/placement/known_singletons.h"
+#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/store/store_client.h"
+
+#include <cstddef>
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// How a store that can lose some of its entries divides them. Plain value.
+struct Partitioning {
+  // 0 for other stores.
+  std::size_t count = 0;
+  // Returns the partition of a key, which is less than `count`.
+  std::function<std::size_t(const std::string& key)> partition_of = {};
+};
+
+// Finds the partitions of the distributed map that have lost all their copies, and restores the
+// records of singletons in them (docs/design/019-lost-partitions.md). Runs on the leader, inside
+// the strand of `store`.
+//
+// Each partition has one entry that is never removed, its marker. A missing marker means that the
+// partition has lost its entries, whatever the cause and whichever member was the leader then.
+class PartitionRecovery {
+ public:
+  // `on_lost` gets the number of partitions, once for each loss.
+  PartitionRecovery(StoreClient& store, Partitioning partitioning,
+                    const KnownSingletons& singletons, std::function<void(std::size_t)> on_lost);
+
+  // Call it before the records are read. After an error of the store, the next call continues.
+  coro::Task<Status> recover(const std::vector<KnownMember>& members);
+
+  // Returns the number of partitions that were lost and have not been forgotten.
+  std::size_t recently_lost() const { return lost_.size(); }
+
+  // Forgets them if kUnsettledTime has passed since the last loss.
+  void forget_old_losses();
+
+ private:
+  coro::Task<Status> find_losses(const std::vector<StoreEntry>& markers);
+  // Restores the singletons of these partitions whose nodes have left. Others restore their own.
+  coro::Task<Status> restore_singletons(const std::set<std::size_t>& partitions,
+                                        const std::vector<KnownMember>& members);
+  coro::Task<Status> mark_new_map();
+
+  StoreClient& store_;
+  const Partitioning partitioning_;
+  const KnownSingletons& singletons_;
+  const std::function<void(std::size_t)> on_lost_;
+  // The keys of the markers, by partition.
+  const std::vector<std::string> keys_;
+
+  // The partitions that were lost recently, and when the last one was found.
+  std::set<std::size_t> lost_;
+  TimePoint lost_at_{};
+  // Those whose loss has been reported, and whose markers have not been written again yet.
+  std::set<std::size_t> unmarked_;
+};
+
+}  // namespace goakt::cluster

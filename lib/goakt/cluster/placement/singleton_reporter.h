@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/log.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/placement/known_singletons.h"
+#include "goakt/cluster/placement/peers.h"
+#include "goakt/cluster/placement/survey.h"
+
+#include <cstdint>
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Sends the singletons of this node to each other goaktd, until that one has the current report. A
+// cluster at rest sends nothing. Is used inside a strand that has a PostTask.
+class SingletonReporter {
+ public:
+  SingletonReporter(coro::Strand& strand, Peers& peers, const KnownSingletons& singletons,
+                    Logger log)
+      : strand_(strand), peers_(peers), singletons_(singletons), log_(std::move(log)) {}
+
+  // Call it when the members or the singletons of this node have changed.
+  void update(const std::vector<KnownMember>& members);
+
+ private:
+  using Process = std::pair<NodeAddress, WallTime>;
+
+  struct Receiver {
+    bool is_present = false;
+    // While this is true, a coroutine refers to the receiver.
+    bool is_being_informed = false;
+    // The sequence of the last report that it has acknowledged.
+    std::uint64_t sequence = 0;
+  };
+
+  coro::Task<> inform(NodeAddress node, Receiver& receiver);
+
+  coro::Strand& strand_;
+  Peers& peers_;
+  const KnownSingletons& singletons_;
+  const Logger log_;
+  std::map<Process, Receiver> receivers_;
+};
+
+}  // namespace goakt::cluster
