@@ -97,7 +97,7 @@ def test_an_actor_that_cannot_start_outlives_the_node_that_was_drained(folder):
     with three_nodes(cluster_with_database(folder)) as (first, _, third):
         spawn(third, ["plain"])
         with database(folder, "down", "plain"):
-            third.stop()
+            third.stop(code=81)
             assert list(reported(first, 1)) == ["plain"]
         wait_until_running(first, ["plain"])
 
@@ -143,8 +143,9 @@ def test_a_record_that_fits_no_frame_holds_back_no_other(folder, etcd, drain):
     with three_nodes(cluster) as (first, _, third):
         spawn(third, ["huge"], "ping.reader", **with_note(100_000))
         spawn(third, names, "ping.reader", **with_note(20_000))
-        third.stop()
+        third.stop(code=81 if drain == "true" else 0)
         assert list(reported(first, 1)) == ["huge"]
         wait_until_running(first, names)
         if drain == "true":
-            assert third.lines("drain finished")[0]["moved"] == len(names)
+            [line] = third.lines("the drain has ended before all actors have moved")
+            assert (line["moved"], line["remaining"]) == (len(names), 1)

@@ -68,9 +68,9 @@ class Node:
     def ends(self, code):
         assert self.process.wait(DEADLINE) == code, "exit code"
 
-    def stop(self):
+    def stop(self, code=0):
         self.send(signal.SIGTERM)
-        self.ends(0)
+        self.ends(code)
 
     def kill(self):
         self.process.kill()
