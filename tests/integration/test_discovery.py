@@ -173,6 +173,15 @@ def test_nodes_find_each_other_through_etcd(folder, etcd):
     check_three_nodes(cluster, etcd)
 
 
+def test_discovery_does_not_read_the_registry_in_the_same_etcd(folder, etcd):
+    cluster = DiscoveringCluster(folder, 1, *etcd.store_flags, "--discovery.providers=etcd",
+                                 f"--discovery.etcd.endpoints={etcd.endpoint}", "--demo.kinds=true")
+    with cluster.start(0) as node:
+        node.ready().ctl("spawn", "sum", "--kind", "demo.counter")
+        assert etcd.keys("goakt/") == [f"127.0.0.1:{cluster.gossip[0]}"], "what nodes of GoAkt and ours take for seeds"
+        assert etcd.actor_names() == ["sum"]
+
+
 def test_nodes_write_their_records_again_after_etcd_has_lost_them(folder, etcd):
     cluster = DiscoveringCluster(folder, 2, "--system.name=Orders", "--discovery.providers=etcd",
                                  f"--discovery.etcd.endpoints={etcd.endpoint}", "--discovery.etcd.ttl=3s")

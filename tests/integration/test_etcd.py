@@ -102,7 +102,7 @@ def test_actors_continue_when_the_password_and_the_certificate_of_etcd_are_repla
         eventually("etcd", lambda: etcd.succeeds(root[0], "endpoint", "health"))
         for words in (("user", "add", "root:root"), ("role", "add", "root"), ("user", "grant-role", "root", "root"),
                       ("user", "add", "node:first"), ("role", "add", "node"), ("user", "grant-role", "node", "node"),
-                      ("role", "grant-permission", "--prefix=true", "node", "readwrite", "goakt/orders/"),
+                      ("role", "grant-permission", "--prefix=true", "node", "readwrite", "goakt.registry/orders/"),
                       ("role", "grant-permission", "--prefix=true", "node", "readwrite", "Orders/"), ("auth", "enable")):
             assert etcd.succeeds(root[0], *words), " ".join(words)
         flags = [f"--{use}.etcd.{key}={value}" for use in ("cluster", "discovery") for key, value in (

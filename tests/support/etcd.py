@@ -7,8 +7,8 @@ from support.server import Server, requires
 from support.waiting import DEADLINE, eventually
 
 # The keys of a cluster with the default system name.
-ACTORS = "goakt/goakt/actors::"
-SESSIONS = "goakt/goakt/goaktd.nodes::"
+ACTORS = "goakt.registry/goakt/actors::"
+SESSIONS = "goakt.registry/goakt/goaktd.nodes::"
 # For tests that wait until the actors of a killed node continue on others.
 SHORT_LEASE = "--cluster.etcd.ttl=5s"
 

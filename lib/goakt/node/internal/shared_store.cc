@@ -58,7 +58,8 @@ std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
                  .cert_file = settings.text("cluster.etcd.tls.cert"),
                  .key_file = settings.text("cluster.etcd.tls.key")};
   return std::make_unique<cluster::EtcdStore>(
-      std::move(options), "goakt/" + lower_case(settings.text("system.name")) + "/");
+      std::move(options), "goakt.registry/" + lower_case(settings.text("system.name")) + "/");
+  // Discovery has the prefix SYSTEM/, as in GoAkt. No name of a system contains a dot.
 }
 
 // Returns true if etcd has the names, or the lease of the split-brain resolver.
