@@ -1,5 +1,7 @@
 #include "discovery/common/http_calls.h"
 
+#include "goakt/backend/http/failover.h"
+
 #include <algorithm>
 #include <chrono>
 #include <sstream>
@@ -24,22 +26,29 @@ Result<http::Response> HttpCalls::stream(const http::Request& request, Duration 
 
 Result<http::Response> HttpCalls::run(const http::Request& request, Duration timeout,
                                       const http::Client::Receiver* receive) {
-  for (std::size_t left = servers_.size();;) {
-    auto response = attempt(request, timeout, receive);
-    if (response && response->status < 500) return response;
+  const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
+  const http::Client::Timeouts timeouts{
+      .connect = std::min(time / std::ssize(servers_), kMaxConnectTime), .request = time};
+  for (http::Failover failover(servers_.size(), timeouts.connect);;) {
+    // A server that is in use is not left for a short delay: a Consul agent has this node's record.
+    auto response = attempt(
+        request, timeouts, has_responded_ ? timeouts.connect : failover.connect_timeout(), receive);
+    has_responded_ = response && response->status < 500;
+    if (has_responded_) return response;
     MutexLock lock(mutex_);
     if (is_cancelled_) return response;
     std::ranges::rotate(servers_, servers_.begin() + 1);
-    if (--left == 0 || response || response.error().code() != ErrorCode::unreachable)
+    if (response || !response.error().is(ErrorCode::unreachable) || !failover.next(true))
       return response;
   }
 }
 
-Result<http::Response> HttpCalls::attempt(const http::Request& request, Duration timeout,
+Result<http::Response> HttpCalls::attempt(const http::Request& request,
+                                          http::Client::Timeouts timeouts,
+                                          std::chrono::milliseconds connect_timeout,
                                           const http::Client::Receiver* receive) {
-  const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
-  const auto connect_time = std::min(time / std::ssize(servers_), kMaxConnectTime);
-  http::Client client(servers_.front(), {.connect = connect_time, .request = time}, tls_);
+  http::Client client(servers_.front(), timeouts, tls_);
+  client.set_connect_timeout(connect_timeout);
   {
     MutexLock lock(mutex_);
     if (is_cancelled_) return fail(ErrorCode::request_canceled);

@@ -6,6 +6,7 @@
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 
+#include <chrono>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -16,7 +17,7 @@ namespace goakt::discovery {
 // certificates are read again for each. One request at a time.
 //
 // After a failure, later requests go to the next server. The request itself is repeated there only
-// if it could not be sent.
+// if it could not be sent (http::Failover).
 class HttpCalls {
  public:
   // `servers` must not be empty.
@@ -40,11 +41,15 @@ class HttpCalls {
  private:
   [[nodiscard]] Result<http::Response> run(const http::Request& request, Duration timeout,
                                            const http::Client::Receiver* receive);
-  [[nodiscard]] Result<http::Response> attempt(const http::Request& request, Duration timeout,
+  [[nodiscard]] Result<http::Response> attempt(const http::Request& request,
+                                               http::Client::Timeouts timeouts,
+                                               std::chrono::milliseconds connect_timeout,
                                                const http::Client::Receiver* receive);
 
   std::vector<http::Address> servers_;
   const http::Tls tls_;
+  // The first server has responded to the previous request.
+  bool has_responded_ = false;
   Mutex mutex_;
   bool is_cancelled_ GOAKT_GUARDED_BY(mutex_) = false;
   // That of the current request.

@@ -157,8 +157,8 @@ void ConsulProvider::wait_for_change(Duration timeout) {
 }
 
 Status ConsulProvider::remove(Duration timeout) {
-  // Is not affected by cancel().
-  HttpCalls last(calls_.servers(), options_.tls);
+  // Is not affected by cancel(). Only the agent that is in use knows the node.
+  HttpCalls last({calls_.servers().front()}, options_.tls);
   GOAKT_TRY(const http::Response response,
             last.send(request("PUT", "/v1/agent/service/deregister/" + http::encode(self_.address)),
                       timeout));

@@ -6,6 +6,7 @@
 #include "goakt/discovery/host_names.h"
 
 #include <algorithm>
+#include <future>
 #include <pthread.h>
 #include <thread>
 #include <utility>
@@ -25,6 +26,10 @@ constexpr ExponentialBackoff kRetryDelay{.initial = 500ms, .max = 10s};
 constexpr Duration kMinInterval = 1s;
 // A call that begins just when it is cancelled may not notice.
 constexpr Duration kCancelInterval = 50ms;
+
+// The addresses that are known by then do not wait for host names that are still being resolved.
+constexpr Duration kResolveGrace = 1s;
+constexpr std::size_t kMaxParallelNames = 64;
 
 // Nodes that have started at the same time do not ask the server at the same time for ever.
 Duration with_jitter(Duration delay) {
@@ -51,8 +56,41 @@ struct Answer {
   }
 };
 
+using OnEarly = std::function<void(const std::vector<net::Endpoint>&)>;
+
+// Resolves the addresses of an answer, all at once. If some take long, `on_early` gets the others.
+void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_early) {
+  using Endpoints = Result<std::vector<net::Endpoint>>;
+  const auto add = [&](Endpoints found) {
+    if (found)
+      answer.endpoints.insert(answer.endpoints.end(), found->begin(), found->end());
+    else
+      answer.add_error(std::move(found).error());
+  };
+  std::vector<std::future<Endpoints>> names;
+  for (const std::string& address : answer.addresses) {
+    if (net::Endpoint::parse(address) || net::Endpoint::parse(address, default_port)) {
+      add(resolve_address(address, default_port));
+    } else {
+      const bool is_parallel = names.size() < kMaxParallelNames;
+      names.push_back(std::async(is_parallel ? std::launch::async : std::launch::deferred,
+                                 resolve_address, std::string_view(address), default_port));
+    }
+  }
+  const auto deadline = std::chrono::steady_clock::now() + kResolveGrace;
+  bool is_late = false;
+  for (auto& name : names) {
+    const std::future_status status = name.wait_until(deadline);
+    if (status == std::future_status::ready) add(name.get());
+    if (status == std::future_status::timeout) is_late = true;
+  }
+  if (is_late) on_early(answer.endpoints);
+  for (auto& name : names)
+    if (name.valid()) add(name.get());
+}
+
 // Publishes this node and finds others.
-Answer search(Provider& provider, std::uint16_t default_port) {
+Answer search(Provider& provider, std::uint16_t default_port, const OnEarly& on_early) {
   Answer answer;
   if (Status published = provider.publish(kCallTimeout); !published) {
     answer.add_error(std::move(published).error());
@@ -64,13 +102,7 @@ Answer search(Provider& provider, std::uint16_t default_port) {
     return answer;
   }
   answer.addresses = *std::move(found);
-  for (const std::string& address : answer.addresses) {
-    auto endpoints = resolve_address(address, default_port);
-    if (endpoints)
-      answer.endpoints.insert(answer.endpoints.end(), endpoints->begin(), endpoints->end());
-    else
-      answer.add_error(std::move(endpoints).error());
-  }
+  resolve_all(answer, default_port, on_early);
   answer.is_empty = answer.endpoints.empty();
   return answer;
 }
@@ -114,6 +146,8 @@ class PeerFinder::Search {
   // Runs on the thread of the source.
   void run(Source& source);
   void record(Source& source, Answer& answer);
+  // Reports a part of an answer, in addition to the previous one.
+  void add_early(Source& source, const std::vector<net::Endpoint>& endpoints);
   void withdraw(Source& source);
   // Calls on_found() if there is something new.
   void report() GOAKT_REQUIRES(mutex_);
@@ -164,7 +198,8 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
 
 void PeerFinder::Search::run(Source& source) {
   for (unsigned failures = 0; !is_stopping();) {
-    Answer answer = search(*source.provider, self_.port());
+    Answer answer = search(*source.provider, self_.port(),
+                           [&](const auto& endpoints) { add_early(source, endpoints); });
     // A call that was cancelled has not failed.
     if (is_stopping()) break;
     const bool is_complete = !answer.error && (!answer.is_empty || !is_starting());
@@ -206,6 +241,12 @@ void PeerFinder::Search::record(Source& source, Answer& answer) {
     source.endpoints = std::move(answer.endpoints);
   }
   source.has_answered = !answer.error && !answer.is_empty;
+  report();
+}
+
+void PeerFinder::Search::add_early(Source& source, const std::vector<net::Endpoint>& endpoints) {
+  MutexLock lock(mutex_);
+  source.endpoints.insert(source.endpoints.end(), endpoints.begin(), endpoints.end());
   report();
 }
 

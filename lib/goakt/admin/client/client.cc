@@ -1,5 +1,6 @@
 #include "goakt/admin/client/client.h"
 
+#include "goakt/backend/http/failover.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/ulid.h"
 
@@ -49,6 +50,14 @@ bool worth_another_round(const http::Request& request, const Error& error) {
 // Returns true if a server may have executed a write although there is no response.
 bool may_have_arrived(const http::Request& request, const Error& error) {
   return !is_read(request) && !was_not_sent(error);
+}
+
+milliseconds connect_timeout(const Client::Options& options) {
+  return std::min<milliseconds>(options.timeout, std::chrono::seconds(5));
+}
+
+bool is_unreachable(const Result<http::Response>& response) {
+  return !response && response.error().is(ErrorCode::unreachable);
 }
 
 // Exponential back-off: 100 ms * 2^n with full jitter, at most 2 s.
@@ -126,8 +135,8 @@ http::Request Client::prepare(Call call, std::string& id) {
 
 http::Client& Client::connection() {
   if (connections_.empty()) {
-    const auto connect = std::min<milliseconds>(options_.timeout, std::chrono::seconds(5));
-    connections_.emplace_back(endpoint(), http::Client::Timeouts{connect, options_.timeout},
+    connections_.emplace_back(endpoint(),
+                              http::Client::Timeouts{connect_timeout(options_), options_.timeout},
                               options_.tls);
   }
   return connections_.front();
@@ -141,8 +150,9 @@ void Client::skip_endpoint() {
 
 Result<http::Response> Client::try_endpoints(const http::Request& request, bool only_first) {
   std::optional<Result<http::Response>> outcome;
-  const std::size_t count = only_first ? 1 : endpoints_.addresses.size();
-  for (std::size_t tried = 0; tried < count; ++tried) {
+  http::Failover failover(only_first ? 1 : endpoints_.addresses.size(), connect_timeout(options_));
+  for (bool has_next = true; has_next;) {
+    connection().set_connect_timeout(failover.connect_timeout());
     auto response = connection().send(request);
     if (response && (only_first || !worth_another_endpoint(request, *response))) return response;
     trace(1, response ? endpoint().to_string() + ": status " + std::to_string(response->status)
@@ -153,6 +163,7 @@ Result<http::Response> Client::try_endpoints(const http::Request& request, bool 
       return response;
     }
     skip_endpoint();
+    has_next = failover.next(is_unreachable(response));
     // The first endpoint is the preferred one. But what a node has responded says more than why
     // another one cannot be reached.
     if (!outcome || (response && !*outcome)) outcome = std::move(response);
@@ -202,10 +213,11 @@ CallResult Client::call(Call call) {
 CallResult Client::stream(Call call, const http::Client::Receiver& receive, milliseconds idle) {
   std::string id;
   const http::Request request = prepare(std::move(call), id);
-  const auto connect = std::min<milliseconds>(options_.timeout, std::chrono::seconds(5));
   std::optional<CallFailure> failure;
-  for (std::size_t tried = 0; tried < endpoints_.addresses.size(); ++tried) {
-    http::Client connection(endpoint(), {connect, idle}, options_.tls);
+  http::Failover failover(endpoints_.addresses.size(), connect_timeout(options_));
+  for (;;) {
+    http::Client connection(endpoint(), {connect_timeout(options_), idle}, options_.tls);
+    connection.set_connect_timeout(failover.connect_timeout());
     auto response = connection.stream(request, receive);
     if (response && response->status < 400)
       return Answer{response->status,
@@ -219,6 +231,7 @@ CallResult Client::stream(Call call, const http::Client::Receiver& receive, mill
     if (!failure) failure = std::move(now);
     if (!next) break;
     skip_endpoint();
+    if (!failover.next(is_unreachable(response))) break;
   }
   return tl::unexpected<CallFailure>(std::move(*failure));
 }

@@ -225,10 +225,10 @@ class Client::Impl {
  public:
   explicit Impl(Options o)
       : options(std::move(o)),
-        reads(options, token, take_gets, run_gets),
-        writes(options, token, take_commits, run_commits),
-        lists(options, token, take_one, run_other),
-        leases(options, token, take_one, run_other) {}
+        reads(options, shared, take_gets, run_gets),
+        writes(options, shared, take_commits, run_commits),
+        lists(options, shared, take_one, run_other),
+        leases(options, shared, take_one, run_other) {}
 
   // The function of a call may make further calls, also to a lane that is destroyed earlier.
   ~Impl() {
@@ -254,7 +254,7 @@ class Client::Impl {
   }
 
   const Options options;
-  SharedToken token;
+  SharedState shared;
   // Each kind of request has a connection, so that none waits for a slower one.
   Lane<GetCall> reads;
   Lane<CommitCall> writes;
@@ -307,7 +307,7 @@ void Client::revoke(LeaseId lease, Callback<void> done) {
 }
 
 Watch Client::watch(std::string prefix, bool only_deletions, WatchListener& listener) {
-  return Watch(std::make_unique<Watch::Impl>(impl_->options, impl_->token, std::move(prefix),
+  return Watch(std::make_unique<Watch::Impl>(impl_->options, impl_->shared, std::move(prefix),
                                              only_deletions, listener));
 }
 

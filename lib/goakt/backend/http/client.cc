@@ -239,6 +239,10 @@ Result<Response> Client::stream(const Request& request, const Receiver& receive)
   return run(request, &receive);
 }
 
+void Client::set_connect_timeout(std::chrono::milliseconds timeout) {
+  connection_->client->set_connection_timeout(timeout);
+}
+
 void Client::cancel() {
   connection_->client->stop();
 }

@@ -77,6 +77,9 @@ class GOAKT_API Client {
   // response is part of the result. Succeeds if `receive` ends the request.
   [[nodiscard]] Result<Response> stream(const Request& request, const Receiver& receive);
 
+  // Replaces the time that a connection and its TLS handshake may take.
+  void set_connect_timeout(std::chrono::milliseconds timeout);
+
   // Ends the request that another thread is sending, with `connection_lost`. Has no effect if there
   // is none. Thread-safe.
   void cancel();

@@ -1,5 +1,6 @@
 #include "goakt/backend/nats/client.h"
 
+#include "goakt/backend/http/failover.h"
 #include "goakt/backend/nats/internal/handles.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"
@@ -162,6 +163,12 @@ Client& Client::operator=(Client&&) noexcept = default;
 Client::~Client() = default;
 
 Result<Client> Client::connect(const Options& options) {
+  // The library tries one server after the other.
+  if (options.servers.size() > 1 && options.server_timeout > http::kBriefConnect) {
+    Options brief = options;
+    brief.server_timeout = http::kBriefConnect;
+    if (auto client = connect(brief)) return client;
+  }
   GOAKT_TRY(const Handle<natsOptions> converted, convert(options));
   natsConnection* connection = nullptr;
   GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));

@@ -1,6 +1,7 @@
 #include "goakt/backend/etcd/internal/gateway.h"
 
 #include "goakt/backend/etcd/internal/messages.h"
+#include "goakt/backend/http/failover.h"
 
 #include <algorithm>
 #include <utility>
@@ -33,33 +34,35 @@ bool is_outcome_unknown(const Error& error) {
 
 }  // namespace
 
-std::string SharedToken::get() {
+std::string SharedState::token() {
   MutexLock lock(mutex_);
   return token_;
 }
 
-void SharedToken::set(std::string token) {
+void SharedState::set_token(std::string token) {
   MutexLock lock(mutex_);
   token_ = std::move(token);
 }
 
-void SharedToken::discard(const std::string& token) {
+void SharedState::discard_token(const std::string& token) {
   MutexLock lock(mutex_);
   if (token_ == token) token_.clear();
 }
 
-Gateway::Gateway(const Options& options, SharedToken& shared_token,
-                 std::chrono::milliseconds silence)
-    : options_(options), shared_token_(shared_token), silence_(silence) {}
+Gateway::Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence)
+    : options_(options), shared_(shared), silence_(silence) {}
 
 Result<std::string> Gateway::post(std::string_view path, const std::string& body, TimePoint limit) {
   is_repeated_ = false;
+  follow_shared_endpoint();
   for (std::size_t attempts = 1;; ++attempts) {
     if (is_canceled()) return fail(ErrorCode::request_canceled);
     auto response = send(path, body);
-    if (response) return response;
-    const bool is_unknown = is_outcome_unknown(response.error());
-    if (!is_unknown && !response.error().is(ErrorCode::unreachable)) return response;
+    const bool is_unknown = !response && is_outcome_unknown(response.error());
+    if (response || (!is_unknown && !response.error().is(ErrorCode::unreachable))) {
+      if (std::exchange(failures_, 0) > 0) shared_.endpoint = endpoint_;
+      return response;
+    }
     is_repeated_ = is_repeated_ || is_unknown;
     use_next_endpoint();
     if (SystemClock::instance().now() >= limit) {
@@ -97,10 +100,13 @@ Result<http::Response> Gateway::exchange(const http::Request& request) {
 
 Status Gateway::stream(std::string_view path, const std::string& body,
                        const std::function<bool(std::string_view line)>& receive) {
+  follow_shared_endpoint();
   auto client = connect();
   std::string line;
+  bool has_responded = false;
   auto response = std::move(client).and_then([&](http::Client* connected) {
     return connected->stream(request(path, body), [&](std::string_view data) {
+      has_responded = true;
       for (std::size_t end; (end = data.find('\n')) != std::string_view::npos;) {
         line.append(data.substr(0, end));
         if (!receive(line)) return false;
@@ -113,8 +119,12 @@ Status Gateway::stream(std::string_view path, const std::string& body,
   });
   // A stream may also end because etcd no longer accepts the token.
   disconnect();
+  // The next stream begins at the shared endpoint, where requests show whether etcd works.
+  if (has_responded)
+    failures_ = 0;
+  else
+    use_next_endpoint();
   if (response && response->status < 300) return {};
-  use_next_endpoint();
   if (!response) return unexpected(http::with_node_hint(response.error()));
   return unexpected(error_of(decode_rejection(response->status, response->body)));
 }
@@ -133,7 +143,12 @@ Result<http::Client*> Gateway::connect() {
     MutexLock lock(mutex_);
     client_ = std::move(client);
   }
-  if (token_.empty()) token_ = shared_token_.get();
+  // As with http::Failover, the first round is brief.
+  const std::size_t endpoints = options_.endpoints.size();
+  const auto timeout = std::min(options_.endpoint_timeout, silence_);
+  const bool is_brief = endpoints > 1 && failures_ < endpoints;
+  current_->set_connect_timeout(is_brief ? std::min(timeout, http::kBriefConnect) : timeout);
+  if (token_.empty()) token_ = shared_.token();
   if (!options_.credentials || !token_.empty()) return current_;
   const Credentials credentials = options_.credentials();
   if (credentials.username.empty()) return current_;
@@ -142,7 +157,7 @@ Result<http::Client*> Gateway::connect() {
   if (response.status >= 300)
     return unexpected(error_of(decode_rejection(response.status, response.body)));
   GOAKT_TRY(token_, decode_token(response.body));
-  shared_token_.set(token_);
+  shared_.set_token(token_);
   return current_;
 }
 
@@ -156,13 +171,19 @@ http::Request Gateway::request(std::string_view path, const std::string& body) c
   return request;
 }
 
+void Gateway::follow_shared_endpoint() {
+  const std::size_t shared = shared_.endpoint;
+  if (failures_ == 0 && std::exchange(endpoint_, shared) != shared) disconnect();
+}
+
 void Gateway::use_next_endpoint() {
+  ++failures_;
   endpoint_ = (endpoint_ + 1) % std::max<std::size_t>(options_.endpoints.size(), 1);
   disconnect();
 }
 
 void Gateway::discard_token() {
-  shared_token_.discard(std::exchange(token_, {}));
+  shared_.discard_token(std::exchange(token_, {}));
 }
 
 void Gateway::disconnect() {

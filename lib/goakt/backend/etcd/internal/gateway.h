@@ -6,6 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -15,15 +16,19 @@
 
 namespace goakt::etcd {
 
-// The latest token of a client. Its connections share it, because each check of a password costs
-// etcd about 100 ms of CPU time. Thread-safe.
-class SharedToken {
+// What the connections of a client share: the latest token, because each check of a password costs
+// etcd about 100 ms of CPU time, and the endpoint, so that only one waits for a silent endpoint.
+// Thread-safe.
+class SharedState {
  public:
   // Returns an empty string if there is none.
-  std::string get();
-  void set(std::string token);
+  std::string token();
+  void set_token(std::string token);
   // Does nothing if another token has replaced this one.
-  void discard(const std::string& token);
+  void discard_token(const std::string& token);
+
+  // The index of the endpoint that has responded after the last failover.
+  std::atomic<std::size_t> endpoint = 0;
 
  private:
   Mutex mutex_;
@@ -35,7 +40,7 @@ class SharedToken {
 class Gateway {
  public:
   // `silence` is the time without data after which an endpoint counts as unreachable.
-  Gateway(const Options& options, SharedToken& shared_token, std::chrono::milliseconds silence);
+  Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence);
 
   // Returns the body of the response. If an endpoint does not respond, the request is repeated on
   // the next one until `limit`. Errors: unreachable (no endpoint has received the request),
@@ -48,7 +53,7 @@ class Gateway {
   bool is_repeated() const { return is_repeated_; }
 
   // Passes the lines of a response to `receive` as they arrive, until it returns false or the
-  // connection is lost. After an error, the next call uses the next endpoint.
+  // connection is lost. If there was no response, the next call uses the next endpoint.
   [[nodiscard]] Status stream(std::string_view path, const std::string& body,
                               const std::function<bool(std::string_view line)>& receive);
 
@@ -67,15 +72,19 @@ class Gateway {
   // Sends a request over the current connection, and closes it after an error.
   [[nodiscard]] Result<http::Response> exchange(const http::Request& request);
   http::Request request(std::string_view path, const std::string& body) const;
+  // Changes to the endpoint that another connection has found, unless this one is searching.
+  void follow_shared_endpoint();
   // Closes the connection and chooses the next endpoint.
   void use_next_endpoint();
   void disconnect();
   void discard_token();
 
   const Options& options_;
-  SharedToken& shared_token_;
+  SharedState& shared_;
   const std::chrono::milliseconds silence_;
   std::size_t endpoint_ = 0;
+  // Number of attempts that have failed since the last response.
+  std::size_t failures_ = 0;
   bool is_repeated_ = false;
   // Proves the identity of the user. It ends with the connection, because etcd does not always
   // reject an outdated token: after a loss of its data, it lets requests with one wait forever.

@@ -24,8 +24,8 @@ class Lane {
   // Completes all calls of a batch.
   using Run = std::function<void(Gateway& gateway, std::vector<Call> batch)>;
 
-  Lane(const Options& options, SharedToken& token, Take take, Run run)
-      : gateway_(options, token, options.endpoint_timeout),
+  Lane(const Options& options, SharedState& shared, Take take, Run run)
+      : gateway_(options, shared, options.endpoint_timeout),
         take_(std::move(take)),
         run_(std::move(run)),
         thread_([this] { work(); }) {}

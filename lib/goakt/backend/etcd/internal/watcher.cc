@@ -13,9 +13,9 @@ constexpr auto kReconnectDelay = std::chrono::milliseconds(100);
 
 }  // namespace
 
-Watch::Impl::Impl(const Options& options, SharedToken& token, std::string prefix,
+Watch::Impl::Impl(const Options& options, SharedState& shared, std::string prefix,
                   bool only_deletions, WatchListener& listener)
-    : gateway_(options, token, kMaxSilence),
+    : gateway_(options, shared, kMaxSilence),
       prefix_(std::move(prefix)),
       only_deletions_(only_deletions),
       listener_(listener),

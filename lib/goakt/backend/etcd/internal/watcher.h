@@ -13,7 +13,7 @@ namespace goakt::etcd {
 // A thread that receives the changes of keys and reconnects if necessary.
 class Watch::Impl {
  public:
-  Impl(const Options& options, SharedToken& token, std::string prefix, bool only_deletions,
+  Impl(const Options& options, SharedState& shared, std::string prefix, bool only_deletions,
        WatchListener& listener);
   ~Impl();
   Impl(const Impl&) = delete;

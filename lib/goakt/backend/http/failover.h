@@ -1,0 +1,49 @@
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+
+namespace goakt::http {
+
+// A client with several servers first gives each only this long to accept a connection, so that one
+// which drops packets hardly delays the others. If none does, each gets the full timeout.
+inline constexpr std::chrono::milliseconds kBriefConnect{300};
+
+// The attempts of one request, which goes to the next server after each failure: a round with
+// kBriefConnect, and a second one with the full timeout if the first has cut an attempt short.
+class Failover {
+ public:
+  Failover(std::size_t servers, std::chrono::milliseconds connect_timeout)
+      : servers_(servers),
+        left_(servers),
+        full_(connect_timeout),
+        timeout_(servers > 1 ? std::min(kBriefConnect, full_) : full_) {}
+
+  // Returns the connect timeout of the current attempt.
+  std::chrono::milliseconds connect_timeout() const { return timeout_; }
+
+  // Ends the current attempt; `is_unreachable` if it got no connection. Returns false if it was the
+  // last one.
+  bool next(bool is_unreachable) {
+    const auto now = std::chrono::steady_clock::now();
+    if (is_unreachable && timeout_ < full_ && now - began_ >= timeout_) is_cut_short_ = true;
+    began_ = now;
+    if (--left_ > 0) return true;
+    if (!is_cut_short_ || timeout_ == full_) return false;
+    left_ = servers_;
+    timeout_ = full_;
+    return true;
+  }
+
+ private:
+  const std::size_t servers_;
+  // Attempts of this round, including the current one.
+  std::size_t left_;
+  const std::chrono::milliseconds full_;
+  std::chrono::milliseconds timeout_;
+  std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  bool is_cut_short_ = false;
+};
+
+}  // namespace goakt::http
