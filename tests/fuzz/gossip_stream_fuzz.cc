@@ -51,6 +51,8 @@ int test_input(const std::uint8_t* data, std::size_t size) {
     if (bytes.size() < 1000 && read(wire, side, bytes, 1) != whole) std::abort();
   }
   (void)decode_tcp_packet(bytes);
+  for (auto rest = bytes; const auto frame = take_delimited_frame(rest);)
+    (void)decode_tcp_packet(*frame);
 
   Config config;
   config.name = "me";

@@ -1,12 +1,14 @@
 """Tests clusters of goaktd and GoAkt (Go) nodes, whichever is the leader."""
 import json
 import subprocess
+import time
 
 import pytest
 
 from support import build
 from support.actors import actors_of
 from support.admin import metric
+from support.certificates import make_certificate, tls_flags
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.node import Node
 from support.ports import free_ports
@@ -40,6 +42,18 @@ def test_actors_are_found_by_name_if_goaktd_leads(folder):
 def test_actors_are_found_by_name_if_goakt_leads(folder):
     with mixed_cluster(folder, "go") as (node, go):
         use_each_other(node, go)
+
+
+@pytest.mark.slow
+def test_a_go_member_with_tls_is_probed_as_goakt_does_it(folder):
+    make_certificate(folder, "nodes")
+    with mixed_cluster(folder, "goaktd", *tls_flags(folder, "nodes", authority="nodes"),
+                       go_flags=("-tls", f"{folder}/nodes")) as (node, go):
+        use_each_other(node, go)
+        begin, first = time.monotonic(), metric(node, "goakt_gossip_probes_total")
+        eventually("three probes", lambda: metric(node, "goakt_gossip_probes_total") >= first + 3)
+        assert time.monotonic() - begin > 5, "a probe every 5 s"
+        assert metric(node, "goakt_gossip_probes_failed_total") == 0, "the Go member understands the packets"
 
 
 def names_stored_by(node):

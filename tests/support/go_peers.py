@@ -96,7 +96,7 @@ class GoMember(Peer):
 
 
 @contextlib.contextmanager
-def mixed_cluster(folder, leader, *flags):
+def mixed_cluster(folder, leader, *flags, go_flags=()):
     """A cluster of a goaktd and a Go node. The older one is the leader."""
     ours, peers, remoting, theirs = free_ports(4)
     seed = f"127.0.0.1:{theirs if leader == 'go' else ours}"
@@ -105,11 +105,11 @@ def mixed_cluster(folder, leader, *flags):
              f"--remoting.port={remoting}", *flags)
     with contextlib.ExitStack() as stack:
         if leader == "go":
-            go = stack.enter_context(GoMember(seed, theirs))
+            go = stack.enter_context(GoMember(seed, theirs, *go_flags))
             node = stack.enter_context(Node(folder, *flags)).ready()
         else:
             node = stack.enter_context(Node(folder, *flags)).ready()
-            go = stack.enter_context(GoMember(seed, theirs))
+            go = stack.enter_context(GoMember(seed, theirs, *go_flags))
         node.said("member joined")
         eventually("both are healthy", lambda: len(json.loads(node.ctl("members", "-o", "json"))["items"]) == 2)
         [oldest] = [one for one in json.loads(node.ctl("members", "-o", "json"))["items"] if one.get("leader")]

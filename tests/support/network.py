@@ -71,6 +71,12 @@ class Host(Namespace):
         """Packets between isolated hosts disappear silently. They still reach all other hosts."""
         self.switch.ip("link", "set", self.port, "type", "bridge_slave", "isolated", "on")
 
+    def opened_connections(self):
+        """Returns how many TCP connections the processes of this host have tried to open."""
+        lines = pathlib.Path(f"/proc/{self.holder.pid}/net/snmp").read_text(encoding="ascii").splitlines()
+        names, values = (line.split() for line in lines if line.startswith("Tcp:"))
+        return int(values[names.index("ActiveOpens")])
+
     def drop(self, *senders):
         """Packets from these hosts to this one disappear silently. The other direction is not affected."""
         self.filter(senders, "drop")

@@ -8,6 +8,12 @@
 // The durations of the cluster's protocols, and the relations on which they depend.
 namespace goakt::cluster {
 
+// -- Joining
+
+// A node that has found only members which are starting, too, waits this long for its other seeds.
+// One of those may belong to a running cluster, beside which these nodes would form a second one.
+inline constexpr Duration kSeedGrace = std::chrono::seconds(1);
+
 // -- Sessions, claims and lookups
 
 // The durations that follow from the ttl of a session. Those of the lease count from the moment at

@@ -175,8 +175,7 @@ void check_cluster(const Settings& settings, Checks& checks) {
   checks.different_ports("remoting.port", "cluster.discovery-port");
   checks.at_most("cluster.write-quorum", "cluster.replica-count");
   checks.at_most("cluster.read-quorum", "cluster.replica-count");
-  if (settings.text("cluster.split-brain.timeout") != "auto")
-    checks.up_to_an_hour("cluster.split-brain.timeout", std::chrono::seconds(1));
+  checks.up_to_an_hour("cluster.split-brain.timeout", std::chrono::seconds(1));
   // With its default settings, etcd grants no shorter lease.
   checks.up_to_an_hour("cluster.etcd.ttl", std::chrono::seconds(2));
   // Unlike a password, a URL is shown to everybody who may read the settings or the log.

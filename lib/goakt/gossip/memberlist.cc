@@ -24,8 +24,8 @@ void Memberlist::start(TimePoint now) {
                             context_.random.below(static_cast<std::uint64_t>(interval.count()))));
   };
   const auto& config = context_.config;
-  every(config.probe_interval, now + phase(config.probe_interval), [this] { prober_.tick(); });
-  every(config.gossip_interval, now + phase(config.gossip_interval), [this] {
+  every(&Config::probe_interval, now + phase(config.probe_interval), [this] { prober_.tick(); });
+  every(&Config::gossip_interval, now + phase(config.gossip_interval), [this] {
     packets_.gossip();
     finish_calls_without_peers();
   });
@@ -46,10 +46,11 @@ void Memberlist::stop(TimePoint now) {
 
 // Runs `tick` periodically. Ticks that were missed while the process was suspended are skipped.
 template <class Tick>
-void Memberlist::every(Duration interval, TimePoint due, Tick tick) {
+void Memberlist::every(Duration Config::*interval, TimePoint due, Tick tick) {
   context_.timers.at(due, [this, interval, due, tick] {
     const auto late = context_.now - due;
-    every(interval, due + interval * (late / interval + 1), tick);
+    const Duration period = context_.config.*interval;
+    every(interval, due + period * (late / period + 1), tick);
     tick();
   });
 }
@@ -262,6 +263,12 @@ void Memberlist::send_best_effort_to(TimePoint now, const Endpoint& to, std::str
   set_time(now);
   if (running_)
     packets_.send_raw(to, std::string(1, static_cast<char>(Kind::user)).append(bytes), true);
+}
+
+void Memberlist::probe_like(const Config& profile) {
+  context_.config.probe_interval = profile.probe_interval;
+  context_.config.probe_timeout = profile.probe_timeout;
+  context_.config.tcp_pings = profile.tcp_pings;
 }
 
 std::vector<MemberInfo> Memberlist::members() const {

@@ -85,6 +85,10 @@ class GOAKT_API Memberlist {
   // Sends application data to an address in a packet, which may get lost.
   void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
 
+  // Adopts probe_interval, probe_timeout and tcp_pings of a valid profile. Probes and suspicions
+  // that have begun keep their deadlines.
+  void probe_like(const Config& profile);
+
   // The keys may be changed at any time.
   Keyring& keyring() noexcept { return context_.config.wire.keyring; }
 
@@ -121,7 +125,7 @@ class GOAKT_API Memberlist {
   template <class M, class Handler>
   void decode_and(std::string_view body, Handler handler);
   template <class Tick>
-  void every(Duration interval, TimePoint due, Tick tick);
+  void every(Duration Config::*interval, TimePoint due, Tick tick);
   void schedule_push_pull(Duration delay);
   void push_pull();
   void join_next(CallId call);

@@ -2,6 +2,7 @@
 
 #include <openssl/evp.h>
 
+#include <cstddef>
 #include <cstdint>
 
 namespace goakt::gossip {
@@ -9,6 +10,7 @@ namespace goakt::gossip {
 namespace {
 
 constexpr std::size_t kDigest = 16;
+constexpr std::size_t kDelimitedHead = 5;
 
 // The digest detects transmission errors. TLS protects against attackers.
 std::string md5(std::string_view bytes) {
@@ -39,6 +41,22 @@ std::optional<TcpPacket> decode_tcp_packet(std::string_view bytes) {
   out.packet = bytes.substr(address, bytes.size() - address - kDigest);
   if (bytes.substr(bytes.size() - kDigest) != md5(out.packet)) return std::nullopt;
   return out;
+}
+
+std::string delimit_tcp_frame(std::string_view frame) {
+  std::string out(1, kTcpDelimited);
+  for (const int shift : {24, 16, 8, 0}) out.push_back(static_cast<char>(frame.size() >> shift));
+  return out.append(frame);
+}
+
+std::optional<std::string_view> take_delimited_frame(std::string_view& bytes) {
+  if (bytes.size() < kDelimitedHead || bytes[0] != kTcpDelimited) return std::nullopt;
+  std::size_t size = 0;
+  for (const char byte : bytes.substr(1, 4)) size = size << 8 | static_cast<std::uint8_t>(byte);
+  if (bytes.size() - kDelimitedHead < size) return std::nullopt;
+  const auto frame = bytes.substr(kDelimitedHead, size);
+  bytes.remove_prefix(kDelimitedHead + size);
+  return frame;
 }
 
 }  // namespace goakt::gossip

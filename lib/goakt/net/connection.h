@@ -65,6 +65,9 @@ struct ConnectionOptions {
   // Closes the connection if bytes wait to be sent and the peer accepts none for this time. Zero:
   // never.
   Duration write_timeout = Duration::zero();
+  // Closes the connection if the peer's machine has not acknowledged sent bytes for this time
+  // (TCP_USER_TIMEOUT). Zero: the kernel retransmits them for about 15 minutes.
+  Duration delivery_timeout = Duration::zero();
   Duration handshake_timeout = std::chrono::seconds(10);
   // How long close() waits for unsent bytes to be written.
   Duration close_timeout = std::chrono::seconds(5);

@@ -4,6 +4,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -25,6 +26,7 @@ import (
 	"github.com/tochemey/goakt/v4/discovery/static"
 	"github.com/tochemey/goakt/v4/log"
 	"github.com/tochemey/goakt/v4/remote"
+	goakttls "github.com/tochemey/goakt/v4/tls"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
@@ -292,6 +294,8 @@ func (r recorder) DiscoverPeers() ([]string, error) {
 var syncInterval = flag.Duration("sync-interval", actor.DefaultClusterStateSyncInterval,
 	"how often the leader sends the routing table of the distributed map")
 
+var identity = flag.String("tls", "", "NAME of the files NAME.pem and NAME.key; empty: no TLS")
+
 // Parses GOSSIP-PORT,PEERS-PORT,PLACE,... with the URL of etcd, Consul, NATS or Kubernetes, or the addresses of other members.
 func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
@@ -323,6 +327,14 @@ func start(name, compression, cluster string, port int) (*node, error) {
 		actor.WithRemote(remote.NewConfig("127.0.0.1", port, remote.WithCompression(kind)))}
 	if cluster != "" {
 		options = append(options, clusterOf(name, cluster))
+	}
+	if *identity != "" {
+		pair, err := tls.LoadX509KeyPair(*identity+".pem", *identity+".key")
+		if err != nil {
+			return nil, err
+		}
+		config := &tls.Config{Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true}
+		options = append(options, actor.WithTLS(&goakttls.Info{ClientConfig: config, ServerConfig: config}))
 	}
 	system, err := actor.NewActorSystem(name, options...)
 	if err != nil {

@@ -247,7 +247,7 @@ TEST_CASE("combinations of values that are invalid are reported with their locat
   has(errors_of({{"log.levels", "admin=loud"}}), "\"loud\" of admin must be one of");
   has(errors_of({{"admin.tls.cert", "/dev/null"}}), "requires admin.tls.key");
   has(errors_of({{"admin.token-file", "/nowhere/tokens"}}), "cannot be read");
-  CHECK(errors_of({{"remoting.port", "0"}, {"cluster.split-brain.timeout", "auto"}}) == "none");
+  CHECK(errors_of({{"remoting.port", "0"}, {"remoting.enabled", "auto"}}) == "none");
 }
 
 TEST_CASE("remoting is off on a standalone node unless something about it has been configured") {

@@ -1,11 +1,14 @@
 #include "goakt/gossip/io/memberlist_service.h"
 
 #include "goakt/gossip/io/addresses.h"
+#include "goakt/gossip/tcp_frame.h"
 #include "tests/unit/gossip_io/test_member.h"
 
 #include <doctest/doctest.h>
 
+#include <cstddef>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace memberlist_service_test {
@@ -61,6 +64,20 @@ TEST_CASE("without UDP, members send each packet over a connection of its own") 
   c.service().stop();
   CHECK(a.eventually(EventKind::leave, "c"));
   CHECK(b.eventually(EventKind::leave, "c"));
+}
+
+TEST_CASE("a delimited frame is taken only when it is complete, and leaves what follows it") {
+  const std::string frame = encode_tcp_packet("10.0.0.1:3322", std::string(400, 'p'));
+  const std::string delimited = delimit_tcp_frame(frame);
+  for (std::size_t size = 0; size < delimited.size(); ++size) {
+    std::string_view part(delimited.data(), size);
+    REQUIRE(!take_delimited_frame(part));
+    REQUIRE(part.size() == size);
+  }
+  const std::string more = delimited + delimited + "rest";
+  std::string_view bytes = more;
+  for (int i = 0; i < 2; ++i) CHECK(std::string(take_delimited_frame(bytes).value_or("")) == frame);
+  CHECK(std::string(bytes) == "rest");
 }
 
 TEST_CASE("members accept only members with the same label and key") {

@@ -167,10 +167,9 @@ constexpr Key kClusterKeys[] = {
      .cluster_only = true},
     {.name = "cluster.split-brain.timeout",
      .type = KeyType::duration,
-     .default_value = "auto",
-     .choices = "auto",
+     .default_value = "4s",
      .doc = "time after which a node that is cut off pauses its actors; must be the same on all "
-            "nodes; auto: 4s, with TLS 20s",
+            "nodes",
      .cluster_only = true},
     {.name = "cluster.split-brain.stable-after",
      .type = KeyType::duration,

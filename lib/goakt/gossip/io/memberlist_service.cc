@@ -16,6 +16,7 @@
 #include <future>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace goakt::gossip {
@@ -89,6 +90,8 @@ class MemberlistService::Impl {
   void execute(const MemberEvent& event);
   // Keeps connections to the members that this one observes.
   void observe(const std::vector<MemberInfo>& members);
+  // Chooses the connections for packets over TCP, and the timings of probes that these allow.
+  void adapt_transport(const std::vector<MemberInfo>& members);
 
   void execute(const UserData& data) {
     if (options_.on_data) options_.on_data(data.bytes);
@@ -108,6 +111,8 @@ class MemberlistService::Impl {
   void execute(const PingCompleted&) {}
 
   const MemberlistServiceOptions options_;
+  // As it was at the start.
+  Config config_;
   Delegate delegate_;
   std::optional<Memberlist> memberlist_;
   std::map<CallId, Done> calls_;
@@ -136,6 +141,7 @@ Status MemberlistService::Impl::open(Config config) {
   if (config.advertise.ip.empty()) config.advertise = from_net(transport_.local());
   config.bind_port = transport_.local().port();
   GOAKT_CHECK(config.validate());
+  config_ = config;
   memberlist_.emplace(std::move(config), delegate_, random_nonce, Rng::entropy());
   transport_.attach(*memberlist_);
   timer_.emplace(loop());
@@ -234,6 +240,7 @@ void MemberlistService::Impl::execute(const MemberEvent& event) {
   if (!std::exchange(members_updated_, true)) {
     auto present = memberlist_->members();
     if (connections_) observe(present);
+    if (options_.packets_over_tcp && options_.keeps_connections) adapt_transport(present);
     MutexLock lock(mutex_);
     members_.swap(present);
   }
@@ -253,6 +260,20 @@ void MemberlistService::Impl::observe(const std::vector<MemberInfo>& members) {
   for (const auto& name : CrashDetector::observed_by(memberlist_->config().name, std::move(names)))
     observed.insert(addresses.extract(name));
   connections_->set_members(observed);
+}
+
+void MemberlistService::Impl::adapt_transport(const std::vector<MemberInfo>& members) {
+  std::set<net::Endpoint> addresses;
+  bool are_all_kept = true;
+  for (const auto& member : members) {
+    const auto address = to_net(member.endpoint);
+    if (address && options_.keeps_connections(member))
+      addresses.insert(*address);
+    else
+      are_all_kept = false;
+  }
+  transport_.keep_connections_to(addresses);
+  memberlist_->probe_like(are_all_kept ? config_ : Config::goakt(true));
 }
 
 Result<std::unique_ptr<MemberlistService>> MemberlistService::start(

@@ -20,10 +20,13 @@ namespace goakt::gossip {
 struct MemberlistServiceOptions {
   // The UDP and TCP address on which to listen. Port 0: the kernel chooses a port.
   net::Endpoint bind = net::Endpoint::loopback();
-  // Sends each packet over a TCP connection instead of UDP, as GoAkt's nodes do in clusters with
-  // TLS (tcp_frame.h). Use with Config::goakt(true). Without TLS contexts the connections are not
-  // encrypted, which is for tests.
+  // Sends packets over TCP instead of UDP, as GoAkt's nodes do in clusters with TLS (tcp_frame.h).
+  // Without TLS contexts the connections are not encrypted, which is for tests.
   bool packets_over_tcp = false;
+  // With `packets_over_tcp`: returns true if a member accepts many packets on one connection. Other
+  // members need a handshake for each, so while one of them is present, probes have the timings of
+  // Config::goakt(true). Empty: each packet has a connection, and the timings never change.
+  std::function<bool(const MemberInfo&)> keeps_connections = {};
   std::shared_ptr<net::TlsContext> server_tls = nullptr;
   std::shared_ptr<net::TlsContext> client_tls = nullptr;
   // Returns an address at which another member accepts connections as long as its process runs, and

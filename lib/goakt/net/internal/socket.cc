@@ -84,6 +84,10 @@ int pending_error(int descriptor) {
 void set_stream_options(int descriptor, const ConnectionOptions& options) {
   set_option(descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
   set_buffers(descriptor, options.send_buffer, options.receive_buffer);
+  if (options.delivery_timeout > Duration::zero()) {
+    const auto time = std::chrono::ceil<std::chrono::milliseconds>(options.delivery_timeout);
+    set_option(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(time.count()));
+  }
   if (options.keep_alive <= Duration::zero()) return;
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(options.keep_alive).count();
   const int interval =

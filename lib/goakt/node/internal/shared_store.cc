@@ -24,9 +24,10 @@ namespace {
 
 // After a crash, the other members cannot use its partitions until gossip has reported the failure.
 // Their sessions must last longer, or they would pause their actors: a session that was renewed
-// just before the crash is suspended after 7/15 of its time. With TLS, gossip needs half a minute.
+// just before the crash is suspended after 7/15 of its time. Where failures take longer to
+// detect, cluster.split-brain.timeout is raised, and the session with it.
 constexpr std::chrono::seconds kMapSession{20};
-constexpr std::chrono::seconds kMapSessionWithTls{75};
+constexpr int kTimeoutsPerMapSession = 4;
 
 // The credentials that are configured now. Thread-safe.
 class EtcdCredentials {
@@ -57,9 +58,9 @@ std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
   options.tls = {.ca_file = settings.text("cluster.etcd.tls.ca"),
                  .cert_file = settings.text("cluster.etcd.tls.cert"),
                  .key_file = settings.text("cluster.etcd.tls.key")};
+  // Discovery has the prefix SYSTEM/, as in GoAkt. No name of a system contains a dot.
   return std::make_unique<cluster::EtcdStore>(
       std::move(options), "goakt.registry/" + lower_case(settings.text("system.name")) + "/");
-  // Discovery has the prefix SYSTEM/, as in GoAkt. No name of a system contains a dot.
 }
 
 // Returns true if etcd has the names, or the lease of the split-brain resolver.
@@ -145,15 +146,15 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   if (kind != "map") return shared;
   GOAKT_TRY(shared.map, open_map(settings, remoting));
   shared.resolver = std::make_shared<cluster::SplitBrainResolver>(
-      SystemClock::instance(), split_brain_options(settings, remoting.is_secured()),
-      std::move(shared.store));
+      SystemClock::instance(), split_brain_options(settings), std::move(shared.store));
   cluster::MapStoreOptions options;
   options.check = [resolver = shared.resolver] { return resolver->check(); };
   options.partitions = static_cast<std::size_t>(settings.number("cluster.partition-count"));
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");
   shared.store = std::make_shared<cluster::MapStore>(shared.map, options);
-  shared.session_ttl = remoting.is_secured() ? kMapSessionWithTls : kMapSession;
+  shared.session_ttl =
+      std::max<Duration>(kMapSession, kTimeoutsPerMapSession * shared.resolver->options().timeout);
   return shared;
 }
 

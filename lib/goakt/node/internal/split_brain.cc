@@ -12,9 +12,6 @@ namespace goakt::node {
 
 namespace {
 
-// With TLS, each packet costs a connection, and gossip is five times slower as well.
-constexpr int kTlsTimeoutFactor = 5;
-
 // Stops the top-level actors. Those that no other node has taken over start again when this one has
 // rejoined.
 void give_up_actors(ActorSystem& system) {
@@ -43,7 +40,7 @@ bool ActorPause::is_paused() const {
   return reasons_ != 0;
 }
 
-cluster::SplitBrainOptions split_brain_options(const config::Settings& settings, bool has_tls) {
+cluster::SplitBrainOptions split_brain_options(const config::Settings& settings) {
   using Strategy = cluster::SplitBrainStrategy;
   cluster::SplitBrainOptions options;
   options.strategy.kind = Strategy::parse(settings.text("cluster.split-brain.strategy"))
@@ -51,10 +48,7 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
   if (options.strategy.kind == Strategy::Kind::static_quorum)
     options.strategy.quorum =
         static_cast<std::size_t>(settings.number("cluster.split-brain.quorum"));
-  if (settings.text("cluster.split-brain.timeout") != "auto")
-    options.timeout = settings.duration("cluster.split-brain.timeout");
-  else if (has_tls)
-    options.timeout *= kTlsTimeoutFactor;
+  options.timeout = settings.duration("cluster.split-brain.timeout");
   options.stable_after = settings.duration("cluster.split-brain.stable-after");
   return options;
 }

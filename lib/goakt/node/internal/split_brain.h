@@ -30,7 +30,7 @@ class ActorPause {
 };
 
 // Reads cluster.split-brain.*.
-cluster::SplitBrainOptions split_brain_options(const config::Settings& settings, bool has_tls);
+cluster::SplitBrainOptions split_brain_options(const config::Settings& settings);
 
 // Returns the function that pauses, stops and resumes the actors as the resolver decides, and
 // reports it. `system` and `events` must exist until the resolver has been left.

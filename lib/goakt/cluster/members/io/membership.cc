@@ -5,6 +5,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/join_policy.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/gossip/io/addresses.h"
@@ -77,6 +78,13 @@ Result<std::string> encode_record(const std::string& id, std::int64_t birthdate,
                               std::to_string(bytes.size()) + " bytes, the maximum is " +
                               std::to_string(gossip::kMaxMeta))
                         .with_hint("use fewer or shorter roles"));
+}
+
+// Returns the metadata of a member if it is a goaktd.
+std::optional<NodeMeta> goaktd_meta(const gossip::MemberInfo& member) {
+  const auto record = dmap::MemberRecord::decode(member.meta.bytes);
+  const auto meta = record ? NodeMeta::parse(record->meta) : std::nullopt;
+  return meta && meta->goaktd ? meta : std::nullopt;
 }
 
 // Returns what identifies the store in which the node registers names, or an empty text.
@@ -172,7 +180,7 @@ class Membership::Impl {
   void run_join_loop();
   // Called on the gossip thread.
   void on_contacted(const std::string& address, const gossip::CallDone& done);
-  // Ends the first search for other members when all seeds were tried.
+  // Ends the first search for other members when all seeds were tried, or at search_deadline_.
   void check_first_search() GOAKT_REQUIRES(mutex_);
 
   // Returns the id of the oldest member that is present.
@@ -204,7 +212,8 @@ class Membership::Impl {
   JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
   // Until the first call of set_seeds().
   bool expects_seeds_ GOAKT_GUARDED_BY(mutex_);
-  // All seeds were tried.
+  // Set while the first search has found other members: no seed or provider is awaited any longer.
+  std::optional<TimePoint> search_deadline_ GOAKT_GUARDED_BY(mutex_);
   bool first_search_ended_ GOAKT_GUARDED_BY(mutex_) = false;
   bool started_ GOAKT_GUARDED_BY(mutex_) = false;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
@@ -213,7 +222,7 @@ class Membership::Impl {
 Status Membership::Impl::start_service() {
   const auto& node = options_.node;
   GOAKT_CHECK(check_node(node));
-  auto config = options_.profile.value_or(gossip::Config::goakt(options_.server_tls != nullptr));
+  auto config = options_.profile.value_or(gossip::Config::goakt(false));
   config.name = id_;
   config.wire.label = label_of(node.system, options_.store_kind);
   GOAKT_TRY(config.meta, encode_record(id_, birthdate_, node, options_.log));
@@ -223,11 +232,11 @@ Status Membership::Impl::start_service() {
   service.packets_over_tcp = options_.server_tls != nullptr;
   service.server_tls = options_.server_tls;
   service.client_tls = options_.client_tls;
+  service.keeps_connections = [](const auto& member) { return goaktd_meta(member).has_value(); };
   service.observed_at = [](const gossip::MemberInfo& member) -> std::optional<net::Endpoint> {
-    const auto record = dmap::MemberRecord::decode(member.meta.bytes);
-    const auto meta = record ? NodeMeta::parse(record->meta) : std::nullopt;
     // A node written in Go would wait for the end of these connections when it stops.
-    if (!meta || !meta->goaktd) return std::nullopt;
+    const auto meta = goaktd_meta(member);
+    if (!meta) return std::nullopt;
     const auto remoting = net::Endpoint::parse(meta->remoting_address().text());
     return remoting ? std::optional(*remoting) : std::nullopt;
   };
@@ -401,7 +410,9 @@ void Membership::Impl::run_join_loop() {
                      [this, address](const auto& done) { on_contacted(address, done); });
     }
     check_first_search();
-    if (const auto wakeup = join_policy_.wakeup())
+    auto wakeup = join_policy_.wakeup();
+    if (search_deadline_ && (!wakeup || *search_deadline_ < *wakeup)) wakeup = search_deadline_;
+    if (wakeup)
       changed_.wait_until(lock, *wakeup);
     else
       changed_.wait(lock);
@@ -421,6 +432,10 @@ void Membership::Impl::on_contacted(const std::string& address, const gossip::Ca
                        {{"seed", address}, {"error", explain(done.error)}});
     else if (present_.size() > 1)  // Otherwise the address is another one of this node.
       options_.log.log(level, "joined", {{"seed", address}, {"members", present_.size()}});
+    // A member that uses a store has ended its own search, so its cluster is the one to join.
+    if (responded && !first_search_ended_)
+      for (const NodeMeta& peer : find_peers())
+        if (!store_of(peer).empty()) search_deadline_ = now;
   }
   changed_.notify_all();
 }
@@ -428,8 +443,16 @@ void Membership::Impl::on_contacted(const std::string& address, const gossip::Ca
 void Membership::Impl::check_first_search() {
   // With other members present, one attempt is enough: a seed that responds introduces all others.
   const unsigned attempts = present_.size() > 1 ? 1 : JoinPolicy::kQuickAttempts;
-  if (first_search_ended_ || expects_seeds_ || !join_policy_.has_tried_all(attempts)) return;
+  if (first_search_ended_) return;
+  const TimePoint now = SystemClock::instance().now();
+  if (present_.size() <= 1)
+    search_deadline_.reset();
+  else if (!search_deadline_)
+    search_deadline_ = now + kSeedGrace;
+  const bool is_overdue = search_deadline_ && *search_deadline_ <= now;
+  if (!is_overdue && (expects_seeds_ || !join_policy_.has_tried_all(attempts))) return;
   first_search_ended_ = true;
+  search_deadline_.reset();
   if (options_.map) options_.map->start();
   changed_.notify_all();
   if (present_.size() == 1 && join_policy_.wakeup())

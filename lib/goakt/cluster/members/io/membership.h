@@ -61,7 +61,7 @@ struct MembershipOptions {
   // Minimum number of members, including this one. join() waits for them; has_quorum() returns
   // false while fewer are present.
   std::size_t quorum = 1;
-  // Set both to encrypt gossip. Packets then use TCP connections instead of UDP, as with GoAkt.
+  // Set both to encrypt gossip. Packets then use TCP connections instead of UDP.
   std::shared_ptr<net::TlsContext> server_tls = nullptr;
   std::shared_ptr<net::TlsContext> client_tls = nullptr;
   // This node's part of the distributed map, whose address is that of the node's id. It gets the
@@ -130,7 +130,7 @@ class GOAKT_API Membership {
   // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.
   // Errors: address_in_use, invalid_argument.
   [[nodiscard]] static Result<std::unique_ptr<Membership>> open(MembershipOptions options);
-  // Returns when all seeds were tried and the quorum is reached, or after `timeout`. If no seed
+  // Returns when the cluster was found and the quorum is reached, or after `timeout`. If no seed
   // responds in ten attempts, and a quorum of 1 is sufficient, the node continues alone. Errors:
   // cluster_quorum (not enough members within `timeout`), system_shutting_down (cancelled).
   [[nodiscard]] Status join(Duration timeout);

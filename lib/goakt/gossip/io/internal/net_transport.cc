@@ -17,7 +17,8 @@ namespace {
 // Requested receive buffer of the UDP socket in bytes, same as memberlist. The kernel may limit it.
 constexpr int kReceiveBuffer = 2 << 20;
 constexpr int kPortAttempts = 10;
-constexpr std::size_t kMaxConnections = 1024;
+// With TLS, each member may keep one.
+constexpr std::size_t kMaxConnections = 4096;
 // Maximum size of a packet over TCP: the largest Config::packet_size, and the overhead of
 // encryption and framing.
 constexpr std::size_t kMaxFrame = 16u << 20;
@@ -25,7 +26,7 @@ constexpr std::size_t kMaxFrame = 16u << 20;
 }  // namespace
 
 // A connection that carries a stream, or an accepted one whose first byte will tell whether it
-// carries a stream or a packet.
+// carries a stream or packets.
 class NetTransport::PeerConnection final : public net::ConnectionHandler,
                                            public std::enable_shared_from_this<PeerConnection> {
  public:
@@ -38,6 +39,11 @@ class NetTransport::PeerConnection final : public net::ConnectionHandler,
 
   std::size_t on_data(std::string_view bytes) override {
     const auto size = bytes.size();
+    if (!stream_ && frame_.empty() && bytes.front() == kTcpDelimited) {
+      while (const auto frame = take_delimited_frame(bytes)) receive_packet(*frame);
+      transport_.on_input_();
+      return size - bytes.size();
+    }
     if (!stream_ && frame_.empty() && bytes.front() == kTcpStream) {
       stream_ = transport_.accept_stream(shared_from_this());
       bytes.remove_prefix(1);
@@ -60,13 +66,18 @@ class NetTransport::PeerConnection final : public net::ConnectionHandler,
       // The memberlist has closed the stream itself and does not know it any more.
       if (transport_.streams_.erase(*stream_) == 0) return;
       memberlist.stream_closed(now(), *stream_, why ? std::string() : why.error().message());
-    } else if (const auto frame = decode_tcp_packet(frame_); why && frame) {
-      memberlist.packet_received(now(), from_text(frame->from), frame->packet);
+    } else if (why) {
+      receive_packet(frame_);
     }
     transport_.on_input_();
   }
 
  private:
+  void receive_packet(std::string_view bytes) {
+    if (const auto frame = decode_tcp_packet(bytes))
+      transport_.memberlist_->packet_received(now(), from_text(frame->from), frame->packet);
+  }
+
   NetTransport& transport_;
   net::Connection connection_;
   std::optional<StreamId> stream_;
@@ -106,6 +117,7 @@ Status NetTransport::open_sockets() {
     net::ConnectOptions dial;
     dial.tls = options_.client_tls;
     dial.connection = connection_options();
+    links_.emplace(loop(), dial);
     dialer_.emplace(loop(), std::move(dial));
     return {};
   }
@@ -125,12 +137,12 @@ Status NetTransport::open_sockets() {
 }
 
 // The memberlist has a deadline for each stream. These timeouts limit what it does not see: closing
-// connections, and packets over TCP that do not end.
+// connections, and those for packets. A member of a large cluster pings each other one rarely.
 net::ConnectionOptions NetTransport::connection_options() const {
   net::ConnectionOptions options;
   options.close_timeout = 5s;
   options.linger = 1s;
-  options.idle_timeout = 60s;
+  options.idle_timeout = 5min;
   return options;
 }
 
@@ -143,8 +155,13 @@ void NetTransport::attach(Memberlist& memberlist) {
 void NetTransport::close() {
   listener_.reset();
   socket_.reset();
+  links_.reset();
   dialer_.reset();
   streams_.clear();
+}
+
+void NetTransport::keep_connections_to(const std::set<net::Endpoint>& addresses) {
+  if (links_) links_->set_members(addresses);
 }
 
 void NetTransport::accept(net::Connection connection) {
@@ -165,9 +182,12 @@ StreamId NetTransport::accept_stream(std::shared_ptr<PeerConnection> connection)
 
 void NetTransport::execute(const SendPacket& packet) {
   const auto to = to_net(packet.to);
-  if (dialer_ && to) return dialer_->send(*to, encode_tcp_packet(sender_, packet.bytes));
-  if (!socket_ || !to || !socket_->send(*to, packet.bytes))
+  if (dialer_ && to) {
+    auto frame = encode_tcp_packet(sender_, packet.bytes);
+    if (!links_->send(*to, frame)) dialer_->send(*to, std::move(frame));
+  } else if (!socket_ || !to || !socket_->send(*to, packet.bytes)) {
     memberlist_->packet_send_failed(now(), packet.id);
+  }
 }
 
 void NetTransport::execute(const OpenStream& open) {

@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/gossip/io/internal/packet_dialer.h"
+#include "goakt/gossip/io/internal/packet_links.h"
 #include "goakt/gossip/memberlist.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/datagram_socket.h"
@@ -13,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace goakt::gossip {
@@ -41,6 +43,9 @@ class NetTransport {
   void attach(Memberlist& memberlist);
   // Closes all sockets and connections.
   void close();
+
+  // Sets the members whose packets share a connection. Has no effect on UDP.
+  void keep_connections_to(const std::set<net::Endpoint>& addresses);
 
   // The address on which it listens.
   const net::Endpoint& local() const noexcept { return local_; }
@@ -74,8 +79,9 @@ class NetTransport {
   net::Endpoint local_;
   std::map<StreamId, Stream> streams_;
   std::optional<net::Listener> listener_;
-  // One of these two sends the packets.
+  // Either the socket sends the packets, or the other two do.
   std::optional<net::DatagramSocket> socket_;
+  std::optional<PacketLinks> links_;
   std::optional<PacketDialer> dialer_;
   // The sender's address in packets over TCP.
   std::string sender_;
