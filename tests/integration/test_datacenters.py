@@ -5,6 +5,7 @@ Leases are short only where their end is awaited.
 import contextlib
 import json
 import signal
+import time
 
 import pytest
 
@@ -173,6 +174,47 @@ def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
         far.send(signal.SIGCONT)
         eventually("it is searched again", lambda: "skipped" not in ask(node, "ghost", code=3))
         ask(node, "remote")
+
+
+def test_a_silent_member_does_not_delay_the_answer_of_another(folder, etcd):
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(NatsPlane(folder))
+        [node] = Site(folder, stack, plane, "fra", 1, *LONG_LEASES, "--datacenter.fail-on-stale=false").start_all()
+        nyc = Site(folder, stack, plane, "nyc", 2, *LONG_LEASES, *etcd.store_flags)
+        _, other = nyc.start_all()
+        wait_for(node, fra=1, nyc=2)
+        plane.stop()  # so that the record keeps both endpoints
+        other.send(signal.SIGSTOP)
+        # The member that is asked first is random.
+        for number in range(10):
+            begin = time.monotonic()
+            assert "actor-not-found" in ask(node, f"ghost-{number}@nyc", code=3)
+            assert time.monotonic() - begin < 8, "less than half of request-timeout"
+
+
+@pytest.mark.parametrize("kind", ["etcd", "nats"])
+def test_a_reload_applies_a_new_password_of_the_control_plane(folder, kind):
+    config = folder / "node.toml"
+
+    def configure(password):
+        config.write_text(f'[datacenter]\n{kind}.username = "root"\n{kind}.password = "{password}"\n', encoding="utf-8")
+
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(EtcdPlane(folder, "--bcrypt-cost=4") if kind == "etcd" else NatsPlane(folder))
+        plane.require_password("first")
+        configure("first")
+        flags = "-c", str(config), *SHORT_LEASES, *SOON_STALE
+        fra, nyc = (Site(folder, stack, plane, name, 1, *flags).start(0) for name in ("fra", "nyc"))
+        wait_for(fra, fra=1, nyc=1)
+        plane.require_password("second", previous="first")
+        eventually("the password is rejected", lambda: not any(not one["stale"] for one in view(fra).values()))
+        configure("second")
+        for node in (fra, nyc):
+            node.send(signal.SIGHUP)
+            assert node.said("configuration reloaded")[0]["changed"] == f"datacenter.{kind}.password"
+        wait_for(fra, fra=1, nyc=1)
+        eventually("a spawn in the other datacenter", lambda: fra.try_ctl(
+            "spawn", "a@nyc", "--kind", "orders.shipment", "--if-absent").returncode == 0)
 
 
 def test_a_bucket_with_a_shorter_time_than_the_lease_is_reported(folder):

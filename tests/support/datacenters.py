@@ -15,10 +15,18 @@ LONG_LEASES = ("--datacenter.etcd.ttl=10m", "--datacenter.nats.ttl=10m", "--data
 
 
 class EtcdPlane(Etcd):
-    def __init__(self, folder):
-        super().__init__(folder)
+    def __init__(self, folder, *flags):
+        super().__init__(folder, *flags)
         self.url = self.endpoint
         self.flags = ("--datacenter.control-plane=etcd", f"--datacenter.etcd.endpoints={self.url}")
+
+    def require_password(self, password, previous=None):
+        """From now on, the server accepts only the user `root` with this password."""
+        if previous:
+            assert self.succeeds(f"--user=root:{previous}", "user", "passwd", "root", "--interactive=false", stdin=f"{password}\n")
+            return
+        for words in (("user", "add", f"root:{password}"), ("user", "grant-role", "root", "root"), ("auth", "enable")):
+            assert self.succeeds(*words), " ".join(words)
 
 
 class NatsPlane(Nats):
@@ -29,6 +37,12 @@ class NatsPlane(Nats):
 
     def is_ready(self):
         return self.request("$JS.API.INFO")
+
+    def require_password(self, password, previous=None):
+        """From now on, the server accepts only the user `root` with this password."""
+        self.stop()
+        self.command = [*(self.command[:-4] if previous else self.command), "--user", "root", "--pass", password]
+        self.start()
 
     def lose_data(self):
         self.stop()

@@ -34,8 +34,8 @@ Result<Record> write_drain(controlplane::ControlPlane& plane, const std::string&
 Datacenters::Datacenters(DatacentersOptions options,
                          std::unique_ptr<controlplane::ControlPlane> plane)
     : options_(std::move(options)),
-      plane_(std::move(plane)),
-      controller_(options_.controller, plane_->ttl(), SystemClock::instance(), Rng::entropy()) {}
+      controller_(options_.controller, plane->ttl(), SystemClock::instance(), Rng::entropy()),
+      plane_(std::move(plane)) {}
 
 Datacenters::~Datacenters() {
   stop();
@@ -60,6 +60,20 @@ void Datacenters::members_changed() {
   woken_.notify_one();
 }
 
+void Datacenters::set_plane(std::unique_ptr<controlplane::ControlPlane> plane) {
+  // Destroyed after the lock is released, because that may block.
+  std::shared_ptr<controlplane::ControlPlane> previous;
+  MutexLock lock(mutex_);
+  previous = std::exchange(plane_, std::move(plane));
+  has_input_ = true;
+  woken_.notify_one();
+}
+
+std::shared_ptr<controlplane::ControlPlane> Datacenters::plane() const {
+  MutexLock lock(mutex_);
+  return plane_;
+}
+
 void Datacenters::on_event(const controlplane::Event& event) {
   MutexLock lock(mutex_);
   controller_.on_event(event);
@@ -68,13 +82,19 @@ void Datacenters::on_event(const controlplane::Event& event) {
 }
 
 void Datacenters::run(const Hooks& hooks) {
-  const auto watch = plane_->watch([this](const controlplane::Event& event) { on_event(event); });
+  std::shared_ptr<controlplane::ControlPlane> watched;
+  std::unique_ptr<controlplane::Watch> watch;
   Snapshot reported;
   for (;;) {
     MutexLock lock(mutex_);
     has_input_ = false;
     const bool is_stopping = is_stopping_;
     lock.unlock();
+    if (auto latest = plane(); latest != watched) {
+      watch.reset();
+      watched = std::move(latest);
+      watch = watched->watch([this](const controlplane::Event& event) { on_event(event); });
+    }
     Members members = hooks.members();
 
     lock.lock();
@@ -86,7 +106,7 @@ void Datacenters::run(const Hooks& hooks) {
     lock.unlock();
     report(reported, current, hooks);
     reported = std::move(current);
-    Response response = request ? execute(*request, *plane_) : Response();
+    Response response = request ? execute(*request, *watched) : Response();
 
     lock.lock();
     const TimePoint now = SystemClock::instance().now();
@@ -150,7 +170,7 @@ Result<Record> Datacenters::set_drained(const std::string& id,
                                         const std::optional<std::string>& reason,
                                         std::optional<controlplane::Version> version) {
   for (int attempt = 1;; ++attempt) {
-    auto written = write_drain(*plane_, id, reason, version);
+    auto written = write_drain(*plane(), id, reason, version);
     if (written) on_event({controlplane::Event::Kind::upsert, *written});
     if (written || written.error().is(ErrorCode::datacenter_record_not_found)) return written;
     if (!written.error().is(ErrorCode::datacenter_record_conflict))

@@ -53,6 +53,9 @@ class GOAKT_API Datacenters {
   void stop();
   // Reads the members again soon.
   void members_changed();
+  // Continues with another client of the same control plane, for example with a new password. It
+  // must have the same ttl. Calls that are in flight end on the previous one.
+  void set_plane(std::unique_ptr<controlplane::ControlPlane> plane);
 
   const controlplane::Datacenter& self() const { return options_.controller.self; }
 
@@ -80,16 +83,17 @@ class GOAKT_API Datacenters {
                                            std::optional<controlplane::Version> version);
 
  private:
+  std::shared_ptr<controlplane::ControlPlane> plane() const;
   void run(const Hooks& hooks);
   void on_event(const controlplane::Event& event);
   void report(const Snapshot& before, const Snapshot& now, const Hooks& hooks);
 
   const DatacentersOptions options_;
-  const std::unique_ptr<controlplane::ControlPlane> plane_;
   std::atomic<std::uint64_t> changes_{0};
   mutable Mutex mutex_;
   CondVar woken_;
   Controller controller_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<controlplane::ControlPlane> plane_ GOAKT_GUARDED_BY(mutex_);
   bool has_input_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
   std::thread thread_;

@@ -1,10 +1,14 @@
 #include "goakt/datacenter/endpoint_search.h"
 
+#include "goakt/actor/remote.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
 #include <algorithm>
+#include <chrono>
+#include <cstddef>
 #include <utility>
 
 namespace goakt::datacenter {
@@ -24,38 +28,83 @@ std::optional<std::string> connection_problem(const Error& error) {
   return std::nullopt;
 }
 
-struct EndpointSearch {
-  std::weak_ptr<remoting::Client> client;
-  // Has the endpoints that are still to be tried.
-  controlplane::Record datacenter;
-  std::string actor;
-  TimePoint deadline;
-  std::function<void(Result<SearchResult>)> done;
-};
+// The next member is asked, too, if one has not responded for this time.
+constexpr Duration kHedgeDelay = std::chrono::milliseconds(300);
 
-void ask_next(const std::shared_ptr<EndpointSearch>& search, const std::string& last_problem) {
-  const auto client = search->client.lock();
-  if (!client) return search->done(fail(ErrorCode::system_shutting_down));
-  auto& endpoints = search->datacenter.endpoints;
-  const Duration left = search->deadline - SystemClock::instance().now();
-  if (endpoints.empty() || left <= Duration::zero())
-    return search->done(
-        fail(ErrorCode::unreachable,
-             "no member of the datacenter " + search->datacenter.id + " responds" + last_problem));
-  const HostPort endpoint = parse_host_port(endpoints.back()).value_or(HostPort());
-  endpoints.pop_back();
-  // A member that is silent must leave time for the others.
-  const remoting::Peer peer(*client, endpoint.host, endpoint.port,
-                            endpoints.empty() ? left : left / 2);
-  peer.find_in(search->datacenter.id, search->actor, [search, endpoint](Result<Address> found) {
-    if (found) return search->done(SearchResult{endpoint, *std::move(found)});
+// Thread-safe.
+class EndpointSearch : public std::enable_shared_from_this<EndpointSearch> {
+ public:
+  using Done = std::function<void(Result<SearchResult>)>;
+
+  EndpointSearch(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
+                 std::string actor, Duration timeout, Done done)
+      : client_(std::move(client)),
+        datacenter_(std::move(datacenter)),
+        actor_(std::move(actor)),
+        deadline_(SystemClock::instance().now() + timeout),
+        done_(std::move(done)) {}
+
+  // Asks the member with that index, unless it has been asked or the search has ended.
+  void ask(std::size_t index) {
+    const auto client = client_.lock();
+    if (!client) return finish(fail(ErrorCode::system_shutting_down));
+    const Duration left = deadline_ - SystemClock::instance().now();
+    MutexLock lock(mutex_);
+    if (!done_ || index < asked_) return;
+    if (index == datacenter_.endpoints.size() || left <= Duration::zero()) {
+      if (failed_ < asked_) return;
+      const std::string text =
+          "no member of the datacenter " + datacenter_.id + " responds" + last_problem_;
+      lock.unlock();
+      return finish(fail(ErrorCode::unreachable, text));
+    }
+    ++asked_;
+    lock.unlock();
+    const HostPort member = parse_host_port(datacenter_.endpoints[index]).value_or(HostPort());
+    client->runtime().at(client->runtime().clock().now() + kHedgeDelay,
+                         [weak = weak_from_this(), index] {
+                           if (const auto self = weak.lock()) self->ask(index + 1);
+                         });
+    const remoting::Peer peer(*client, member.host, member.port, left);
+    peer.find_in(datacenter_.id, actor_,
+                 [self = shared_from_this(), member](Result<Address> found) {
+                   self->on_response(member, std::move(found));
+                 });
+  }
+
+ private:
+  void on_response(const HostPort& member, Result<Address> found) {
+    if (found) return finish(SearchResult{member, *std::move(found)});
     if (found.error().is(ErrorCode::address_not_found))
-      return search->done(SearchResult{endpoint, std::nullopt});
+      return finish(SearchResult{member, std::nullopt});
     const auto problem = connection_problem(found.error());
-    if (!problem) return search->done(unexpected(std::move(found).error()));
-    ask_next(search, "; " + join_host_port(endpoint.host, endpoint.port) + ": " + *problem);
-  });
-}
+    if (!problem) return finish(unexpected(std::move(found).error()));
+    MutexLock lock(mutex_);
+    ++failed_;
+    last_problem_ = "; " + join_host_port(member.host, member.port) + ": " + *problem;
+    const std::size_t next = asked_;
+    lock.unlock();
+    ask(next);
+  }
+
+  void finish(Result<SearchResult> result) {
+    MutexLock lock(mutex_);
+    const Done done = std::exchange(done_, nullptr);
+    lock.unlock();
+    if (done) done(std::move(result));
+  }
+
+  const std::weak_ptr<remoting::Client> client_;
+  const controlplane::Record datacenter_;
+  const std::string actor_;
+  const TimePoint deadline_;
+  Mutex mutex_;
+  // Null when the search has ended.
+  Done done_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t asked_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::size_t failed_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::string last_problem_ GOAKT_GUARDED_BY(mutex_);
+};
 
 }  // namespace
 
@@ -66,10 +115,9 @@ void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Reco
   constexpr std::size_t kMaxAttempts = 32;
   std::shuffle(datacenter.endpoints.begin(), datacenter.endpoints.end(), Rng::local());
   if (datacenter.endpoints.size() > kMaxAttempts) datacenter.endpoints.resize(kMaxAttempts);
-  ask_next(std::make_shared<EndpointSearch>(
-               EndpointSearch{std::move(client), std::move(datacenter), std::move(actor),
-                              SystemClock::instance().now() + timeout, std::move(done)}),
-           {});
+  std::make_shared<EndpointSearch>(std::move(client), std::move(datacenter), std::move(actor),
+                                   timeout, std::move(done))
+      ->ask(0);
 }
 
 }  // namespace goakt::datacenter

@@ -26,7 +26,8 @@ struct SearchResult {
 
 // Asks a random member of another datacenter for an actor, which may run on any of them. Tries the
 // next member if there is no connection to one, if it is stopping, if it cannot read the names of
-// its cluster, or if its address now belongs to another cluster; any other response is final.
+// its cluster, or if its address now belongs to another cluster; any other response is final. A
+// member that is slow to respond is awaited while the next one is asked.
 //
 // Does not block. Calls `done` once within `timeout`, on any thread. Errors: unreachable (no member
 // has responded), and those of the member.

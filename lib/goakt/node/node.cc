@@ -205,6 +205,9 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
   }
   datacenters_ =
       set_up_datacenters(*this, std::move(control_plane), placer_, options_.log.named("dc"));
+  if (datacenters_)
+    reloader_.set_hook("datacenters",
+                       control_plane_reload(*this, kinds_.adapters(), options_.log.named("dc")));
   // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
   // Ids of operations contain only the node, so that any run can tell whose they are.
   const std::string name = settings.text("system.name");

@@ -105,6 +105,8 @@ class GOAKT_API Client {
   // for their encoding and the other fields.
   std::size_t max_batch_bytes() const { return options_.max_frame_size / 2; }
 
+  const RemoteAccess& runtime() const noexcept { return runtime_; }
+
   // Counts how often the connection of tells to that node has ended. That happens as soon as the
   // node's process ends, if its machine and the network still work.
   std::uint64_t lost_connections(const std::string& host, std::uint16_t port);

@@ -4,9 +4,11 @@
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/config/keys.h"
 #include "goakt/datacenter/actor_finder.h"
 #include "goakt/datacenter/datacenter_placer.h"
 #include "goakt/datacenter/datacenters.h"
+#include "goakt/node/internal/providers.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 
@@ -89,6 +91,24 @@ void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters
     node.events().add({0, SystemClock::instance().wall(), "dc.changed", id, std::string(state)});
   };
   datacenters->start({[&node] { return datacenter_members(node); }, add_event});
+}
+
+ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log) {
+  return [&node, &adapters,
+          log = std::move(log)](const config::Settings& fresh) -> Result<PreparedReload> {
+    // Keys that need a restart keep their values.
+    config::Settings settings = node.settings();
+    bool has_changed = false;
+    for (const config::Key& key : config::keys()) {
+      if (!key.reload || !key.name.starts_with("datacenter.")) continue;
+      has_changed = has_changed || fresh.text(key.name) != settings.text(key.name);
+      settings.copy_value(key.name, fresh);
+    }
+    if (!has_changed) return PreparedReload();
+    const auto plane = std::make_shared<std::unique_ptr<controlplane::ControlPlane>>();
+    GOAKT_TRY(*plane, make_control_plane(settings, adapters, log));
+    return PreparedReload{{}, [&node, plane] { node.datacenters()->set_plane(std::move(*plane)); }};
+  };
 }
 
 }  // namespace goakt::node

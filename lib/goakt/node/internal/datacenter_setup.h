@@ -5,6 +5,8 @@
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 #include "goakt/controlplane/control_plane.h"
+#include "goakt/node/adapters.h"
+#include "goakt/node/reload.h"
 
 #include <memory>
 #include <string>
@@ -29,5 +31,8 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
     std::shared_ptr<Placer> local, const Logger& log);
 // Requires: the node has joined its cluster. Stop `datacenters` before the node leaves it.
 void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters);
+// Returns the hook that applies changed credentials for the control plane. The node and `adapters`
+// must outlive it.
+ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log);
 
 }  // namespace goakt::node
