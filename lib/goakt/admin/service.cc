@@ -87,6 +87,17 @@ void Service::serve(Listener listener, const config::Settings& settings) {
 
 Result<std::unique_ptr<Service>> Service::start(const config::Settings& settings,
                                                 node::Node& node) {
+  GOAKT_TRY(auto service, listen(settings, node));
+  service->open();
+  return service;
+}
+
+void Service::open() {
+  pipeline_->open_all_routes();
+}
+
+Result<std::unique_ptr<Service>> Service::listen(const config::Settings& settings,
+                                                 node::Node& node) {
   if (const auto findings = check_settings(settings); !findings.empty())
     return fail(ErrorCode::invalid_argument, config::to_text(findings));
   std::unique_ptr<Service> service(new Service(settings, node));
@@ -96,11 +107,11 @@ Result<std::unique_ptr<Service>> Service::start(const config::Settings& settings
     GOAKT_TRY(service->tls_, open_tls(settings));
     service->admin_metrics_.set_tls(service->tls_);
   }
-  const std::string& listen = settings.text("admin.listen");
+  const std::string& address = settings.text("admin.listen");
   const std::string& socket = settings.text("admin.socket");
   std::optional<Listener> tcp;
-  if (!listen.empty()) {
-    GOAKT_TRY(const net::Endpoint at, parse_listen_address(listen));
+  if (!address.empty()) {
+    GOAKT_TRY(const net::Endpoint at, parse_listen_address(address));
     auto listener = listen_tcp(at, settings.is_default("admin.listen"), service->moved_);
     if (!listener) return unexpected(std::move(listener).error().while_doing("admin.listen"));
     tcp.emplace(*std::move(listener));

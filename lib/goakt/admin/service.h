@@ -36,6 +36,12 @@ class Service {
   // address, invalid_argument with all findings of check_settings().
   [[nodiscard]] static Result<std::unique_ptr<Service>> start(const config::Settings& settings,
                                                               node::Node& node);
+  // The same for a node that has yet to start. Until open() is called, only health checks and the
+  // log are served, and all other requests get the problem `starting` with what the node waits for.
+  [[nodiscard]] static Result<std::unique_ptr<Service>> listen(const config::Settings& settings,
+                                                               node::Node& node);
+  // Serves all routes from now on. Thread-safe.
+  void open();
   // Closes the listeners and cancels running operations.
   ~Service();
 

@@ -311,6 +311,8 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   auto node = node::Node::create(settings, std::move(kinds), std::move(options));
   if (!node) return report_error(start_exit(node.error()), node.error(), &settings);
   (*node)->register_log("node", log->output);
+  auto admin = admin::Service::listen(settings, **node);
+  if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
   if (const Status started = (*node)->start(); !started) {
     if (!started.error().is(ErrorCode::system_shutting_down))
       return report_error(start_exit(started.error()), started.error(), &settings);
@@ -320,8 +322,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
   const Running running{signals, *log, manager, **node};
   if (const auto exit = start_actors(running, actors)) return *exit;
-  auto admin = admin::Service::start(settings, **node);
-  if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
+  (*admin)->open();
   announce(**node, **admin, settings.text("system.name"), log->logger, begin);
   manager.ready("running");
 

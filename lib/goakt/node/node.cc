@@ -32,6 +32,7 @@
 #include "goakt/node/internal/actor_names.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/datacenter_setup.h"
+#include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
@@ -314,23 +315,29 @@ Status Node::start() {
 Status Node::join() {
   const config::Settings settings = this->settings();
   if (!settings.flag("cluster.enabled")) return {};
+  const KeepWaiting keep_waiting = [this](std::string awaited) {
+    {
+      MutexLock lock(mutex_);
+      awaited_ = std::move(awaited);
+    }
+    return !options_.is_cancelled || !options_.is_cancelled();
+  };
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
-  GOAKT_TRY(JoinedCluster joined,
-            join_cluster(settings, kinds_.adapters(), *remoting_, *system_, birthdate_, *store_,
-                         options_.log, options_.is_cancelled));
+  GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_.adapters(), *remoting_, *system_,
+                                               birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
   peer_finder_ = std::move(joined.peer_finder);
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {
-    GOAKT_TRY(names_,
-              ActorNames::open(
-                  *store_, *system_, *remoting_, cluster_, birthdate_, placement_->singletons(),
-                  *events_, options_.log.named("cluster"), options_.is_cancelled,
-                  [this, is_on = settings.flag("system.relocation")](const std::string& kind) {
-                    return is_on && kinds_.find(kind) != nullptr;
-                  }));
+    GOAKT_TRY(names_, ActorNames::open(*store_, *system_, *remoting_, cluster_, birthdate_,
+                                       placement_->singletons(),
+                  *events_, options_.log.named("cluster"), keep_waiting,
+                                       [this, is_on = settings.flag("system.relocation")](
+                                           const std::string& kind) {
+                                         return is_on && kinds_.find(kind) != nullptr;
+                                       }));
     store_->check_replica_count(settings, options_.log.named("cluster"));
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
   }
@@ -419,6 +426,11 @@ Status Node::stop() {
 
 bool Node::has_started() const {
   return started_;
+}
+
+std::string Node::awaited() const {
+  MutexLock lock(mutex_);
+  return started_ ? std::string() : awaited_;
 }
 
 bool Node::has_failed() const {
@@ -575,8 +587,7 @@ Result<Pid> Node::find(std::string_view name, NameMatch match) {
   auto pid = find_actor(*system_, name, match);
   if (pid || !pid.error().is(ErrorCode::actor_not_found) || !pid.error().hint().empty()) return pid;
   return unexpected(std::move(pid).error().with_hint("names are case sensitive: goaktctl ls " +
-                                                     std::string(name.substr(0, 3)) +
-                                                     (cluster_ ? " --nodes all" : "")));
+                                                     std::string(name.substr(0, 3))));
 }
 
 Result<std::optional<std::string>> Node::find_other_node(std::string_view actor) {

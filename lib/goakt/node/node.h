@@ -163,6 +163,10 @@ class GOAKT_API Node {
 
   // Returns true once start() has succeeded, also after a stop.
   bool has_started() const;
+  // Returns what start() waits for, such as "other members: 1 present, 2 required". Empty before
+  // its first wait and after it has succeeded. May be called while start() runs, as may
+  // has_started(), has_failed(), events() and logs().
+  std::string awaited() const;
   // Returns true if the actor system stops, or has stopped, without a call of stop(), because one
   // of the runtime's own actors failed.
   bool has_failed() const;
@@ -318,6 +322,7 @@ class GOAKT_API Node {
   Reloader reloader_;
   mutable Mutex mutex_;
   Attributes attributes_ GOAKT_GUARDED_BY(mutex_);
+  std::string awaited_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::shared_ptr<const LogOutput>> logs_ GOAKT_GUARDED_BY(mutex_);
   std::shared_ptr<cluster::PlacementService> placement_;  // if the cluster has an actor registry
   std::unique_ptr<Maintenance> maintenance_;              // the same, set by start()

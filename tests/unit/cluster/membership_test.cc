@@ -202,7 +202,7 @@ TEST_CASE("the start fails without a quorum, and waits for one until the timeout
 TEST_CASE("a start that waits for other members can be cancelled") {
   auto alone = node_options(1);
   alone.quorum = 2;
-  alone.is_cancelled = [] { return true; };
+  alone.keep_waiting = [](const std::string&) { return false; };
   TestNode cancelled(alone, 24h);
   CHECK(cancelled.error() == Error(ErrorCode::system_shutting_down).message());
 }

@@ -2,11 +2,13 @@
 
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/pipeline/watch.h"
+#include "goakt/admin/routes/routes.h"
 #include "goakt/base/text.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/audit_log.h"
 #include "goakt/node/node.h"
 
+#include <algorithm>
 #include <chrono>
 
 namespace goakt::admin {
@@ -40,7 +42,9 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, node::Node& n
       rate_limit_(static_cast<double>(settings.number("admin.rate")),
                   static_cast<double>(settings.number("admin.rate")) * 0.4,
                   SystemClock::instance()),
-      idempotency_(SystemClock::instance()) {}
+      idempotency_(SystemClock::instance()) {
+  add_startup_routes(startup_routes_, node, admin_metrics);
+}
 
 Result<std::function<void()>> RequestPipeline::prepare_reload(const config::Settings& settings) {
   return access_->prepare_reload(settings);
@@ -56,9 +60,25 @@ Response RequestPipeline::handle(Request& request) {
 Response RequestPipeline::handle_forwarded(Request& request) {
   const auto begin = std::chrono::steady_clock::now();
   const auto details = read_dry_run(request);
-  Response response = details ? details->to_response(request) : router_.dispatch(request);
+  Response response = !is_open_ ? respond_while_starting(request)
+                      : details ? details->to_response(request)
+                                : router_.dispatch(request);
   record(request, response, std::chrono::steady_clock::now() - begin);
   return response;
+}
+
+Response RequestPipeline::respond_while_starting(Request& request) const {
+  const auto routes = startup_routes_.list();
+  const bool is_served = std::any_of(routes.begin(), routes.end(), [&](const Router::Entry& route) {
+    return route.path == request.path;
+  });
+  const std::string_view wanted = request.query_value("node");
+  const bool is_about_this_node =
+      !request.has_query("nodes") && (wanted.empty() || wanted == "self");
+  if (is_served && is_about_this_node) return startup_routes_.dispatch(request);
+  return ProblemDetails(Problem::starting, startup_text(node_))
+      .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint")
+      .to_response(request);
 }
 
 Response RequestPipeline::process(Request& request) {
@@ -74,6 +94,7 @@ Response RequestPipeline::process(Request& request) {
   }
   // Requests with invalid credentials continue without a role, so that health checks still work.
   if (!known) request.role = Role::none;
+  if (!is_open_) return respond_while_starting(request);
   if (const auto routed = node_router_.route(request); !routed)
     return routed.error().to_response(request);
   if (const auto details = read_dry_run(request)) return details->to_response(request);
@@ -109,7 +130,7 @@ void RequestPipeline::record(const Request& request, const Response& response, D
        {"role", role_name(request.role)},
        {"method", request.method},
        {"path", request.path},
-       {"node", node_.id()},
+       {"node", is_open_ ? node_.id() : std::string()},
        {"status", response.status},
        {"micros", std::chrono::duration_cast<std::chrono::microseconds>(took).count()},
        {"dryRun", request.dry_run},

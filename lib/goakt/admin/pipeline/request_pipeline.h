@@ -9,6 +9,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <functional>
 #include <memory>
 
@@ -36,6 +37,10 @@ class RequestPipeline {
   // this node.
   Response handle_forwarded(Request& request);
 
+  // Ends the startup phase, in which the node is not thread-safe and therefore only the routes of
+  // add_startup_routes() are served.
+  void open_all_routes() { is_open_ = true; }
+
   // Reads and checks what the pipeline takes from a new configuration, without using it. The
   // returned function applies it. Errors: those of Access.
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
@@ -45,6 +50,7 @@ class RequestPipeline {
                   AdminMetrics& admin_metrics, std::unique_ptr<Access> access);
 
   Response process(Request& request);
+  Response respond_while_starting(Request& request) const;
   // Counts the request, and writes it to the audit log if it changes something or was rejected.
   void record(const Request& request, const Response& response, Duration took);
 
@@ -52,6 +58,8 @@ class RequestPipeline {
   const Router& router_;
   AdminMetrics& admin_metrics_;
   const NodeRouter node_router_;
+  Router startup_routes_;
+  std::atomic<bool> is_open_{false};
   std::unique_ptr<Access> access_;
   RateLimit rate_limit_;
   IdempotencyStore idempotency_;

@@ -84,6 +84,28 @@ std::vector<Check> liveness(node::Node& node) {
 
 }  // namespace
 
+std::string startup_text(const node::Node& node) {
+  const std::string awaited =
+      node.has_started() ? "its start hooks and configured actors" : node.awaited();
+  return "the node is starting" + (awaited.empty() ? "" : " and waits for " + awaited);
+}
+
+void add_startup_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+  const auto history = std::make_shared<History>();
+  for (const char* const path : {"/healthz", "/readyz", "/startupz"})
+    router.add("GET", path, Role::none, [&node, history](const Request& request) {
+      return health(request, {{"started", false, Problem::starting, startup_text(node)}}, *history);
+    });
+  router.add("GET", "/livez", Role::none, [&node, history](const Request& request) {
+    const bool ok = !node.has_failed();
+    return health(request,
+                  {{"runtime", ok, Problem::stopping,
+                    ok ? "starting" : "the actor system has failed; the log has the reason"}},
+                  *history);
+  });
+  add_log_routes(router, node, admin_metrics);
+}
+
 void add_health_routes(Router& router, node::Node& node) {
   const auto history = std::make_shared<History>();
   const Handler ready = [&node, history](const Request& request) {

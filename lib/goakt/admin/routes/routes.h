@@ -56,7 +56,12 @@ void add_discovery_routes(Router& router, node::Node& node);
 // The problem of a request that needs a cluster, on a node without one.
 ProblemDetails not_clustered();
 
-// Adds all routes above.
+// Says that the node is starting, and what it waits for.
+std::string startup_text(const node::Node& node);
+// Adds the routes that work while the node starts: health checks and the log.
+void add_startup_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
+
+// Adds the routes of a node that has started.
 void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 
 }  // namespace goakt::admin

@@ -145,13 +145,13 @@ Error start_error(const Error& error, bool has_map) {
 
 // Fails if the names of this node are not in the store of the other members. Waits for a while,
 // because members that have not noticed yet that their store has lost its data seem to use another.
-Status check_store(const cluster::Membership& membership,
-                   const std::function<bool()>& is_cancelled) {
+Status check_store(const cluster::Membership& membership, const KeepWaiting& keep_waiting) {
   const TimePoint deadline = SystemClock::instance().now() + kStoreChangeTimeout;
   for (;;) {
     const auto users = cluster::find_store_users(membership.members());
     if (users.another.empty() || !users.same.empty()) return {};
-    if (is_cancelled && is_cancelled()) return fail(ErrorCode::system_shutting_down);
+    if (!keep_waiting("the member " + users.another.front() + " to use the same etcd"))
+      return fail(ErrorCode::system_shutting_down);
     if (SystemClock::instance().now() >= deadline)
       return unexpected(Error(ErrorCode::invalid_argument,
                               "cluster.etcd.endpoints: the member " + users.another.front() +
@@ -172,14 +172,15 @@ Status check_partitions(const dmap::MapStatus& map) {
 
 // Waits until the split-brain resolver lets this node use the store.
 Status wait_until_accepted(const SharedStore& shared, const Logger& log,
-                           const std::function<bool()>& is_cancelled) {
+                           const KeepWaiting& keep_waiting) {
   const auto& clock = SystemClock::instance();
   const TimePoint deadline = clock.now() + 3 * shared.session_ttl;
   TimePoint report_at = clock.now() + kQuietStart;
   for (;;) {
     Status accepted = shared.resolver->check();
     if (accepted) return {};
-    if (is_cancelled && is_cancelled()) return fail(ErrorCode::system_shutting_down);
+    if (!keep_waiting("the split-brain resolver: " + accepted.error().message()))
+      return fail(ErrorCode::system_shutting_down);
     if (clock.now() >= deadline)
       return unexpected(std::move(accepted).error().with_hint(
           "check goaktctl cluster status on another member, and cluster.split-brain.quorum"));
@@ -208,7 +209,7 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
     const SharedStore& shared, ActorSystem& system, Remoting& remoting,
     std::shared_ptr<cluster::Membership> membership, WallTime birthdate,
     std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
-    const std::function<bool()>& is_cancelled,
+    const KeepWaiting& keep_waiting,
     std::function<bool(const std::string& kind)> is_relocatable) {
   const RemoteAccess runtime(system);
   std::unique_ptr<ActorNames> names(
@@ -227,7 +228,7 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
                               const auto registry = weak.lock();
                               return registry ? registry->use_of(name) : cluster::NameUse::none;
                             }});
-    GOAKT_CHECK(wait_until_accepted(shared, log, is_cancelled));
+    GOAKT_CHECK(wait_until_accepted(shared, log, keep_waiting));
   }
   schedule_tick(runtime, names->registry_, announcer);
   const auto outcome = std::make_shared<Outcome>();
@@ -241,16 +242,18 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
   Duration interval = kQuietStart;
   TimePoint report_at = SystemClock::instance().now() + interval;
   while (started.wait_for(kCancelPollInterval) != std::future_status::ready) {
-    if (is_cancelled && is_cancelled()) return fail(ErrorCode::system_shutting_down);
+    const std::string blocker = names->registry_->startup_blocker();
+    if (!keep_waiting("the store of names: " + blocker))
+      return fail(ErrorCode::system_shutting_down);
     if (shared.map) GOAKT_CHECK(check_partitions(shared.map->status()));
     if (SystemClock::instance().now() < report_at) continue;
-    log.warn("waiting for the store of names", {{"reason", names->registry_->startup_blocker()}});
+    log.warn("waiting for the store of names", {{"reason", blocker}});
     interval = std::min<Duration>(2 * interval, kMaxReportInterval);
     report_at = SystemClock::instance().now() + interval;
   }
   if (const Status status = started.get(); !status)
     return unexpected(start_error(status.error(), shared.map != nullptr));
-  GOAKT_CHECK(check_store(*membership, is_cancelled));
+  GOAKT_CHECK(check_store(*membership, keep_waiting));
   names->directory_->open(system, remoting.shared_client(), names->registry_,
                           {.has_quorum = [membership] { return membership->has_quorum(); },
                            .is_relocatable = std::move(is_relocatable),

@@ -10,6 +10,7 @@
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/config/settings.h"
+#include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
@@ -31,14 +32,14 @@ class ActorNames {
  public:
   // Acquires the lease in `shared`, which must have a store, and opens the directory of `system`,
   // which must be an ActorDirectory. `is_relocatable` tells which kinds of actors other nodes may
-  // start again. Blocks until then, and polls `is_cancelled` meanwhile. Errors:
+  // start again. Blocks until then, and polls `keep_waiting` meanwhile. Errors:
   // those of cluster::Registry::start, system_shutting_down (cancelled), invalid_argument (the
   // other members use another store).
   [[nodiscard]] static Result<std::unique_ptr<ActorNames>> open(
       const SharedStore& shared, ActorSystem& system, Remoting& remoting,
       std::shared_ptr<cluster::Membership> membership, WallTime birthdate,
       std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
-      const std::function<bool()>& is_cancelled,
+      const KeepWaiting& keep_waiting,
       std::function<bool(const std::string& kind)> is_relocatable);
 
   ~ActorNames() { close(); }

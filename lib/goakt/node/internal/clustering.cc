@@ -82,7 +82,7 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
 Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapters& adapters,
                                    Remoting& remoting, ActorSystem& system, WallTime birthdate,
                                    const SharedStore& store, const Logger& log,
-                                   std::function<bool()> is_cancelled) {
+                                   KeepWaiting keep_waiting) {
   cluster::MembershipOptions options;
   options.node = describe_node(settings, remoting.host(), remoting.port());
   options.birthdate = birthdate;
@@ -95,7 +95,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.map = store.map;
   options.resolver = store.resolver;
   options.log = log.named("cluster");
-  options.is_cancelled = std::move(is_cancelled);
+  options.keep_waiting = std::move(keep_waiting);
   options.on_event = [&system](const cluster::MembershipEvent& event) {
     using Kind = cluster::MembershipEvent::Kind;
     if (event.kind == Kind::left || event.kind == Kind::failed)

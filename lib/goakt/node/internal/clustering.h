@@ -8,11 +8,11 @@
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/adapters.h"
+#include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/remoting.h"
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -30,13 +30,13 @@ struct JoinedCluster {
 
 // Joins the cluster that the settings describe, with this node's part of the distributed map, if
 // there is one, and publishes changes of the membership on the event stream of `system`. Returns
-// when the node has joined, or has become the first member. `is_cancelled` is polled meanwhile. The
+// when the node has joined, or has become the first member. `keep_waiting` is polled meanwhile. The
 // topic relay of `system` must be a cluster::RemoteTopics. Errors: those of
 // cluster::Membership::start.
 [[nodiscard]] Result<JoinedCluster> join_cluster(const config::Settings& settings,
                                                  const Adapters& adapters, Remoting& remoting,
                                                  ActorSystem& system, WallTime birthdate,
                                                  const SharedStore& store, const Logger& log,
-                                                 std::function<bool()> is_cancelled);
+                                                 KeepWaiting keep_waiting);
 
 }  // namespace goakt::node

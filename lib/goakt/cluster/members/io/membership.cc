@@ -281,9 +281,12 @@ Status Membership::Impl::join(Duration timeout) {
     }
     const auto next_poll = SystemClock::instance().now() + kCancelPollInterval;
     changed_.wait_until(lock, std::min<TimePoint>(deadline, next_poll), is_ready);
-    if (!options_.is_cancelled) continue;
+    if (!options_.keep_waiting) continue;
+    std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
+                          std::to_string(options_.quorum) + " required";
+    if (!first_search_ended_) awaited += "; the search for them continues";
     lock.unlock();
-    if (options_.is_cancelled()) {
+    if (!options_.keep_waiting(std::move(awaited))) {
       leave(kLeaveTimeout);
       return fail(ErrorCode::system_shutting_down);
     }

@@ -73,8 +73,8 @@ struct MembershipOptions {
   // Replaces the protocol settings of GoAkt, for tests.
   std::optional<gossip::Config> profile = {};
   Logger log = {};
-  // Polled by join() while it waits, on the caller's thread. Return true to cancel the start.
-  std::function<bool()> is_cancelled = {};
+  // Polled by join() with what it waits for, on the caller's thread. Return false to cancel it.
+  std::function<bool(std::string awaited)> keep_waiting = {};
   // Called for each event, in order, on the gossip thread. Must not block.
   std::function<void(const MembershipEvent&)> on_event = {};
   // Called with the other members that are present, whenever these or their metadata change. Before

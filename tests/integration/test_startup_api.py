@@ -1,0 +1,37 @@
+"""Tests the admin API of a node that has not joined its cluster yet."""
+import json
+
+from support.admin import get, status_of
+from support.cluster import Cluster
+from support.ports import free_ports
+from support.waiting import eventually
+
+
+def wait_until_it_says(node, text):
+    eventually(text, lambda: text in node.try_ctl("health", "--retries", "0").stdout)
+
+
+def test_a_node_says_that_it_waits_for_other_members(folder):
+    cluster = Cluster(folder, 2, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m")
+    with cluster.start(0) as first:
+        waits = "the node is starting and waits for other members: 1 present, 2 required"
+        wait_until_it_says(first, waits)
+        assert [status_of(first, path) for path in ("/livez", "/readyz", "/startupz")] == [200, 503, 503]
+        for words in (["members"], ["ls"], ["spawn", "early", "--kind", "demo.echo"]):
+            assert waits in first.ctl(*words, "--retries", "0", code=6)
+        assert "(starting)" in first.ctl("health", "--live", "--node", cluster.id(1), "--retries", "0", code=11), "another node"
+        assert waits in first.ctl("wait", "endpoint", "--wait-timeout", "100ms", "--retries", "0", code=8)
+        eventually("its log", lambda: "waiting for other members" in first.ctl("logs"))
+        with cluster.start(1):
+            first.ctl("wait", "endpoint", "-q")
+            first.ctl("spawn", "late", "--kind", "demo.echo")
+
+
+def test_a_node_says_that_it_waits_for_etcd_and_stops_on_request(folder):
+    cluster = Cluster(folder, 1, "--cluster.store=etcd", f"--cluster.etcd.endpoints=http://127.0.0.1:{free_ports(1)[0]}")
+    with cluster.start(0) as node:
+        wait_until_it_says(node, "waits for the store of names: ")
+        status, body = get(node, "/v1/actors")
+        assert (status, json.loads(body)["code"]) == (503, "starting")
+        node.stop()
+        assert not (node.folder / "admin.sock").exists()
