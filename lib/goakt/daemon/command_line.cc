@@ -49,9 +49,10 @@ int dev_port(std::string_view key, int number) {
   return std::stoi(std::string(config::find_key(key)->default_value)) + 100 * number;
 }
 
-// Adds the settings of a cluster member for --dev: ports of its own and, unless the command line
-// names others, the first members as seeds.
+// Adds the settings of a cluster member for --dev: trust in the other members on this machine,
+// ports of its own and, unless the command line names others, the first members as seeds.
 void add_dev_cluster(int number, CommandLine& line) {
+  line.presets.emplace_back("remoting.trust-loopback", "true");
   for (const char* port : {"remoting.port", "cluster.discovery-port", "cluster.peers-port"})
     line.presets.emplace_back(port, std::to_string(dev_port(port, number)));
   const auto is_seeds = [](const auto& one) { return one.first == "discovery.static.hosts"; };

@@ -11,6 +11,9 @@ namespace goakt::admin {
 
 namespace {
 
+// The sockets of `goaktd --dev 1` up to this number are default endpoints.
+constexpr int kDevNodesTried = 3;
+
 bool is_writable_by_root_only(const std::filesystem::path& directory) {
   struct stat info {};
 
@@ -69,10 +72,15 @@ Result<Endpoints> parse_endpoints(const std::vector<std::string>& urls) {
 
 Endpoints default_endpoints() {
   Endpoints endpoints;
+  std::vector<std::string> folders = {"/run/goaktd", "/tmp/goaktd-" + std::to_string(::geteuid())};
   if (const char* run = std::getenv("XDG_RUNTIME_DIR"); run && *run)
-    offer(endpoints, std::string(run) + "/goaktd/admin.sock");
-  offer(endpoints, "/run/goaktd/admin.sock");
-  offer(endpoints, "/tmp/goaktd-" + std::to_string(::geteuid()) + "/admin.sock");
+    folders.insert(folders.begin(), std::string(run) + "/goaktd");
+  for (const std::string& folder : folders) offer(endpoints, folder + "/admin.sock");
+  // Otherwise a request for a node that is briefly unavailable could go to a development node.
+  if (endpoints.addresses.empty() && endpoints.warnings.empty())
+    for (const std::string& folder : folders)
+      for (int number = 1; number <= kDevNodesTried; ++number)
+        offer(endpoints, folder + "/admin-dev-" + std::to_string(number) + ".sock");
   http::Address loopback;
   loopback.host = "127.0.0.1";
   loopback.port = 4258;

@@ -21,9 +21,10 @@ struct Endpoints {
 [[nodiscard]] Result<Endpoints> parse_endpoints(const std::vector<std::string>& urls);
 
 // The default addresses of a local node: the sockets of the user, the system and the temporary
-// directory, then 127.0.0.1:4258. Missing sockets are omitted. A socket in a directory that belongs
-// to neither the user nor root is skipped with a warning, because another user may have created it
-// to intercept requests, unless only root can have created that directory.
+// directory, or else those of `goaktd --dev 1` to 3 there, then 127.0.0.1:4258. Missing sockets are
+// omitted. A socket in a directory that belongs to neither the user nor root is skipped with a
+// warning, because another user may have created it to intercept requests, unless only root can
+// have created that directory.
 Endpoints default_endpoints();
 
 }  // namespace goakt::admin

@@ -1,6 +1,7 @@
 #include "goakt/admin/pipeline/forwarded_requests.h"
 
 #include "goakt/admin/pipeline/request_pipeline.h"
+#include "goakt/base/host_port.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
@@ -17,6 +18,8 @@ namespace {
 bool trusts_nodes(node::Node& node) {
   const config::Settings settings = node.settings();
   return settings.flag("remoting.insecure") ||
+         (settings.flag("remoting.trust-loopback") &&
+          is_loopback(settings.text("remoting.bind"))) ||
          (node.remoting()->is_secured() && settings.flag("tls.client-auth"));
 }
 

@@ -19,9 +19,9 @@ class RequestPipeline;
 
 // Handles the requests that other members forward to this node: see api/member_request.h.
 //
-// If only trusted nodes can connect (TLS with client certificates, or remoting.insecure), a request
-// has the role that its caller has on the other node. Otherwise, any local user could claim any
-// role, so it has at most that of a viewer.
+// If only trusted nodes can connect (TLS with client certificates, remoting.insecure or
+// remoting.trust-loopback), a request has the role that its caller has on the other node.
+// Otherwise, any local user could claim any role, so it has at most that of a viewer.
 class ForwardedRequests {
  public:
   // `node` and `pipeline` must outlive it.

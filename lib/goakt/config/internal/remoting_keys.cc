@@ -19,6 +19,12 @@ constexpr Key kRemotingKeys[] = {
      .default_value = "false",
      .doc = "allow connections between nodes without TLS on addresses that other machines can "
             "reach; whoever can connect controls the node"},
+    {.name = "remoting.trust-loopback",
+     .type = KeyType::flag,
+     .default_value = "false",
+     .doc = "if remoting.bind is a loopback address, admin requests that other members forward "
+            "keep their role without TLS, so that every local user can operate the node; set by "
+            "--dev"},
     {.name = "remoting.bind",
      .type = KeyType::text,
      .default_value = "127.0.0.1",
