@@ -18,7 +18,10 @@ info:
     `nodes=ID,ID`, sends a GET to several members at the same time and returns their documents together (schema
     `NodeResponses`); a member that has not responded after 5 seconds has a problem instead of a document. The header
     `Request-Timeout`, in milliseconds, shortens this time, so that the client gets the response. Without TLS
-    between the nodes or `remoting.insecure`, forwarded requests have the role viewer.
+    between the nodes or `remoting.insecure`, forwarded requests have the role viewer, except in a `--dev` cluster.
+
+    While a node starts, it serves only the health checks and `/v1/logs`. All other requests get 503 `starting`, whose
+    detail says what the node waits for.
 
     Every request that makes a change supports `dryRun=true`, in the query or as a member of a JSON body: it is checked
     but changes nothing. The response is the plan, in a media type of its own, or the problem.
@@ -210,6 +213,7 @@ paths:
         - {name: level, in: query, schema: {enum: [debug, info, warn, error, fatal, panic]}, description: the minimum level}
         - {name: logger, in: query, schema: {type: string}}
         - {name: grep, in: query, schema: {type: string}, description: text that the line contains}
+        - {name: after, in: query, schema: {type: string}, description: "only lines after this one, as for /v1/events"}
         - {$ref: "#/components/parameters/since"}
         - {$ref: "#/components/parameters/follow"}
         - {$ref: "#/components/parameters/maxAge"}
@@ -909,7 +913,7 @@ components:
     StreamEnd: {type: object, required: [type, reason], properties: {type: {const: end}, reason: {type: string}}}
     StreamObject: {anyOf: [{$ref: "#/components/schemas/Event"}, {$ref: "#/components/schemas/Gap"}, {$ref: "#/components/schemas/Heartbeat"}, {$ref: "#/components/schemas/StreamEnd"}]}
     LogLine: {type: object, required: [ts, level, msg], properties: {ts: {type: string}, level: {type: string}, logger: {type: string}, msg: {type: string}}}
-    LogList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
+    LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
     DeadLetter:
       type: object
       required: [id, time, node, from, to, type, reason, replayable]

@@ -5,6 +5,7 @@
 #include "exit_codes.h"
 #include "goakt/base/text.h"
 #include "help_text.h"
+#include "node_flag.h"
 #include "output/text.h"
 #include "session.h"
 
@@ -122,6 +123,7 @@ class CommandLine {
                            "see: goaktctl " + path_of(chosen) + "--help");
     }
     if (const auto exit = session.prepare()) return *exit;
+    if (const auto exit = apply_node_flag(*leaf->second, session)) return *exit;
     return finish(session, leaf->second->run(session));
   }
 

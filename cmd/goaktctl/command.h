@@ -26,6 +26,7 @@ struct Flag {
   // Candidates for completion: words "a|b|c", or a source "@actor", "@kind", "@file", ... (see
   // completion.cc).
   std::string_view completes = {};
+  bool excludes_node = false;  // its value determines the node, so --node cannot be added
 
   bool is_argument() const { return !names.starts_with('-'); }
 };
@@ -42,7 +43,8 @@ struct Command {
   std::vector<Flag> flags = {};
   std::function<int(Session&)> run = {};  // returns the exit code
   std::vector<int> exits = {};            // exit codes besides those of every request
-  bool hidden = false;                    // omitted from help and completion
+  bool takes_node = true;  // false if it applies to the cluster as a whole, and so refuses --node
+  bool hidden = false;     // omitted from help and completion
 
   std::string path() const;  // "actor list"
 };

@@ -260,12 +260,26 @@ std::optional<Json> Session::document(CallResult result, int& exit) {
   return std::nullopt;
 }
 
+std::string Session::node() const {
+  return std::string(plain_id("node", settings_.text("node")));
+}
+
+std::string Session::take_node() {
+  std::string taken = node();
+  settings_.clear("node");
+  return taken;
+}
+
+std::optional<int> Session::refuse_node(std::string_view why) {
+  const bool is_flag = settings_.at("node").origin == Origin::flag;
+  if (take_node().empty() || !is_flag) return std::nullopt;
+  return usage("--node cannot be used " + std::string(why));
+}
+
 std::string Session::with_node(std::string_view target) const {
-  const std::string node = settings_.text("node");
-  if (node.empty() || target.find("node=") != std::string_view::npos ||
-      target.starts_with("/v1/nodes") || !target.starts_with("/v1/"))
-    return std::string(target);
-  return Query(std::string(target)).add("node", plain_id("node", node)).target();
+  const bool has_node = target.find("?node=") != std::string_view::npos ||
+                        target.find("&node=") != std::string_view::npos;
+  return Query(std::string(target)).add("node", has_node ? "" : node()).target();
 }
 
 std::optional<Json> Session::get(std::string_view target, int& exit) {

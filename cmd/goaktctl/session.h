@@ -45,7 +45,14 @@ class Session {
   // Returns true if stderr is a terminal and --quiet is not set.
   bool shows_progress() const;
 
-  // Adds ?node= to the target if the user chose a node.
+  // The node that the user chose with --node, its variable or the context; empty if there is none.
+  std::string node() const;
+  // Returns node() and forgets it, for a command that addresses the node in another way.
+  std::string take_node();
+  // For a command to which --node cannot apply. The flag is an error with that explanation, while a
+  // node from the environment or the context is a default and is dropped.
+  std::optional<int> refuse_node(std::string_view why);
+  // Adds ?node= to the target if the user chose a node and the target has none.
   std::string with_node(std::string_view target) const;
 
   // Send a request and return the JSON document of the response. If there is none, because the

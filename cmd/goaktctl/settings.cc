@@ -41,7 +41,8 @@ std::vector<SettingRow> make_rows() {
       {"--insecure-skip-verify", "insecure-skip-verify", "", toggle, "",
        "skip certificate verification (insecure)", "Connection", ""},
       {"-n,--node", "node", "GOAKTCTL_NODE", text, "",
-       "node to which the command applies: its id, the IP:PORT of its remoting, or self",
+       "only this node: its id, the IP:PORT of its remoting, leader or self; commands to which it "
+       "cannot apply refuse it",
        "Connection", "@node", true},
       {"--timeout", "timeout", "GOAKTCTL_TIMEOUT", duration, "10s", "timeout of a single request",
        "Connection", "", true},
@@ -186,6 +187,10 @@ const Setting& Settings::at(std::string_view key) const {
   static const Setting none;
   const auto it = values_.find(key);
   return it == values_.end() ? none : it->second;
+}
+
+void Settings::clear(std::string_view key) {
+  if (const auto it = values_.find(key); it != values_.end()) it->second = {};
 }
 
 std::string Settings::text(std::string_view key) const {

@@ -59,6 +59,9 @@ class Settings {
   std::int64_t number(std::string_view key) const;
   std::chrono::milliseconds duration(std::string_view key) const;
 
+  // Returns a setting to the state of not being set.
+  void clear(std::string_view key);
+
   // Describes the first invalid value and its source; nothing if all values are valid.
   std::optional<std::string> error() const;
 

@@ -8,6 +8,7 @@
     /v1/actors/broken     200 with something that is no JSON
     /v1/actors/STATUS.CODE  that problem, with Retry-After; also below /v1/dcs
     /v1/operations/OP     runs the first two times, then is what its name says
+    any POST              the operation or the problem STATUS.CODE that its path or body names
     /v1/cluster           a cluster of three
     PATH?nodes=...        three nodes: one responds, one does not, and one runs GoAkt (Go)
     /v1/partitions/lookup no such actor
@@ -27,6 +28,13 @@ OF_NODES = {
     "/v1/actors": {"items": [{"name": "till"}, {"name": "clock"}], "next": "second"},
     "/v1/schedules": {"items": [{"ref": "tick", "target": "till"}]},
     "/v1/deadletters": {"items": [{"id": "n-1", "time": "2026-01-02T03:04:05.000Z", "to": "till"}]},
+    "/v1/schedules/tick": {"ref": "tick", "target": "till", "paused": False},
+    "/v1/deadletters/stats": {"total": 3, "kept": 1, "byReason": [{"reason": "unhandled", "count": 1}]},
+    "/v1/topics": {"items": [{"name": "news", "subscribers": 1}]},
+    "/v1/operations": {"items": [{"id": "op-1", "type": "bench"}]},
+    "/v1/logs": {"last": "n-1", "items": [{"ts": "2026-01-02T03:04:05.000Z", "level": "info", "msg": "member failed",
+                                           "node": "10.0.0.9:3320"}]},
+    "/readyz": {"status": "ok", "checks": []},
     "/v1/partitions": {"items": [{"id": 7, "owner": "10.0.0.4:3320", "backups": ["10.0.0.5:3320"], "entries": 12}]},
     "/v1/top": {"actors": 1, "items": [{"name": "till", "actorKind": "shop.till", "ratePerSecond": 7}]},
     "/v1/events": {"last": "n-1", "items": [{"id": "n-1", "time": "2026-01-02T03:04:05.000Z",
@@ -124,7 +132,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(502, "<html>bad gateway</html>", "text/html")
         elif path == "/v1/actors/broken":
             self.answer(200, "not json")
-        elif found := re.fullmatch(r"/v1/(?:actors|dcs)/(\d{3})\.([a-z-]+)(?:/drain|/activate)?", path):
+        elif found := re.fullmatch(r"/v1/(?:actors|dcs)/(\d{3})\.([a-z-]+)", path):
             self.answer(int(found[1]), json.dumps({"code": found[2], "detail": "as wished"}),
                         "application/problem+json")
         elif path.startswith("/v1/operations/"):
@@ -133,8 +141,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(503, '{"code":"starting","detail":"soon"}', "application/problem+json")
 
     def do_POST(self):
-        self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        self.do_GET()
+        request = self.path + self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
+        if found := re.search(r"op-[a-z]+", request):
+            self.operation(found[0])
+        elif found := re.search(r"(\d{3})\.([a-z-]+)", request):
+            self.answer(int(found[1]), json.dumps({"code": found[2], "detail": "as wished"}), "application/problem+json")
+        elif re.search("/(pause|resume|reload)", request):
+            self.answer(200, "{}")
+        else:
+            self.do_GET()
 
 
 server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)

@@ -53,7 +53,7 @@ NAMES = {
     r"/tmp/": "./",
 }
 # Commands that document 13 but succeed on this node.
-HERE = {"node ping", "debug stacks", "actor spawn", "actor top"}
+HERE = {"node ping", "debug stacks", "actor spawn", "actor top", "actor get", "actor ask"}
 # Examples that wait for other nodes: exit code, and a shorter timeout.
 ENDS = {
     "goaktctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s": (8, "60s", "100ms"),

@@ -86,10 +86,10 @@ def test_one_endpoint_reaches_all_nodes(folder):
         assert first.ctl("cluster", "check", "-o", "table").strip() == "healthy", "text in a pipe"
         assert "fewer than 4" in first.ctl("cluster", "check", "--min-members", "4", code=11)
 
-        listed, _ = rows(first, "ls", "--nodes", "all", "--sort", "name")
+        listed, _ = rows(first, "ls", "--sort", "name")
         assert [(one["name"], one["node"]) for one in listed] == [("shop", ids[2]), ("till", ids[1])]
-        assert {one["node"] for one in rows(first, "tree", "--nodes", "all")[0]} == set(ids)
-        top, _ = rows(first, "top", "--nodes", "all")
+        assert {one["node"] for one in rows(first, "tree")[0]} == set(ids)
+        top, _ = rows(first, "top")
         assert {(one["name"], one["node"]) for one in top} == {("till", ids[1]), ("shop", ids[2])}
         assert {one["node"] for one in rows(first, "events", "--nodes", f"{ids[1]},{ids[2]}", "--once")[0]} == set(ids[1:])
         assert "till" in first.ctl("ls", "--node", ids[1]), "another node"
@@ -98,7 +98,7 @@ def test_one_endpoint_reaches_all_nodes(folder):
 
         for words in (("tree",), ("top",), ("events", "--once")):
             third.send(signal.SIGSTOP)
-            found, missing = rows(first, *words, "--nodes", "all", code=10)
+            found, missing = rows(first, *words, code=10)
             third.send(signal.SIGCONT)
             wait_for_members(first, ids)
             assert ids[1] in {one["node"] for one in found}, f"{words}: no rows of {ids[1]}: {found}"

@@ -212,7 +212,7 @@ def test_commands_reach_an_actor_whose_former_node_is_cached(folder):
             eventually("the name is free", lambda name=command: spawned(third, name))
             third.ctl("ask", command, "--int", "1")
             first.ctl(command, command, "-y")
-        assert actors_of(third, "--node", "self") == ["restart"]
+        assert actors_of(third) == ["restart"]
         assert json.loads(third.ctl("get", "restart", "-o", "json"))["metrics"]["restarts"] == 1
 
 
@@ -279,7 +279,7 @@ def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder)
         spawn(third, "n", 1)
         first.ctl("schedule", "every", "n0", "--every", "50ms", "--int", "1")
         drain = document(first, "drain", ids[2], "--to", ids[1])["id"]
-        assert [each["id"] for each in rows(first, "op", "list", "--nodes", "all")[0]] == [drain]
+        assert [each["id"] for each in rows(first, "op", "list")[0]] == [drain]
         third.kill()
         eventually("the failure", lambda: state(first, ids[2]) == "dead", CRASH_DETECTION)
 
@@ -405,7 +405,7 @@ def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folde
     with first_drained_to_third(folder, 2) as (cluster, first, second, third):
         first.ctl("kill", "n1", "-y")
         increment_at(cluster.remoting[0], "n1", 1)
-        eventually("the dead letter of an actor that has ended", lambda: "n1" in first.ctl("dead-letters"))
+        eventually("the dead letter of an actor that has ended", lambda: "n1" in first.ctl("dead-letters", "--node", "self"))
 
         third.send(signal.SIGSTOP)
         os.waitpid(third.process.pid, os.WUNTRACED)
@@ -521,7 +521,7 @@ def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
                 assert f"is running on {ids[0]}" in post(third, "/v1/placement/rebalance", {})[1]["detail"], "a second one"
                 first.send(signal.SIGKILL)
                 resumed = eventually("the next leader continues", lambda: [
-                    each for each in rows(second, "op", "list")[0] if each["by"] == "socket"], CRASH_DETECTION)
+                    each for each in rows(second, "op", "list", "--node", "self")[0] if each["by"] == "socket"], CRASH_DETECTION)
                 assert resumed[0]["type"] == "placement.rebalance"
                 eventually("spread", lambda: len(actors(third)) >= 57)
                 eventually("each actor runs once", lambda: sorted([*actors(second), *actors(third)]) == sorted(names | {"busy"}))

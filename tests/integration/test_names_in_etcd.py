@@ -114,7 +114,7 @@ def test_messages_for_a_full_mailbox_on_another_node_are_reported(folder, etcd):
         first.ctl("spawn", "narrow", "--kind", "ping.narrow")
         second.ctl("send", "narrow", "--json", "{}", "--count", "5")
         lost = eventually("dead letters", lambda: len(
-            found := json.loads(first.ctl("deadletter", "list", "-o", "json"))["items"]) >= 3 and found)
+            found := json.loads(first.ctl("deadletter", "list", "--node", "self", "-o", "json"))["items"]) >= 3 and found)
         assert {(one["type"], one["reason"]) for one in lost} == {("cliping.Ping", "mailbox is full")}
         assert "mailbox is full" in second.ctl("ask", "narrow", "--json", "{}", code=6)
 
@@ -265,7 +265,7 @@ def test_actors_pause_while_the_store_of_names_does_not_respond(folder, etcd):
         assert len(members(node)) == 2, "other requests work"
         assert admin.ask("GET", "/livez")[0] == 200, "the node is alive"
         assert json.loads(node.ctl("get", "sum", "-o", "json"))["state"] == "paused"
-        assert "sum" in node.ctl("ls", "--state", "paused")
+        assert "sum" in node.ctl("ls", "--node", "self", "--state", "paused")
         for target, word in (("actor/sum", "running"), ("endpoint", "ready"), ("node/self", "ready"), ("nodes", "ready"),
                              ("cluster", "ready")):
             node.ctl("wait", target, "--for", word, "--wait-timeout", "100ms", code=8)

@@ -16,7 +16,8 @@ from support.waiting import eventually
 
 def relocation_event(node, kind):
     """Returns the node and the text of the only event of that type."""
-    items = eventually(kind, lambda: json.loads(node.ctl("event", "list", "--type", kind, "-o", "json"))["items"])
+    items = eventually(kind, lambda: json.loads(
+        node.ctl("event", "list", "--node", "self", "--type", kind, "-o", "json"))["items"])
     assert len(items) == 1, f"number of {kind}"
     return items[0].get("actor"), items[0].get("reason", "")
 

@@ -17,7 +17,7 @@ class Tail:
         with open(self.path, "wb") as out, open(self.errors, "wb") as errors:
             self.process = subprocess.Popen([build.goaktctl(), "topic", "tail", "news", "-o", "ndjson"], stdout=out,
                                             stderr=errors, env=node.environment)
-        eventually("subscription", lambda: "news" in node.ctl("topic", "list", "-o", "name"))
+        eventually("subscription", lambda: "news" in node.ctl("topic", "list", "--node", "self", "-o", "name"))
 
     def __enter__(self):
         return self
@@ -67,7 +67,8 @@ def test_messages_are_published_to_all_nodes(folder):
             third.send(signal.SIGSTOP)  # otherwise the others may notice the end before they publish
             publish_and_check([first, second], [one, two], "killed")
             third.kill()
-            lost = eventually("dead letters", lambda: json.loads(first.ctl("deadletter", "list", "-o", "json"))["items"])
+            lost = eventually("dead letters", lambda: json.loads(
+                first.ctl("deadletter", "list", "--node", "self", "-o", "json"))["items"])
             assert {(letter["to"], letter["type"]) for letter in lost} == \
                 {(f"goakt://goakt@127.0.0.1:{cluster.remoting[2]}/GoAktTopicActor", "internalpb.TopicMessage")}, "dead letters"
 

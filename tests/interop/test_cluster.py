@@ -142,7 +142,7 @@ def test_topics_in_a_cluster(folder):
         with subprocess.Popen([build.goaktctl(), "topic", "tail", "news", "-o", "ndjson"], stdout=news,
                               env=node.environment) as tail:
             try:
-                eventually("our subscription", lambda: "news" in node.ctl("topic", "list"))
+                eventually("our subscription", lambda: "news" in node.ctl("topic", "list", "--node", "self"))
                 peer.does("subscribe", seed, "news")
                 node.ctl("topic", "publish", "news", "--string", "ours")
                 heard = peer.wait("received")

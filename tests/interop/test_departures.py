@@ -110,7 +110,7 @@ class Cpp(Node):
         return text in report(self, name).split()
 
     def running(self, names):
-        return {actor["name"] for actor in self.json("ls")["items"]} & set(names)
+        return {actor["name"] for actor in self.json("ls", "--node", "self")["items"]} & set(names)
 
     def is_singleton(self, name):
         return self.json("get", name)["singleton"]
@@ -123,7 +123,7 @@ class Cpp(Node):
             tail = stack.enter_context(subprocess.Popen([build.goaktctl(), "topic", "tail", "news", "-o", "ndjson"],
                                                         stdout=news, stderr=subprocess.DEVNULL, env=self.environment))
         stack.callback(tail.kill)
-        eventually("the subscription", lambda: "news" in self.ctl("topic", "list"))
+        eventually("the subscription", lambda: "news" in self.ctl("topic", "list", "--node", "self"))
 
     def publish(self, text):
         self.ctl("topic", "publish", "news", "--string", text)

@@ -13,7 +13,8 @@ COLLIDING_NAMES = [f"xxxxxx{one}xxx0tad{'x' * 120}{other}xxxK8tZ{'x' * 81}" for 
 
 
 def actors_of(node, *flags):
-    return [actor["name"] for actor in rows(node, "ls", *flags)[0]]
+    """Returns the names of the actors that run on this node."""
+    return [actor["name"] for actor in rows(node, "ls", "--node", "self", *flags)[0]]
 
 
 def spawned(node, name, *flags):
@@ -34,7 +35,7 @@ def spawn_with_barrier(node, names, barrier, statuses):
 
 def places(node, names):
     """Returns where the actors of these names run, as a list of (name, node)."""
-    listed, _ = rows(node, "ls", "--nodes", "all", "--sort", "name")
+    listed, _ = rows(node, "ls", "--sort", "name")
     return [(one["name"], one["node"]) for one in listed if one["name"] in names]
 
 

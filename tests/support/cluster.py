@@ -70,7 +70,8 @@ def wait_for_members(node, ids):
 
 
 def events(node, kind):
-    return [one["actor"] for one in json.loads(node.ctl("event", "list", "--type", kind, "-o", "json"))["items"]]
+    """Returns the subjects of the events that this node has recorded."""
+    return [one["actor"] for one in rows(node, "event", "list", "--node", "self", "--type", kind)[0]]
 
 
 def healthy(node):

@@ -27,6 +27,7 @@ Command actor_list_command() {
   struct Options {
     std::string prefix, kind, state, parent, role, filter, sort;
     bool system = false;
+    bool singletons = false;
     Paging paging;
   };
 
@@ -37,9 +38,9 @@ Command actor_list_command() {
       .aliases = {"ls"},
       .summary = "List actors in no particular order",
       .http = "GET /v1/actors",
-      .examples = {"goaktctl ls", "goaktctl ls order- --state suspended", "goaktctl ls --nodes all",
-                   "goaktctl ls -l 'metrics.mailbox>1000'", "goaktctl ls -o name | wc -l",
-                   "goaktctl ls -w"},
+      .examples = {"goaktctl ls", "goaktctl ls order- --state suspended", "goaktctl ls --node self",
+                   "goaktctl ls --singletons", "goaktctl ls -l 'metrics.mailbox>1000'",
+                   "goaktctl ls -o name | wc -l", "goaktctl ls -w"},
       .flags = with_list_flags(
           {{"PREFIX", &o->prefix, "only actors whose name starts with this prefix", false,
             "@actor"},
@@ -53,16 +54,20 @@ Command actor_list_command() {
             "only actors that match all comma-separated terms: kind=a,name~^o,metrics.mailbox>9"},
            {"--sort", &o->sort, "sort by name, node or kind; the result must fit on one page",
             false, "name|node|kind"},
+           {"--singletons", &o->singletons, "only cluster singletons"},
            {"--system", &o->system, "include system actors"},
            nodes_flag(o->paging.nodes)},
           o->paging),
       .run = [o](Session& session) -> int {
+        if (o->singletons) o->filter += o->filter.empty() ? "singleton=true" : ",singleton=true";
         Query query("/v1/actors");
         query.add("prefix", plain_name(o->prefix)).add("kind", o->kind).add("state", o->state);
         query.add("parent", plain_name(o->parent)).add("role", o->role).add("filter", o->filter);
         query.add("sort", o->sort).add_switch("system", o->system);
         o->paging.order = o->sort == "kind" ? "actorKind" : o->sort;
-        return print_pages(session, actor_schema(), query, o->paging);
+        // The endpoint finds the node of a parent, which has all of its children.
+        return o->parent.empty() ? print_cluster_pages(session, actor_schema(), query, o->paging)
+                                 : print_pages(session, actor_schema(), query, o->paging);
       },
       .exits = {Exit::partial},
   };
@@ -120,7 +125,7 @@ Command actor_get_command() {
         return o->watch ? watch_actor(session, o->name, o->interval)
                         : print_actor(session, o->name);
       },
-      .exits = {Exit::not_found},
+      .exits = {Exit::not_found, Exit::conflict, Exit::unsupported},
   };
 }
 
@@ -177,12 +182,14 @@ Command actor_spawn_command() {
            {"--placement", &o->placement,
             "how to choose the node: rr (one after the other), random, least-load or local (the "
             "default: the node that the endpoint belongs to)",
-            false, "rr|random|local|least-load"},
-           {"--dc", &o->dc, "id or name of the datacenter that runs the actor", false, "@dc"},
-           {"--region", &o->region, "only datacenters in this region"},
-           {"--zone", &o->zone, "only datacenters in this zone"},
-           {"--dc-label", &o->dc_labels, "only datacenters with this label, KEY=VALUE; repeatable"},
-           {"--singleton", &o->singleton, "spawn the actor as a cluster singleton"},
+            false, "rr|random|local|least-load", true},
+           {"--dc", &o->dc, "id or name of the datacenter that runs the actor", false, "@dc", true},
+           {"--region", &o->region, "only datacenters in this region", false, "", true},
+           {"--zone", &o->zone, "only datacenters in this zone", false, "", true},
+           {"--dc-label", &o->dc_labels, "only datacenters with this label, KEY=VALUE; repeatable",
+            false, "", true},
+           {"--singleton", &o->singleton, "spawn the actor as a cluster singleton", false, "",
+            true},
            {"--spawn-timeout", &o->spawn_timeout, "singleton: timeout of the whole spawn"},
            {"--wait-interval", &o->wait_interval, "singleton: time between two attempts"},
            {"--max-retries", &o->max_retries, "singleton: maximum number of attempts"}},

@@ -45,6 +45,10 @@ int call_api(Session& session, const ApiOptions& o) {
     call.headers.push_back(
         {header.substr(0, colon), value == std::string::npos ? "" : header.substr(value)});
   }
+  if (call.target.starts_with("/v1/nodes/") || call.target.find("node=") != std::string::npos ||
+      call.target.find("nodes=") != std::string::npos)
+    if (const auto exit = session.refuse_node("with a path that names a node")) return *exit;
+  call.target = session.with_node(call.target);
   const bool is_read = call.method == "GET" || call.method == "HEAD";
   auto answer = session.client().call(std::move(call));
   if (!answer) return session.report(answer.error());

@@ -196,6 +196,7 @@ Command where_command() {
         return exit;
       },
       .exits = {Exit::not_found, Exit::unsupported},
+      .takes_node = false,
   };
 }
 
@@ -223,7 +224,8 @@ Command partitions_command() {
         query.add("actor", plain_name(o->name)).add_switch("moving", o->moving);
         query.add_switch("owned", true);
         int exit = Exit::ok;
-        const auto responses = get_from_nodes(session, std::move(query), {"all"}, exit);
+        const std::string owner = session.node().empty() ? "all" : session.node();
+        const auto responses = get_from_nodes(session, std::move(query), {owner}, exit);
         if (!responses) return exit;
         std::vector<Json> partitions = responses->items();
         std::sort(partitions.begin(), partitions.end(), [](const Json& a, const Json& b) {
@@ -338,6 +340,8 @@ std::vector<Command> simple_commands() {
                     {"--force", "force", As::on,
                      "skip the checks, move pinned actors, and leave even if actors remain"}},
           .confirms = true,
+          .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
+                    Exit::partial},
       },
       {
           .noun = "node",
@@ -350,6 +354,8 @@ std::vector<Command> simple_commands() {
                     kReason,
                     {"--no-drain", "drain", As::off, "leave without draining the node first"}},
           .confirms = true,
+          .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
+                    Exit::partial},
       },
   });
 }

@@ -2,6 +2,8 @@
 #include "exit_codes.h"
 #include "goakt/config/settings.h"
 #include "output/text.h"
+#include "requests/each_target.h"
+#include "requests/nodes.h"
 #include "requests/paging.h"
 #include "requests/query.h"
 #include "session.h"
@@ -18,6 +20,7 @@ struct ConfigOptions {
   std::string id;
   bool origin = false;
   bool changed = false;
+  std::vector<std::string> nodes;
 };
 
 struct CheckOptions {
@@ -25,17 +28,14 @@ struct CheckOptions {
   bool elsewhere = false;
 };
 
-// The target for the node that the user chose by an argument or --node; otherwise "self".
-std::string config_target(Session& session, const std::string& id, std::string_view rest) {
-  std::string node = id.empty() ? session.settings().text("node") : id;
-  if (node.empty()) node = "self";
-  return item_target("/v1/nodes", plain_id("node", node), rest);
+std::string config_target(const std::string& id, std::string_view rest) {
+  return item_target("/v1/nodes", id.empty() ? "self" : plain_id("node", id), rest);
 }
 
 int print_config(Session& session, const ConfigOptions& o) {
   int exit = Exit::ok;
   const auto items = fetch_items(session, schema_of("setting"),
-                                 Query(config_target(session, o.id, "/config")), INT64_MAX, exit);
+                                 Query(config_target(o.id, "/config")), INT64_MAX, exit);
   if (!items) return exit;
   std::vector<Json> rows;
   for (const Json& item : *items)
@@ -51,7 +51,7 @@ int print_config(Session& session, const ConfigOptions& o) {
 
 int reload_config(Session& session, const std::string& id) {
   int exit = Exit::ok;
-  const auto report = session.post(config_target(session, id, "/reload"), Json::object(), exit);
+  const auto report = session.post(config_target(id, "/reload"), Json::object(), exit);
   if (!report) return exit;
   if (!session.out().is_plain_table()) {
     session.out().document(*report);
@@ -66,6 +66,33 @@ int reload_config(Session& session, const std::string& id) {
   if (changed.empty() && needs_restart.empty())
     session.out().raw("no setting changed; tokens and certificates were read again\n");
   return exit;
+}
+
+int reload_nodes(Session& session, const std::vector<std::string>& nodes) {
+  static const Schema schema{"ReloadReport",
+                             "node",
+                             "node",
+                             "The settings that a reload has found changed.",
+                             {{"NODE", "node", FieldType::text, 1000},
+                              {"CHANGED", "changed", FieldType::list, 90},
+                              {"NEEDS RESTART", "needsRestart", FieldType::list, 80}}};
+  int exit = Exit::ok;
+  const auto present = get_from_nodes(session, Query("/v1/version"), nodes, exit);
+  if (!present) return exit;
+  if (!present->missing.empty()) session.info(missing_text(*present));
+  std::vector<std::string> ids;
+  for (const Json& version : present->documents) ids.push_back(version.text("node"));
+  const EachTarget reload{
+      .objects = "nodes",
+      .schema = schema,
+      .request = [](const std::string& id) -> goakt::admin::Call {
+        return {"POST", config_target(id, "/reload"), "{}", "application/json", {}};
+      },
+      .result = [](const std::string& id, Json report) -> Json { return report.set("node", id); },
+      .on_node = [](const std::string& id) -> Json {
+        return {{"node", id}};
+      }};
+  return worse(exit, change_each(session, ids, reload, true));
 }
 
 // Splits an error message with lines such as "goaktd.toml:2:1: unknown setting ..." into
@@ -154,10 +181,15 @@ std::vector<Command> config_commands() {
           .aliases = {"reload"},
           .summary = "Reload the configuration of a node",
           .http = "POST /v1/nodes/{node}/reload",
-          .examples = {"goaktctl reload"},
-          .flags = {{"ID", &reload->id, "id of the node, or self", false, "@node"}},
-          .run = [reload](Session& session) -> int { return reload_config(session, reload->id); },
-          .exits = {Exit::conflict},
+          .examples = {"goaktctl reload", "goaktctl reload --nodes all"},
+          .flags = {{"ID", &reload->id, "id of the node, or self", false, "@node"},
+                    nodes_flag(reload->nodes, DefaultNodes::endpoint)},
+          .run = [reload](Session& session) -> int {
+            if (reload->nodes.empty()) return reload_config(session, reload->id);
+            if (!reload->id.empty()) return session.usage("ID and --nodes exclude each other");
+            return reload_nodes(session, reload->nodes);
+          },
+          .exits = {Exit::conflict, Exit::partial},
       },
       {
           .noun = "config",

@@ -99,6 +99,7 @@ Command dc_drain_command() {
         return o->send(session, "/drain");
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::unsupported},
+      .takes_node = false,
   };
 }
 
@@ -113,6 +114,7 @@ Command dc_activate_command() {
       .flags = {o->id_flag(), o->version_flag()},
       .run = [o](Session& session) { return o->send(session, "/activate"); },
       .exits = {Exit::not_found, Exit::conflict, Exit::unsupported},
+      .takes_node = false,
   };
 }
 

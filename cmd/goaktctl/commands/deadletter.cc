@@ -7,6 +7,7 @@
 #include "requests/stream.h"
 #include "session.h"
 
+#include <map>
 #include <memory>
 
 namespace goaktctl {
@@ -27,7 +28,7 @@ Command deadletter_list_command() {
       .summary = "List the most recent dead letters",
       .http = "GET /v1/deadletters",
       .examples = {"goaktctl dead-letters", "goaktctl dead-letters --to order-7 -o json",
-                   "goaktctl dead-letters --nodes all", "goaktctl dead-letters -w"},
+                   "goaktctl dead-letters --node self", "goaktctl dead-letters -w"},
       .flags = with_list_flags(
           {{"--to", &o->to, "only messages sent to this actor", false, "@actor"},
            {"--from", &o->from, "only messages sent by this actor", false, "@actor"},
@@ -42,7 +43,7 @@ Command deadletter_list_command() {
         query.add("to", plain_name(o->to)).add("from", plain_name(o->from));
         query.add("type", o->type).add("reason", o->reason);
         if (const auto exit = add_since(session, query, o->since)) return *exit;
-        return print_pages(session, schema_of("deadletter"), query, o->paging);
+        return print_cluster_pages(session, schema_of("deadletter"), query, o->paging);
       },
       .exits = {Exit::partial},
   };
@@ -59,16 +60,49 @@ void print_counts(Session& session, const Json& stats, const char* title, const 
   session.out().list(schema_of("count"), rows);
 }
 
+// Adds up the statistics of several nodes.
+Json sum_of_stats(const std::vector<Json>& all) {
+  Json sum = {{"kind", "DeadLetterStats"}, {"nodes", Json::array()}};
+  for (const Json& stats : all) {
+    sum["nodes"].push_back(stats.text("node"));
+    for (const char* key : {"total", "kept"})
+      sum.set(key, sum.count(key).value_or(0) + stats.count(key).value_or(0));
+  }
+  for (const auto& [key, label] :
+       {std::pair{"byReason", "reason"}, {"byType", "type"}, {"byReceiver", "to"}}) {
+    std::map<std::string, std::uint64_t> counts;
+    for (const Json& stats : all)
+      for (const Json& entry : stats.items(key))
+        counts[entry.text(label)] += entry.count("count").value_or(0);
+    sum.set(key, Json::array());
+    for (const auto& [name, count] : counts) sum[key].push_back({{label, name}, {"count", count}});
+  }
+  return sum;
+}
+
+std::optional<Json> fetch_stats(Session& session, const std::vector<std::string>& nodes,
+                                int& exit) {
+  const Query query("/v1/deadletters/stats");
+  if (nodes.empty()) return session.get(query.target(), exit);
+  const auto responses = get_from_nodes(session, query, nodes, exit);
+  if (!responses) return std::nullopt;
+  if (!responses->missing.empty()) session.info(missing_text(*responses));
+  return sum_of_stats(responses->documents);
+}
+
 Command stats_command() {
+  auto nodes = std::make_shared<std::vector<std::string>>();
   return {
       .noun = "deadletter",
       .verb = "stats",
       .summary = "Count dead letters by reason, receiver and type",
       .http = "GET /v1/deadletters/stats",
       .examples = {"goaktctl deadletter stats"},
-      .run = [](Session& session) -> int {
+      .flags = {nodes_flag(*nodes)},
+      .run = [nodes](Session& session) -> int {
+        if (const auto exit = default_to_all_nodes(session, *nodes)) return *exit;
         int exit = Exit::ok;
-        const auto stats = session.get("/v1/deadletters/stats", exit);
+        const auto stats = fetch_stats(session, *nodes, exit);
         if (!stats) return exit;
         if (!session.out().is_plain_table()) {
           session.out().document(*stats);
@@ -84,7 +118,40 @@ Command stats_command() {
         print_counts(session, *stats, "by type", "byType", "type");
         return exit;
       },
+      .exits = {Exit::partial},
   };
+}
+
+// Each member replays the letters that it keeps, in an operation of its own.
+int replay_in_cluster(Session& session, const std::vector<std::string>& ids) {
+  int exit = Exit::ok;
+  const auto kept =
+      get_from_nodes(session, Query("/v1/deadletters").add("limit", kWholeList), {"all"}, exit);
+  if (!kept) return exit;
+  if (!kept->missing.empty()) session.info(missing_text(*kept));
+  std::map<std::string, std::string> node_by_id;
+  for (const Json& letter : kept->items()) node_by_id[letter.text("id")] = letter.text("node");
+  // Unknown ids go to the node of the endpoint, which reports them as failed items.
+  std::map<std::string, std::vector<std::string>> ids_by_node;
+  for (const std::string& id : ids) ids_by_node[node_by_id[id]].push_back(id);
+  const bool is_dry_run = session.settings().on("dry-run");
+  std::vector<Json> results;
+  bool has_succeeded = false;
+  for (const auto& [node, own_ids] : ids_by_node) {
+    const Json body = {{"ids", own_ids}};
+    int own_exit = Exit::ok;
+    auto result = session.document(
+        session.client().post(Query("/v1/deadletters/replay").add("node", node).target(),
+                              body.dump(), "application/json"),
+        own_exit);
+    if (result && !is_dry_run && !session.settings().on("detach"))
+      own_exit = await_operation(session, *result);
+    if (result) results.push_back(*std::move(result));
+    has_succeeded = has_succeeded || own_exit == Exit::ok;
+    exit = worse(exit, own_exit);
+  }
+  if (!results.empty()) session.out().list(schema_of(is_dry_run ? "plan" : "op"), results);
+  return has_succeeded && exit != Exit::ok ? Exit::partial : exit;
 }
 
 Command replay_command() {
@@ -99,9 +166,11 @@ Command replay_command() {
       .flags = {{"ID", ids.get(), "ids of dead letters; see goaktctl dead-letters", true,
                  "@deadletter"}},
       .run = [ids](Session& session) -> int {
-        Json body = {{"ids", Json::array()}};
-        for (const std::string& id : *ids) body["ids"].push_back(plain_id("deadletter", id));
-        return start_operation(session, "/v1/deadletters/replay", body);
+        for (std::string& id : *ids) id = std::string(plain_id("deadletter", id));
+        std::vector<std::string> nodes;
+        if (const auto exit = default_to_all_nodes(session, nodes)) return *exit;
+        if (!nodes.empty()) return replay_in_cluster(session, *ids);
+        return start_operation(session, "/v1/deadletters/replay", {{"ids", *ids}});
       },
       .exits = {Exit::not_found, Exit::partial},
   };

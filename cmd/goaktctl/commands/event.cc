@@ -1,7 +1,6 @@
 #include "command.h"
 #include "exit_codes.h"
-#include "interrupt.h"
-#include "requests/event_cursors.h"
+#include "requests/feed.h"
 #include "requests/nodes.h"
 #include "requests/paging.h"
 #include "requests/query.h"
@@ -9,7 +8,6 @@
 #include "session.h"
 
 #include <memory>
-#include <thread>
 #include <unistd.h>
 
 namespace goaktctl {
@@ -33,85 +31,13 @@ Query event_query(const EventOptions& o) {
   return query.add("type", types).add("actor", plain_name(o.actor));
 }
 
-// An actor's events are on all nodes that have run it, so all are asked unless the user chose some.
-// Returns nothing for the node of the endpoint.
-std::vector<std::string> nodes_with_events(Session& session, const EventOptions& o) {
-  if (o.actor.empty() || !o.nodes.empty() || !session.settings().text("node").empty())
-    return o.nodes;
-  const bool is_clustered = session.client().get("/v1/cluster").has_value();
-  return is_clustered ? std::vector<std::string>{"all"} : std::vector<std::string>();
-}
-
-void print_event(Session& session, const Schema& schema, const Json& event) {
-  const bool is_gap = event.text("type") == "gap";
-  if (is_gap) session.info(gap_text(event));
-  if (!is_gap || !session.out().is_table()) print_stream_object(session, schema, event);
-}
-
-// Prints the stored events of several nodes and then, if `follows`, new ones until interrupted.
-int print_events_of_nodes(Session& session, const EventOptions& o,
-                          const std::vector<std::string>& nodes, const Query& query, bool follows) {
-  using Clock = std::chrono::steady_clock;
-  constexpr std::chrono::milliseconds kInterval{1'000};
-  const Schema schema = with_node_column(schema_of("event"));
-  const bool shows_stored = !follows || o.limit > 0 || !o.since.empty();
-  Query first = query;
-  first.add("limit", !shows_stored ? 1 : o.limit > 0 ? o.limit : kWholeList);
-  int exit = Exit::ok;
-  const auto responses = get_from_nodes(session, std::move(first), nodes, exit);
-  if (!responses) return exit;
-  EventCursors cursors;
-  auto events = cursors.take(*responses);
-  if (!shows_stored) events.clear();
-  if (o.limit > 0 && events.size() > static_cast<std::size_t>(o.limit))
-    events.erase(events.begin(), events.end() - o.limit);
-  std::string missing = missing_text(*responses);
-  if (!missing.empty()) session.info(missing);
-  if (!follows) {
-    session.out().list(schema, events);
-    return exit;
-  }
-  exit_with_reader();
-  auto last_response = Clock::now();
-  for (;;) {
-    for (const Json& event : events) print_event(session, schema, event);
-    if (!session.out().flush()) return Exit::broken_pipe;
-    std::this_thread::sleep_for(kInterval);
-    Query next = event_query(o);
-    next.add("after", cursors.text()).add("limit", kWholeList);
-    const auto latest = try_nodes(session, std::move(next), nodes);
-    if (!latest) {
-      // The node of the endpoint may restart.
-      const bool is_temporary = latest.error().exit == Exit::unreachable;
-      const auto timeout = session.settings().duration("timeout");
-      if (!is_temporary || Clock::now() - last_response > timeout)
-        return session.report(latest.error());
-      events.clear();
-      continue;
-    }
-    last_response = Clock::now();
-    events = cursors.take(*latest);
-    // Reports changes only: a node that has stopped would be reported every second.
-    if (const std::string now = missing_text(*latest); now != missing) {
-      if (!now.empty()) session.info(now);
-      missing = now;
-    }
-  }
-}
-
-int watch_events(Session& session, const EventOptions& o) {
-  Query query = event_query(o);
-  if (const auto exit = add_since(session, query, o.since)) return *exit;
-  const bool follows = o.follow || (is_terminal(STDOUT_FILENO) && !o.once);
-  if (const auto nodes = nodes_with_events(session, o); !nodes.empty())
-    return print_events_of_nodes(session, o, nodes, query, follows);
-  if (follows) {
-    if (o.limit > 0) query.add("limit", o.limit);
-    return print_stream(session, schema_of("event"), std::move(query));
-  }
-  Paging paging{.page_size = kWholeList};
-  paging.limit = o.limit;
-  return print_pages(session, schema_of("event"), query, paging);
+int watch_events(Session& session, EventOptions& o) {
+  Feed feed{schema_of("event"), event_query(o), o.limit};
+  if (const auto exit = add_since(session, feed.query, o.since)) return *exit;
+  if (const auto exit = default_to_all_nodes(session, o.nodes)) return *exit;
+  feed.follows = o.follow || (is_terminal(STDOUT_FILENO) && !o.once);
+  feed.shows_stored = !feed.follows || o.limit > 0 || !o.since.empty();
+  return print_feed(session, feed, o.nodes);
 }
 
 // The flags that `event watch` and `actor watch` share.
@@ -140,17 +66,17 @@ std::vector<Command> event_commands() {
   auto events = std::make_shared<EventOptions>();
   auto of_actor = std::make_shared<EventOptions>();
   auto listed = std::make_shared<EventOptions>();
-  auto paging = std::make_shared<Paging>(Paging{.page_size = kWholeList});
+  auto paging = std::make_shared<Paging>(Paging{.page_size = kWholeList, .order = "time"});
   return {
       {
           .noun = "event",
           .verb = "watch",
           .aliases = {"events"},
-          .summary = "Follow the events of a node",
+          .summary = "Follow the events of actors and nodes",
           .http = "GET /v1/events",
           .examples = {"goaktctl events", "goaktctl events -f -o ndjson",
                        "goaktctl events --since 10m --type actor.suspended",
-                       "goaktctl events --nodes all"},
+                       "goaktctl events --node self"},
           .flags = with_watch_flags(
               {{"--actor", &events->actor, "only events of this actor", false, "@actor"}}, *events),
           .run = [events](Session& session) -> int { return watch_events(session, *events); },
@@ -159,19 +85,18 @@ std::vector<Command> event_commands() {
       {
           .noun = "event",
           .verb = "list",
-          .summary = "List the most recent events of a node",
+          .summary = "List the most recent events",
           .http = "GET /v1/events",
           .examples = {"goaktctl event list --type actor.suspended"},
           .flags = with_list_flags(
               {{"--type", &listed->types, "only events of this type; repeatable"},
-               {"--actor", &listed->actor, "only events of this actor", false, "@actor"}},
+               {"--actor", &listed->actor, "only events of this actor", false, "@actor"},
+               nodes_flag(paging->nodes)},
               *paging),
           .run = [listed, paging](Session& session) -> int {
-            Paging of_nodes = *paging;
-            of_nodes.nodes = nodes_with_events(session, *listed);
-            of_nodes.order = "time";
-            return print_pages(session, schema_of("event"), event_query(*listed), of_nodes);
+            return print_cluster_pages(session, schema_of("event"), event_query(*listed), *paging);
           },
+          .exits = {Exit::partial},
       },
       {
           .noun = "actor",

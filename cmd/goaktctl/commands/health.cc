@@ -1,6 +1,7 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "output/text.h"
+#include "requests/nodes.h"
 #include "session.h"
 
 #include <memory>
@@ -9,10 +10,21 @@ namespace goaktctl {
 
 namespace {
 
+// "ok", or "failing" and a line for each check that fails.
+std::string health_text(const Json& report) {
+  std::string text = cell_at(report, "status") + "\n";
+  for (const Json& check : report.items("checks")) {
+    if (check.is_true("ok")) continue;
+    const std::string detail = check.text("detail");
+    text += "  " + cell_at(check, "name") + (detail.empty() ? "" : ": " + printable(detail)) + "\n";
+  }
+  return text;
+}
+
 // Prints the result of a health check. The node responds with 200 or 503 and a list of checks; all
 // other responses are errors.
 int print_health(Session& session, const std::string& probe) {
-  const auto answer = session.client().get("/" + probe + "?verbose=1");
+  const auto answer = session.client().get(session.with_node("/" + probe + "?verbose=1"));
   const bool is_healthy = answer.has_value();
   if (!is_healthy && answer.error().status != 503) return session.report(answer.error());
   auto report = Json::parse(is_healthy ? answer->body : answer.error().body);
@@ -21,20 +33,26 @@ int print_health(Session& session, const std::string& probe) {
     session.report(answer.error());
     return Exit::unhealthy;
   }
-  if (!session.out().is_plain_table()) {
+  if (session.out().is_plain_table())
+    session.out().raw(health_text(*report));
+  else
     session.out().document(*report);
-  } else if (is_healthy) {
-    session.out().raw("ok\n");
-  } else {
-    session.out().raw("failing\n");
-    for (const Json& check : report->items("checks")) {
-      if (check.is_true("ok")) continue;
-      const std::string detail = check.text("detail");
-      session.out().raw("  " + cell_at(check, "name") +
-                        (detail.empty() ? "" : ": " + printable(detail)) + "\n");
-    }
-  }
   return is_healthy ? Exit::ok : Exit::unhealthy;
+}
+
+int print_health_of_nodes(Session& session, const std::string& probe,
+                          const std::vector<std::string>& nodes) {
+  int exit = Exit::ok;
+  const auto responses = get_from_nodes(session, Query("/" + probe + "?verbose=1"), nodes, exit);
+  if (!responses) return exit;
+  for (const Json& report : responses->documents) {
+    if (report.text("status") != "ok") exit = Exit::unhealthy;
+    if (session.out().is_plain_table())
+      session.out().raw(cell_at(report, "node") + ": " + health_text(report));
+  }
+  if (!session.out().is_plain_table()) session.out().document({{"items", responses->documents}});
+  if (!responses->missing.empty()) session.info(missing_text(*responses));
+  return exit;
 }
 
 }  // namespace
@@ -44,6 +62,7 @@ std::vector<Command> health_commands() {
     bool live = false;
     bool ready = false;
     bool startup = false;
+    std::vector<std::string> nodes;
   };
 
   auto o = std::make_shared<Options>();
@@ -51,14 +70,17 @@ std::vector<Command> health_commands() {
       .noun = "health",
       .summary = "Check the health of a node; exits with 11 if it is unhealthy",
       .http = "GET /readyz",
-      .examples = {"goaktctl health", "goaktctl health --live"},
+      .examples = {"goaktctl health", "goaktctl health --live", "goaktctl health --nodes all"},
       .flags = {{"--live", &o->live, "liveness: the process responds"},
                 {"--ready", &o->ready, "readiness: the node accepts work (default)"},
-                {"--startup", &o->startup, "startup: the node has finished starting"}},
+                {"--startup", &o->startup, "startup: the node has finished starting"},
+                nodes_flag(o->nodes, DefaultNodes::endpoint)},
       .run = [o](Session& session) -> int {
-        return print_health(session, o->live ? "livez" : o->startup ? "startupz" : "readyz");
+        const std::string probe = o->live ? "livez" : o->startup ? "startupz" : "readyz";
+        return o->nodes.empty() ? print_health(session, probe)
+                                : print_health_of_nodes(session, probe, o->nodes);
       },
-      .exits = {Exit::unhealthy},
+      .exits = {Exit::not_found, Exit::partial, Exit::unhealthy},
   }};
 }
 

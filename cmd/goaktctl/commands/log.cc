@@ -1,6 +1,7 @@
 #include "command.h"
 #include "exit_codes.h"
-#include "requests/paging.h"
+#include "requests/feed.h"
+#include "requests/nodes.h"
 #include "requests/query.h"
 #include "requests/stream.h"
 #include "session.h"
@@ -15,6 +16,7 @@ std::vector<Command> log_commands() {
     std::string level, logger, grep, since;
     std::int64_t limit = 100;
     bool follow = false;
+    std::vector<std::string> nodes;
   };
 
   auto o = std::make_shared<Options>();
@@ -24,7 +26,7 @@ std::vector<Command> log_commands() {
       .aliases = {"logs"},
       .summary = "Show the most recent log lines of a node; -f follows the log",
       .http = "GET /v1/logs",
-      .examples = {"goaktctl logs", "goaktctl logs -f --level warn",
+      .examples = {"goaktctl logs", "goaktctl logs -f --level warn", "goaktctl logs --nodes all",
                    "goaktctl logs --grep timeout -o ndjson"},
       .flags = {{"--level", &o->level, "minimum level: debug, info, warn, error or fatal", false,
                  "debug|info|warn|error|fatal"},
@@ -33,19 +35,24 @@ std::vector<Command> log_commands() {
                 {"--since", &o->since,
                  "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},
                 {"--limit", &o->limit, "maximum number of stored lines to show"},
-                {"-f,--follow", &o->follow, "keep printing new lines"}},
+                {"-f,--follow", &o->follow, "keep printing new lines"},
+                nodes_flag(o->nodes, DefaultNodes::endpoint)},
       .run = [o](Session& session) -> int {
         Query query("/v1/logs");
         query.add("level", o->level).add("logger", o->logger).add("grep", o->grep);
         if (const auto exit = add_since(session, query, o->since)) return *exit;
-        if (o->follow) {
-          query.add("limit", o->limit);
-          return print_stream(session, schema_of("log"), std::move(query));
-        }
-        Paging paging{.page_size = kWholeList};
-        paging.limit = o->limit;
-        return print_pages(session, schema_of("log"), query, paging);
+        // The member "node" of a line is the node that the line is about.
+        return print_feed(session,
+                          {.schema = schema_of("log"),
+                           .query = std::move(query),
+                           .limit = o->limit,
+                           .shows_stored = !o->follow || o->limit > 0,
+                           .follows = o->follow,
+                           .time_member = "ts",
+                           .node_member = "loggedBy"},
+                          o->nodes);
       },
+      .exits = {Exit::partial},
   }};
 }
 

@@ -40,7 +40,7 @@ Command send_command() {
       {"-f,--file", &o->file,
        "file with one JSON object per line, or - for stdin: {\"to\": NAME, \"type\": TYPE, "
        "\"message\": JSON}; an ask also has \"ask\": its timeout in milliseconds",
-       false, "@file"},
+       false, "@file", true},
       {"--count", &o->count, "number of times the message is sent"},
       {"--rate", &o->rate, "maximum number of messages per second"},
       {"--idempotency-key", &o->key, kKeyHelp}};
@@ -149,7 +149,7 @@ Command ask_command() {
           session.info("# " + answer->text("type") + ", " + short_duration(*nanos / 1e9));
         return exit;
       },
-      .exits = {Exit::not_found, Exit::actor_error},
+      .exits = {Exit::not_found, Exit::conflict, Exit::actor_error, Exit::unsupported},
   };
 }
 

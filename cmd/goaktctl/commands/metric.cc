@@ -23,7 +23,7 @@ struct MetricOptions {
 
 // Returns the metrics in the Prometheus text format.
 std::optional<std::string> fetch_metrics(Session& session, int& exit) {
-  auto answer = session.client().get("/metrics");
+  auto answer = session.client().get(session.with_node("/metrics"));
   if (answer) return std::move(answer->body);
   exit = session.report(answer.error());
   return std::nullopt;

@@ -19,11 +19,6 @@ std::string node_target(const std::string& id, std::string_view rest = {}) {
   return item_target("/v1/nodes", id.empty() ? "self" : plain_id("node", id), rest);
 }
 
-// The target for the node that the user chose by an argument or --node; otherwise "self".
-std::string chosen_node(Session& session, const std::string& id, std::string_view rest = {}) {
-  return node_target(id.empty() ? session.settings().text("node") : id, rest);
-}
-
 int patch_node(Session& session, const std::string& id, const Json& body) {
   int exit = Exit::ok;
   const auto node = session.send(
@@ -81,7 +76,7 @@ Command node_get_command() {
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
                 {"--interval", &o->interval, "refresh interval of --watch"}},
       .run = [o](Session& session) -> int {
-        const std::string target = chosen_node(session, o->id);
+        const std::string target = node_target(o->id);
         return o->watch ? watch_object(session, schema_of("node"), o->interval, target)
                         : get_object(session, schema_of("node"), target);
       },
@@ -106,8 +101,7 @@ Command ping_command() {
                 {"--count", &o->count, "number of pings"}},
       .run = [o](Session& session) -> int {
         int exit = Exit::ok;
-        const auto answer =
-            session.post(chosen_node(session, o->id, "/ping"), {{"count", o->count}}, exit);
+        const auto answer = session.post(node_target(o->id, "/ping"), {{"count", o->count}}, exit);
         if (!answer) return exit;
         std::vector<double> times;
         for (const Json& nanos : answer->items("rttNanos"))

@@ -22,7 +22,7 @@ Command operation_list_command() {
   struct Options {
     bool running = false;
     std::string type;
-    Paging paging;
+    Paging paging{.order = "-createdAt"};
   };
 
   auto o = std::make_shared<Options>();
@@ -31,7 +31,7 @@ Command operation_list_command() {
       .verb = "list",
       .summary = "List operations, most recent first",
       .http = "GET /v1/operations",
-      .examples = {"goaktctl op list --running --nodes all"},
+      .examples = {"goaktctl op list --running"},
       .flags = with_list_flags(
           {{"--running", &o->running, "only operations that have not finished"},
            {"--type", &o->type, "only operations of this type (bench, deadletter.replay, ...)"},
@@ -40,8 +40,9 @@ Command operation_list_command() {
       .run = [o](Session& session) -> int {
         Query query("/v1/operations");
         query.add_switch("running", o->running).add("type", o->type);
-        return print_pages(session, schema_of("op"), query, o->paging);
+        return print_cluster_pages(session, schema_of("op"), query, o->paging);
       },
+      .exits = {Exit::partial},
   };
 }
 
@@ -55,8 +56,8 @@ Command operation_command(const char* verb, const char* summary, const char* htt
       .summary = summary,
       .http = http,
       .examples = {example},
-      .flags = {{"ID", id.get(), "id of the operation, as printed when it was started", true,
-                 "@op"}},
+      .flags = {{"ID", id.get(), "id of the operation, as printed when it was started", true, "@op",
+                 true}},
       .run = [id, run = std::move(run)](Session& session) -> int { return run(session, *id); },
       .exits = std::move(exits),
   };

@@ -1,3 +1,4 @@
+#include "exit_codes.h"
 #include "requests/simple_command.h"
 
 namespace goaktctl {
@@ -34,6 +35,7 @@ std::vector<Command> placement_commands() {
           .parts = {{"NAME", "name", As::path, "name of a top-level actor", "@actor"},
                     kMoveTo,
                     kStopStart},
+          .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible},
       },
       {
           .noun = "placement",
@@ -96,6 +98,7 @@ std::vector<Command> placement_commands() {
                     {"--concurrency", "concurrency", As::number,
                      "maximum number of actors that move at the same time"}},
           .confirms = true,
+          .exits = {Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::partial},
       },
       {
           .noun = "placement",
@@ -110,6 +113,8 @@ std::vector<Command> placement_commands() {
                     {"--limit", "limit", As::number, "maximum number of actors to move"},
                     kStopStart},
           .confirms = true,
+          .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
+                    Exit::partial},
       },
       {
           .noun = "placement",

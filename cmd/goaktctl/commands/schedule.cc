@@ -8,6 +8,7 @@
 #include "requests/query.h"
 #include "session.h"
 
+#include <map>
 #include <memory>
 
 namespace goaktctl {
@@ -16,6 +17,77 @@ namespace {
 
 std::string schedule_target(const std::string& ref, std::string_view rest = {}) {
   return item_target("/v1/schedules", plain_id("schedule", ref), rest);
+}
+
+// A change of existing schedules.
+struct ScheduleChange {
+  const char* method;
+  const char* path;            // follows the reference in the target
+  std::optional<bool> paused;  // afterwards; nothing if the schedule ends
+};
+
+// Returns {"ref", "node"} for each copy of the schedule that the change affects. Several members
+// can have a copy, and a shared cron schedule fires as long as one of them is active. `exit` is
+// made worse if a member does not say whether it has one.
+std::vector<Json> affected_copies(Session& session, const std::string& ref,
+                                  const ScheduleChange& change, int& exit) {
+  const auto found = try_nodes(session, Query(schedule_target(ref)), {"all"});
+  if (!found && found.error().exit == Exit::not_found)
+    return {Json{{"ref", ref}}};  // its request fails like that for any unknown reference
+  if (!found) {
+    exit = worse(exit, session.report(found.error()));
+    return {};
+  }
+  if (!found->missing.empty()) session.info(missing_text(*found));
+  exit = worse(exit, found->exit);
+  std::vector<Json> copies;
+  for (const Json& copy : found->documents)
+    if (change.paused != copy.is_true("paused"))
+      copies.push_back({{"ref", ref}, {"node", copy.text("node")}});
+  // If no copy needs the change, the result is what it would be on a single node.
+  if (copies.empty())
+    copies.push_back({{"ref", ref}, {"node", found->documents.front().text("node")}});
+  return copies;
+}
+
+int change_schedules(Session& session, const std::vector<std::string>& refs,
+                     const ScheduleChange& change) {
+  std::vector<std::string> nodes;
+  if (const auto exit = default_to_all_nodes(session, nodes)) return *exit;
+  const bool is_clustered = !nodes.empty();
+  int exit = Exit::ok;
+  std::vector<std::string> targets;
+  std::map<std::string, Json> copies;  // by target
+  for (const std::string& given : refs) {
+    const std::string ref(plain_id("schedule", given));
+    for (const Json& copy : is_clustered ? affected_copies(session, ref, change, exit)
+                                         : std::vector<Json>(1, Json{{"ref", ref}})) {
+      targets.push_back(copy.find("node") ? ref + " on " + copy.text("node") : ref);
+      copies[targets.back()] = copy;
+    }
+  }
+  if (targets.empty()) return exit;
+  const Schema schema =
+      is_clustered ? with_node_column(schema_of("schedule")) : schema_of("schedule");
+  EachTarget each{
+      .objects = "schedules",
+      .schema = schema,
+      .request = [&](const std::string& target) -> goakt::admin::Call {
+        const Json& copy = copies.at(target);
+        Query query(schedule_target(copy.text("ref"), change.path));
+        return {change.method, query.add("node", copy.text("node")).target(), {}, {}, {}};
+      }};
+  if (is_clustered) each.on_node = [&](const std::string& target) { return copies.at(target); };
+  if (!change.paused) {
+    each.result = [&](const std::string& target, const Json&) -> Json {
+      return Json(copies.at(target)).set("state", "cancelled");
+    };
+    each.line = [](const Json& copy) {
+      return "cancelled " + copy.text("ref") +
+             (copy.find("node") ? " on " + copy.text("node") : "");
+    };
+  }
+  return worse(exit, change_each(session, targets, each, is_clustered));
 }
 
 Command schedule_list_command() {
@@ -28,7 +100,7 @@ Command schedule_list_command() {
       .examples = {"goaktctl schedule list", "goaktctl schedule list -o name"},
       .flags = with_list_flags({nodes_flag(paging->nodes)}, *paging),
       .run = [paging](Session& session) -> int {
-        return print_pages(session, schema_of("schedule"), Query("/v1/schedules"), *paging);
+        return print_cluster_pages(session, schema_of("schedule"), Query("/v1/schedules"), *paging);
       },
       .exits = {Exit::partial},
   };
@@ -39,14 +111,22 @@ Command schedule_get_command() {
   return {
       .noun = "schedule",
       .verb = "get",
-      .summary = "Show a schedule",
+      .summary = "Show a schedule; in a cluster, its copy on each member that has one",
       .http = "GET /v1/schedules/{ref}",
       .examples = {"goaktctl schedule get nightly -o json"},
       .flags = {{"REF", ref.get(), "reference of the schedule", true, "@schedule"}},
       .run = [ref](Session& session) -> int {
-        return get_object(session, schema_of("schedule"), schedule_target(*ref));
+        std::vector<std::string> nodes;
+        if (const auto exit = default_to_all_nodes(session, nodes)) return *exit;
+        if (nodes.empty()) return get_object(session, schema_of("schedule"), schedule_target(*ref));
+        int exit = Exit::ok;
+        const auto copies = get_from_nodes(session, Query(schedule_target(*ref)), nodes, exit);
+        if (!copies) return exit;
+        session.out().list(with_node_column(schema_of("schedule")), copies->documents);
+        if (!copies->missing.empty()) session.info(missing_text(*copies));
+        return exit;
       },
-      .exits = {Exit::not_found},
+      .exits = {Exit::not_found, Exit::partial},
   };
 }
 
@@ -106,31 +186,21 @@ Command schedule_cancel_command() {
         const std::string what =
             refs->size() == 1 ? "schedule " + first : std::to_string(refs->size()) + " schedules";
         if (const auto exit = session.confirm("Cancel " + what, first)) return *exit;
-        return change_each(
-            session, *refs,
-            {.objects = "schedules",
-             .schema = schema_of("schedule"),
-             .request = [](const std::string& ref) -> goakt::admin::Call {
-               return {"DELETE", schedule_target(ref), {}, {}, {}};
-             },
-             .result = [](const std::string& ref, const Json&) -> Json {
-               return {{"ref", plain_id("schedule", ref)}, {"state", "cancelled"}};
-             },
-             .line = [](const Json& schedule) { return "cancelled " + schedule.text("ref"); }});
+        return change_schedules(session, *refs, {"DELETE", "", std::nullopt});
       },
       .exits = {Exit::not_found, Exit::partial},
   };
 }
 
-// Completes `schedule pause` and `schedule resume`. `path` follows the reference in the target.
-Command with_reference(Command command, const char* path) {
+// Completes `schedule pause` and `schedule resume`.
+Command with_reference(Command command, ScheduleChange change) {
   auto ref = std::make_shared<std::string>();
   command.noun = "schedule";
   command.flags = {{"REF", ref.get(), "reference of the schedule", true, "@schedule"}};
-  command.run = [ref, path](Session& session) -> int {
-    return post_object(session, schema_of("schedule"), schedule_target(*ref, path));
+  command.run = [ref, change](Session& session) -> int {
+    return change_schedules(session, {*ref}, change);
   };
-  command.exits = {Exit::not_found, Exit::conflict};
+  command.exits = {Exit::not_found, Exit::conflict, Exit::partial};
   return command;
 }
 
@@ -150,12 +220,12 @@ std::vector<Command> schedule_commands() {
                           .summary = "Pause a schedule",
                           .http = "POST /v1/schedules/{ref}/pause",
                           .examples = {"goaktctl schedule pause nightly"}},
-                         "/pause"),
+                         {"POST", "/pause", true}),
           with_reference({.verb = "resume",
                           .summary = "Resume a paused schedule",
                           .http = "POST /v1/schedules/{ref}/resume",
                           .examples = {"goaktctl schedule resume nightly"}},
-                         "/resume"),
+                         {"POST", "/resume", false}),
           schedule_cancel_command()};
 }
 

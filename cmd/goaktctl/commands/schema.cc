@@ -51,6 +51,9 @@ int print_columns(Session& session, const Schema& schema) {
 }
 
 int print_schema(Session& session, const std::string& kind, bool of_columns, bool of_server) {
+  if (kind.empty() || !of_server)
+    if (const auto exit = session.refuse_node("with schema, except with KIND and --server"))
+      return *exit;
   if (kind.empty()) return list_schemas(session);
   if (of_server) {
     int exit = Exit::ok;

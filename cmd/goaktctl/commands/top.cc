@@ -105,7 +105,7 @@ std::vector<Command> top_commands() {
       .http = "GET /v1/top",
       .examples = {"goaktctl top", "goaktctl top --by mailbox --rows 5 --once",
                    "goaktctl top --by latency --columns NAME,WAIT,MAILBOX",
-                   "goaktctl top --nodes all", "goaktctl top --once -o json"},
+                   "goaktctl top --node self", "goaktctl top --once -o json"},
       .flags = {{"--by", &o->by,
                  "sort by rate, mailbox, latency (estimated time in the mailbox), processed, "
                  "failures, restarts or deadletters",
@@ -116,6 +116,7 @@ std::vector<Command> top_commands() {
                 {"--once", &o->once,
                  "print one sample and exit (default if stdout is not a terminal)"}},
       .run = [o](Session& session) -> int {
+        if (const auto exit = default_to_all_nodes(session, o->nodes)) return *exit;
         const bool is_live = session.out().is_table() && is_terminal(STDOUT_FILENO) && !o->once;
         return is_live ? watch_top(session, *o) : print_top(session, *o);
       },

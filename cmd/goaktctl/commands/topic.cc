@@ -1,6 +1,7 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "requests/message_flags.h"
+#include "requests/nodes.h"
 #include "requests/object.h"
 #include "requests/paging.h"
 #include "requests/query.h"
@@ -26,15 +27,16 @@ Command topic_list_command() {
   return {
       .noun = "topic",
       .verb = "list",
-      .summary = "List the topics that actors of a node have subscribed to",
+      .summary = "List the topics that actors have subscribed to, with a row for each node",
       .http = "GET /v1/topics",
       .examples = {"goaktctl topic list"},
-      .flags = with_list_flags({}, *paging),
+      .flags = with_list_flags({nodes_flag(paging->nodes)}, *paging),
       .run = [paging](Session& session) -> int {
         // Nodes are counted for single topics only, because all of them must be asked.
-        return print_pages(session, without_column(schema_of("topic"), "nodes"),
-                           Query("/v1/topics"), *paging);
+        return print_cluster_pages(session, without_column(schema_of("topic"), "nodes"),
+                                   Query("/v1/topics"), *paging);
       },
+      .exits = {Exit::partial},
   };
 }
 
@@ -89,6 +91,7 @@ Command topic_publish_command() {
           session.out().document(*response);
         return exit;
       },
+      .takes_node = false,
   };
 }
 
@@ -108,6 +111,7 @@ Command topic_tail_command() {
                         return session.out().flush();
                       });
       },
+      .takes_node = false,
   };
 }
 

@@ -160,7 +160,7 @@ std::vector<Command> tree_commands() {
       .summary = "Show the actor hierarchy as a tree",
       .http = "GET /v1/tree",
       .examples = {"goaktctl tree", "goaktctl tree orders --depth 1 --max-children 100",
-                   "goaktctl tree --nodes all", "goaktctl tree -w"},
+                   "goaktctl tree --node self", "goaktctl tree -w"},
       .flags = {{"ROOT", &o->root, "actor at the root of the tree (default: all actors)", false,
                  "@actor"},
                 nodes_flag(o->nodes),
@@ -172,6 +172,9 @@ std::vector<Command> tree_commands() {
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
                 {"--interval", &o->interval, "refresh interval of --watch"}},
       .run = [o](Session& session) -> int {
+        // The endpoint finds the node of a root, which has all of its descendants.
+        if (o->root.empty())
+          if (const auto exit = default_to_all_nodes(session, o->nodes)) return *exit;
         const bool is_live =
             o->watch && session.out().is_plain_table() && is_terminal(STDOUT_FILENO);
         return is_live ? watch_trees(session, *o) : print_trees(session, *o);

@@ -65,8 +65,8 @@ std::vector<Command> version_commands() {
       .http = "GET /v1/version",
       .examples = {"goaktctl version", "goaktctl version --all",
                    "goaktctl version --client -o json"},
-      .flags = {{"--client", &o->client_only, "show the version of goaktctl only"},
-                {"--all", &o->all, "show the version of every node"}},
+      .flags = {{"--client", &o->client_only, "show the version of goaktctl only", false, "", true},
+                {"--all", &o->all, "show the version of every node", false, "", true}},
       .run = [o](Session& session) -> int {
         return o->all ? print_all_versions(session) : print_version(session, o->client_only);
       },

@@ -109,8 +109,9 @@ Json combine_nodes(const Json& list) {
 
 Snapshot get_object(Session& session, const std::string& path) {
   const auto answer = session.client().get(session.with_node(path));
-  // An actor is not known to be gone if its datacenter is unknown.
+  // An actor is not known to be gone if its datacenter or the node of --node is unknown.
   if (!answer && answer.error().exit == Exit::not_found &&
+      (answer.error().code != "node-not-found" || session.node().empty()) &&
       (answer.error().code != "dc-not-found" || path.starts_with("/v1/dcs/")))
     return {};
   if (!answer) return {std::nullopt, answer.error()};
@@ -160,6 +161,10 @@ class WaitLoop {
       return session_.usage(
           in_quotes(o_.target) + " is not an object to wait for",
           "use one of actor/NAME, node/ID, nodes, op/ID, cluster, dc/ID, endpoint");
+    if (o_.target.starts_with("node/") || o_.target.starts_with("op/") ||
+        is_actor_address(o_.target))
+      if (const auto exit = session_.refuse_node("with a target that determines the node itself"))
+        return exit;
     const std::vector<std::string>& words = find_target(o_.target)->words;
     for (const auto& [texts, conditions] :
          {std::pair{&o_.wanted, &wanted_}, {&o_.fatal, &fatal_}, {&o_.lasting, &lasting_}}) {

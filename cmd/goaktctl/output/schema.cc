@@ -45,7 +45,8 @@ const char* json_type(FieldType type) {
 
 // "member failed  node=10.0.0.4:3320 gossip=10.0.0.4:3322"
 std::string message_text(const Json& line) {
-  constexpr std::string_view kOwnColumns[] = {"kind", "ts", "level", "logger", "caller", "msg"};
+  constexpr std::string_view kOwnColumns[] = {"kind",   "ts",  "level",   "logger",
+                                              "caller", "msg", "loggedBy"};
   std::string text = cell_at(line, "msg");
   const char* separator = "  ";
   for (const auto& [key, value] : line.members()) {

@@ -41,8 +41,10 @@ class TargetResults {
       return;
     }
     if (reason_.empty()) reason_ = failure.detail.empty() ? failure.title : failure.detail;
-    objects_.push_back({{schema_.key, plain_id(command_.schema.noun, target)},
-                        {"problem", Json::parse(failure.document).value_or(Json())}});
+    Json object = command_.on_node ? command_.on_node(target)
+                                   : Json{{schema_.key, plain_id(command_.schema.noun, target)}};
+    object.set("problem", Json::parse(failure.document).value_or(Json()));
+    objects_.push_back(std::move(object));
   }
 
   // Returns the exit code of the command.
@@ -96,9 +98,11 @@ int change_each(Session& session, const std::vector<std::string>& targets,
     auto answer = session.client().call(std::move(call));
     if (plans && answer) {
       int exit = Exit::ok;
-      const auto plan = session.plan_of(*answer, exit);
+      auto plan = session.plan_of(*answer, exit);
       if (!plan) return exit;
-      results.add(*plan, plan->text("summary"));
+      const std::string node = command.on_node ? command.on_node(target).text("node") : "";
+      if (!node.empty()) plan->set("node", node);
+      results.add(*plan, (node.empty() ? "" : node + ": ") + plan->text("summary"));
       continue;
     }
     const auto response = Session::parse(std::move(answer));
@@ -112,6 +116,7 @@ int change_each(Session& session, const std::vector<std::string>& targets,
       continue;
     }
     results.add_failure(target, response.error());
+    if (command.on_node) continue;
     if (response.error().exit == Exit::unreachable || response.error().exit == Exit::denied) break;
   }
   return results.finish(targets.size());

@@ -21,6 +21,9 @@ struct EachTarget {
   std::function<std::optional<Json>(const std::string& target,
                                     const goakt::admin::CallFailure& failure)>
       accept = {};
+  // For targets on different nodes: returns the members that identify a failed one in JSON. A node
+  // that is unreachable or refuses the request then does not end the command.
+  std::function<Json(const std::string& target)> on_node = {};
 };
 
 // Sends the requests one after the other and prints the results. Stops if the node cannot be

@@ -13,12 +13,13 @@ std::vector<Json> EventCursors::take(const NodeResponses& responses) {
     if (is_new && !is_first) continue;
     if (const auto missed = response.count("missed"))
       events.push_back({{"type", "gap"}, {"missed", *missed}, {"node", node->first}});
-    const auto items = response.items("items");
-    events.insert(events.end(), items.begin(), items.end());
+    for (const Json& item : response.items("items"))
+      events.emplace_back(item).set(node_member_, node->first);
   }
   // Gaps have no time. They come first.
-  std::stable_sort(events.begin(), events.end(),
-                   [](const Json& a, const Json& b) { return a.text("time") < b.text("time"); });
+  std::stable_sort(events.begin(), events.end(), [this](const Json& a, const Json& b) {
+    return a.text(time_member_) < b.text(time_member_);
+  });
   return events;
 }
 

@@ -12,6 +12,13 @@ namespace {
 
 constexpr std::uint64_t kHttpNotFound = 404;
 
+// That a node does not respond is reported rather than that another one does not have the object,
+// and that rather than that a GoAkt (Go) node does not support the request.
+int importance(const Json& problem) {
+  if (problem.text("code") == "peer-unsupported") return 0;
+  return problem.count("status") == kHttpNotFound ? 1 : 2;
+}
+
 void set_node(Json& document, const std::string& node) {
   if (document.is_object() && !document.find("node")) document["node"] = node;
 }
@@ -39,10 +46,8 @@ NodeResponses NodeResponses::of(const Json& response) {
     }
     const Json* problem = item.find("problem");
     const bool is_absent = item.count("problem.status") == kHttpNotFound;
-    // That a node does not respond is reported rather than that another one does not have the
-    // object.
-    const bool is_first = !all.problem || all.problem->count("status") == kHttpNotFound;
-    if (problem && is_first) all.problem = *problem;
+    if (problem && (!all.problem || importance(*problem) > importance(*all.problem)))
+      all.problem = *problem;
     if (is_absent) continue;
     const std::string code = item.text("problem.code", "unexpected-answer");
     all.missing.push_back({node, code, line_about(node, code, item.text("problem.detail"))});
@@ -61,12 +66,12 @@ std::vector<Json> NodeResponses::items() const {
   return items;
 }
 
-Schema with_node_column(Schema schema) {
+Schema with_node_column(Schema schema, const std::string& member) {
   constexpr int kWeight = 95;
   const auto column = std::find_if(schema.fields.begin(), schema.fields.end(),
-                                   [](const Field& field) { return field.path == "node"; });
+                                   [&](const Field& field) { return field.path == member; });
   if (column != schema.fields.end()) schema.fields.erase(column);
-  schema.fields.insert(schema.fields.begin() + 1, {"NODE", "node", FieldType::text, kWeight});
+  schema.fields.insert(schema.fields.begin() + 1, {"NODE", member, FieldType::text, kWeight});
   return schema;
 }
 

@@ -37,7 +37,7 @@ struct NodeResponses {
   std::vector<Json> items() const;
 };
 
-// The schema with a column for the node, also in narrow tables.
-Schema with_node_column(Schema schema);
+// The schema with a column for the node, whose id is in `member`, also in narrow tables.
+Schema with_node_column(Schema schema, const std::string& member = "node");
 
 }  // namespace goaktctl

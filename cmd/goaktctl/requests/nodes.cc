@@ -6,10 +6,24 @@
 
 namespace goaktctl {
 
-Flag nodes_flag(std::vector<std::string>& nodes) {
-  return {"--nodes", &nodes,
-          "comma-separated node ids, or all (default: the node that the endpoint belongs to)",
-          false, "@node"};
+Flag nodes_flag(std::vector<std::string>& nodes, DefaultNodes otherwise) {
+  return {.names = "--nodes",
+          .target = &nodes,
+          .help = otherwise == DefaultNodes::all
+                      ? "comma-separated node ids, or all (default: all members of the cluster)"
+                      : "comma-separated node ids, or all (default: the node of the endpoint)",
+          .completes = "@node",
+          .excludes_node = true};
+}
+
+std::optional<int> default_to_all_nodes(Session& session, std::vector<std::string>& nodes) {
+  if (!nodes.empty() || !session.node().empty()) return std::nullopt;
+  const auto cluster = session.client().get("/v1/cluster?fields=node");
+  if (cluster)
+    nodes = {"all"};
+  else if (cluster.error().code != "not-clustered")
+    return session.report(cluster.error());
+  return std::nullopt;
 }
 
 tl::expected<NodeResponses, goakt::admin::CallFailure> try_nodes(

@@ -78,6 +78,8 @@ class PageFetcher {
 
   std::int64_t count() const { return count_; }
 
+  bool has_pages() const { return page_size_ != kWholeList; }
+
   bool has_more() const { return !next_.empty(); }
 
   // The token of the page after the last one that was fetched. Empty at the end, and for several
@@ -143,7 +145,7 @@ std::optional<std::vector<Json>> fetch_all(const Schema& schema, PageFetcher& pa
     auto items = pages.fetch(exit);
     if (!items) return std::nullopt;
     for (Json& item : *items) {
-      const std::string identity = item.text("address", item.text(schema.key));
+      const std::string identity = pages.has_pages() ? identity_of(schema, item) : "";
       if (identity.empty() || seen.insert(identity).second) rows.push_back(std::move(item));
     }
   }
@@ -219,6 +221,13 @@ int print_pages(Session& session, const Schema& own_schema, const Query& query,
   }
   if (exit = pages.finish(); exit != Exit::ok) return exit;
   return paging.fail_empty && pages.count() == 0 ? Exit::not_found : Exit::ok;
+}
+
+int print_cluster_pages(Session& session, const Schema& schema, const Query& query, Paging paging) {
+  // The token of a page belongs to one node.
+  if (paging.page.empty())
+    if (const auto exit = default_to_all_nodes(session, paging.nodes)) return *exit;
+  return print_pages(session, schema, query, paging);
 }
 
 }  // namespace goaktctl

@@ -38,6 +38,8 @@ std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging);
 // Fetches a list page by page and prints it. Formats that print objects independently need memory
 // for one page only. `query` must not contain the parameters limit and page. Returns the exit code.
 int print_pages(Session& session, const Schema& schema, const Query& query, const Paging& paging);
+// The same for a list that covers all members of a cluster unless the user chose nodes.
+int print_cluster_pages(Session& session, const Schema& schema, const Query& query, Paging paging);
 
 // Fetches at most `limit` items. Returns nothing, and the exit code, if a request failed.
 std::optional<std::vector<Json>> fetch_items(Session& session, const Schema& schema,

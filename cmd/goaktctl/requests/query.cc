@@ -44,6 +44,10 @@ std::string actor_target(std::string_view name, std::string_view rest) {
   return query.add("node", node).target();
 }
 
+bool is_actor_address(std::string_view name) {
+  return plain_name(name).starts_with(kScheme);
+}
+
 std::string exact_actor_target(std::string_view name) {
   name = plain_name(name);
   return actor_target((name.starts_with(kScheme) ? "" : "/") + std::string(name));

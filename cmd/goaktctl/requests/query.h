@@ -28,6 +28,8 @@ class Query {
 // of `-o name` ("actor/order-7") or an address (goakt://SYSTEM@HOST:PORT/[PARENT/]NAME), which also
 // selects the node. Nodes accept the short name of a child in GET requests if it is unambiguous.
 std::string actor_target(std::string_view name, std::string_view rest = {});
+// Returns true if the name is such an address.
+bool is_actor_address(std::string_view name);
 // As actor_target, but the name must be exact. For requests that are repeated: when the actor has
 // stopped, its name must not find the child of another one.
 std::string exact_actor_target(std::string_view name);

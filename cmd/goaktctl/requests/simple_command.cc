@@ -131,6 +131,8 @@ Command make_command(SimpleCommand simple) {
   for (const RequestPart& part : command.parts)
     flags.push_back({part.flag, target_of(part.as, arguments->values.emplace_back()), part.help,
                      part.flag[0] != '-', part.completes});
+  std::vector<int> exits = command.exits;
+  exits.push_back(Exit::unsupported);
   return {
       .noun = command.noun,
       .verb = command.verb,
@@ -140,7 +142,8 @@ Command make_command(SimpleCommand simple) {
       .examples = {command.example},
       .flags = std::move(flags),
       .run = [arguments](Session& session) { return run(session, *arguments); },
-      .exits = {Exit::unsupported},
+      .exits = std::move(exits),
+      .takes_node = false,
   };
 }
 

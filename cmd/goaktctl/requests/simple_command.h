@@ -42,10 +42,11 @@ struct SimpleCommand {
   bool confirms = false;  // asks for confirmation
   // The schema of the response or of its items. Plans and operations need none.
   const char* prints = nullptr;
+  std::vector<int> exits = {};  // as Command::exits
 };
 
 // Adds exit code 13 to each command, because simple commands need features that a node may not
-// have.
+// have. They refuse --node: their arguments name the node, or they apply to the whole cluster.
 std::vector<Command> make_commands(std::vector<SimpleCommand> simple);
 
 }  // namespace goaktctl

@@ -17,11 +17,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kMinInterval{100};
 
-// Names of actors are unique among siblings only, so the address is preferred.
-std::string identity_of(const Schema& schema, const Json& object) {
-  return object.text("address", object.text(schema.key));
-}
-
 // The object without the members that change all the time.
 Json stable_part(Json object) {
   for (const std::string_view path : goakt::kVolatileMembers) object.erase(path);
@@ -33,6 +28,12 @@ Json change(const char* type, const Json& object) {
 }
 
 }  // namespace
+
+std::string identity_of(const Schema& schema, const Json& object) {
+  // Names of actors are unique among siblings only, and most other keys on their node only.
+  const std::string key = object.text("address", object.text(schema.key));
+  return key.empty() ? key : key + " " + object.text("node");
+}
 
 std::vector<Json> changes_between(const Schema& schema, std::span<const Json> before,
                                   std::span<const Json> after) {

@@ -11,6 +11,9 @@
 
 namespace goaktctl {
 
+// What distinguishes an object from all others in a list, also of several nodes. Empty if unknown.
+std::string identity_of(const Schema& schema, const Json& object);
+
 // Compares two versions of a list. Returns an object {"type": "added"|"changed"|"removed",
 // "object": ...} for each difference.
 std::vector<Json> changes_between(const Schema& schema, std::span<const Json> before,

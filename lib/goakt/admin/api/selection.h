@@ -2,8 +2,10 @@
 
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/router.h"
+#include "goakt/node/event_log.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +22,20 @@ inline bool list_contains(std::string_view word, std::string_view list) {
     list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
   }
   return false;
+}
+
+// The event or log line after which the client continues. The parameter `after` is a list of ids,
+// so that a client can send the same request to several nodes: each uses the id that it has
+// assigned. Returns 0 if there is none.
+inline std::uint64_t last_received(const Request& request, const node::EventLog& events) {
+  std::uint64_t last = 0;
+  std::string_view ids = request.query_value("after");
+  while (!ids.empty()) {
+    const std::string_view id = ids.substr(0, ids.find(','));
+    ids.remove_prefix(std::min(id.size() + 1, ids.size()));
+    if (const auto own = events.parse_id(id)) last = std::max(last, *own);
+  }
+  return last;
 }
 
 // Responds with the last `limit` elements for which `matches` is true, oldest first. `list` has

@@ -27,8 +27,8 @@ namespace {
 constexpr int kMaxFollowedMoves = 3;
 
 // The node that the request names in its query, or in its path if that node must handle it. Empty
-// if it names none. GET /v1/nodes/{node} is handled here, because it also describes members that do
-// not respond.
+// if it names none. Any member handles GET /v1/nodes/{node}, because it also describes members that
+// do not respond.
 std::string named_node(const Request& request) {
   constexpr std::string_view kNodes = "/v1/nodes/";
   std::string_view path = request.path;
@@ -38,7 +38,8 @@ std::string named_node(const Request& request) {
   const std::string_view action = path.substr(slash);
   const bool is_handled_there = action.size() > 1 || request.method == "PATCH";
   std::string name;
-  if (!is_handled_there || !percent_decode(path.substr(0, slash), name)) return {};
+  if (!is_handled_there) return std::string(request.query_value("node"));
+  if (!percent_decode(path.substr(0, slash), name)) return {};
   return name;
 }
 
@@ -182,6 +183,9 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
   }
   if (const auto failed = find_failed(*address, node_); failed && request.role != Role::none)
     return problem(Problem::node_unreachable, *failed + " has failed");
+  if (const auto member = find_member(node_, name);
+      member && member->state == gossip::State::left && request.role != Role::none)
+    return problem(Problem::node_unreachable, member->id + " has left the cluster");
   request.target_node = *address;
   return {};
 }

@@ -230,7 +230,7 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
   if (!failures.empty()) return problem(Problem::node_unreachable, std::move(failures));
   return problem(ProblemDetails(Problem::actor_not_found,
                                 "no actor named \"" + std::string(name) + "\" on any node")
-                     .with_hint("names are case sensitive: goaktctl tree --nodes all"));
+                     .with_hint("names are case sensitive: goaktctl tree"));
 }
 
 }  // namespace

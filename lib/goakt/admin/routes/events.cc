@@ -105,20 +105,6 @@ HandlerResult follow(const Request& request, node::Node& node, AdminMetrics& adm
                                       EventStreamBody::Client::is_new);
 }
 
-// The event after which the client continues. The parameter `after` is a list of ids, so that a
-// client can send the same request to several nodes: each uses the id that it has assigned. Returns
-// 0 if there is none.
-std::uint64_t last_received(const Request& request, const node::EventLog& events) {
-  std::uint64_t last = 0;
-  std::string_view ids = request.query_value("after");
-  while (!ids.empty()) {
-    const std::string_view id = ids.substr(0, ids.find(','));
-    ids.remove_prefix(std::min(id.size() + 1, ids.size()));
-    if (const auto own = events.parse_id(id)) last = std::max(last, *own);
-  }
-  return last;
-}
-
 HandlerResult stored_events(const Request& request, node::Node& node, const EventFilter& filter,
                             const std::vector<node::EventRecord>& kept) {
   const std::uint64_t after = last_received(request, node.events());

@@ -58,14 +58,20 @@ HandlerResult logs(const Request& request, node::Node& node, AdminMetrics& admin
   filter.part = request.query_value("grep");
   if (const auto level = parse_log_level(request.query_value("level"))) filter.least = *level;
   const bool follows = wants_to_follow(request);
-  const auto kept = node.logs().after(0, observe::LogRing::kDefaultCapacity, {});
+  const std::uint64_t received = follows ? 0 : last_received(request, node.events());
+  const auto kept = node.logs().after(received, observe::LogRing::kDefaultCapacity, {});
   if (!follows) {
+    // In the form of event ids, which identify the run of the node.
+    Json list;
+    list.set("last", node.events().id_text(kept.lines.empty() ? received : kept.lines.back().id));
+    if (received != 0 && kept.missed > 0) list.set("missed", kept.missed);
     return newest_items(
         request, kept.lines, [&](const LogLine& line) { return filter.matches(line); },
         [](const LogLine& line) {
           auto json = Json::parse(line.json);
           return json ? *std::move(json) : Json::object();
-        });
+        },
+        std::move(list));
   }
   const auto limit = query_number(request, "limit", filter.since ? INT64_MAX : 0, 0, INT64_MAX);
   if (!limit) return problem(limit.error());

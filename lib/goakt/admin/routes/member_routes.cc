@@ -48,10 +48,10 @@ Json member_response_json(const std::string& id, const Response& response) {
   if (response.stream) {
     json.set("problem",
              ProblemDetails(Problem::peer_unsupported, "streams have one node only").to_json());
+  } else if (response.content_type == kJsonType) {  // also the report of a failing health check
+    json.set_raw("document", response.body);
   } else if (response.status >= 300) {
     json.set_raw("problem", response.body);
-  } else if (response.content_type == kJsonType) {
-    json.set_raw("document", response.body);
   } else {
     json.set("document", response.body);
   }

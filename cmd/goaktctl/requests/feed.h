@@ -1,0 +1,27 @@
+#pragma once
+
+#include "requests/query.h"
+#include "session.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace goaktctl {
+
+// A list of recent things that grows: events or log lines.
+struct Feed {
+  const Schema& schema;
+  Query query;             // without the parameters limit and after
+  std::int64_t limit = 0;  // of the stored items that are shown; 0 for all
+  bool shows_stored = true;
+  bool follows = false;  // print new items until the command is interrupted
+  const char* time_member = "time";
+  const char* node_member = "node";  // is set to the id of the node that has the item
+};
+
+// Prints the feed of `nodes`, ordered by time, or of the session's node if `nodes` is empty.
+// Returns the exit code.
+int print_feed(Session& session, const Feed& feed, std::vector<std::string> nodes);
+
+}  // namespace goaktctl
