@@ -71,6 +71,7 @@ std::vector<Command> metric_commands();
 std::vector<Command> node_commands();
 std::vector<Command> operation_commands();
 std::vector<Command> placement_commands();
+std::vector<Command> quarantine_commands();
 std::vector<Command> schedule_commands();
 std::vector<Command> schema_commands();
 std::vector<Command> top_commands();

@@ -29,6 +29,7 @@ NOT_SHOWN = {
     "deadletter replay": {3},      # an unknown id is a failed item: 9 or 10
     "node ping": {13},             # nodes that run GoAkt (Go)
     "node weight": {4},
+    "quarantine release": {3, 10},  # needs a cluster: integration/test_crashing_actors.py
     "cluster check": {11},
     **{f"context {verb}": {"json", "table"}  # without a format, they print a message to stderr only
        for verb in ("use", "add", "set", "rename", "remove")},

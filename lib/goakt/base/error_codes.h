@@ -155,7 +155,8 @@ namespace goakt {
   X(address_in_use, "address already in use", internal)                                            \
   X(permission_denied, "permission denied", internal)                                              \
   X(ambiguous_name, "actor name is ambiguous", ambiguous_name)                                     \
-  X(no_eligible_node, "no node accepts new actors", no_eligible_node)
+  X(no_eligible_node, "no node accepts new actors", no_eligible_node)                              \
+  X(quarantined, "actor is quarantined, because it has crashed two processes", wrong_state)
 
 // Identifies the cause of an Error. error_text() returns the text of a code.
 enum class ErrorCode : std::uint16_t {

@@ -146,6 +146,10 @@ static_assert(kSlowStartTime < kRelocationStartTimeout);
 // A failure is reported when the starts of an actor have failed for this time, and thus repeatedly.
 inline constexpr Duration kStartFailureReportDelay = std::chrono::milliseconds(1500);
 static_assert(kStartFailureReportDelay > 2 * kMinReadInterval);
+// An actor is quarantined if it crashes a process again within this time.
+inline constexpr Duration kCrashWindow = std::chrono::minutes(10);
+// A process that has crashed waits this long until the record of the actor counts the crash.
+inline constexpr Duration kCrashCountTimeout = std::chrono::seconds(5);
 // A node that stops waits this long until the store has the record of a singleton that it offers.
 inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
 // For a report of this node's singletons to a member, and the delay before it is repeated. A

@@ -7,6 +7,7 @@
 #include "goakt/daemon/bundle_file.h"
 #include "goakt/daemon/command_line.h"
 #include "goakt/daemon/config_commands.h"
+#include "goakt/daemon/crash_handler.h"
 #include "goakt/daemon/data_directory.h"
 #include "goakt/daemon/error_report.h"
 #include "goakt/daemon/event_logger.h"
@@ -288,6 +289,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   const Signals signals;
   const auto log = NodeLog::open(settings);
   if (!log) return report_error(kIo, log.error(), &settings);
+  handle_fatal_signals(log->format, settings.text("log.file"));
   // libprotobuf prints a line for each string that is not valid UTF-8, which a peer could use to
   // flood standard error. The callers of its parsers report errors themselves, at a limited rate.
   google::protobuf::SetLogHandler(nullptr);
@@ -319,6 +321,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     log->logger.info("goaktd stopped before it was ready");
     return kOk;
   }
+  const CrashCounter crashes((*node)->relocator(), log->logger);
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
   const Running running{signals, *log, manager, **node};
   if (const auto exit = start_actors(running, actors)) return *exit;

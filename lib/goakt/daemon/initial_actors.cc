@@ -62,6 +62,10 @@ class ActorStarter {
     }
     const auto pid = node_.spawn(actor);
     if (pid && pid->is_local()) return {};
+    if (!pid && pid.error().is(ErrorCode::quarantined)) {
+      skip(name, "it is quarantined");
+      return {};
+    }
     // Only top-level actors have names in the whole cluster.
     const auto other = node_.find_other_node(name.substr(0, name.find('/')));
     if (pid || (other && *other)) {
@@ -113,8 +117,13 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
 
 Status start_initial_actors(node::Node& node, const std::vector<SpawnRequest>& actors,
                             const Logger& log) {
-  for (const StartHook& hook : node.kinds().start_hooks())
-    GOAKT_CHECK(run_hook(hook, node.system()));
+  for (const StartHook& hook : node.kinds().start_hooks()) {
+    Status ran = run_hook(hook, node.system());
+    if (ran) continue;
+    // Otherwise no node could start, and operators need one to end the quarantine.
+    if (!ran.error().is(ErrorCode::quarantined)) return ran;
+    log.log(LogLevel::error, "a start hook has ended at a quarantined actor", ran.error());
+  }
   ActorStarter starter(node, log);
   for (const SpawnRequest& actor : actors) GOAKT_CHECK(starter.start(actor));
   return {};

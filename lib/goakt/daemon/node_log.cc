@@ -18,12 +18,12 @@ Result<NodeLog> NodeLog::open(const config::Settings& settings) {
   options.file = settings.text("log.file");
   options.max_size = static_cast<std::uint64_t>(settings.number("log.max-size"));
   options.keep = static_cast<unsigned>(settings.number("log.keep"));
-  auto output = LogOutput::open(std::move(options));
+  auto output = LogOutput::open(options);
   if (!output) return unexpected(std::move(output).error().while_doing("log.file"));
   LogOptions levels;
   levels.level = parse_log_level(settings.text("log.level")).value_or(LogLevel::info);
   auto lines = std::make_shared<observe::LogRing>(*output);
-  NodeLog log{*std::move(output), lines, Logger(lines, levels)};
+  NodeLog log{*std::move(output), lines, Logger(lines, levels), options.format};
   log.set_levels(settings, settings);
   return log;
 }

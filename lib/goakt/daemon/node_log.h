@@ -17,6 +17,7 @@ struct NodeLog {
   std::shared_ptr<LogOutput> output;
   std::shared_ptr<observe::LogRing> lines;
   Logger logger;
+  LogFormat format = LogFormat::json;
 
   // Error: the log file cannot be opened.
   [[nodiscard]] static Result<NodeLog> open(const config::Settings& settings);

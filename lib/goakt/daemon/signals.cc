@@ -2,13 +2,9 @@
 
 #include "goakt/daemon/exit_codes.h"
 
-#include <array>
 #include <atomic>
 #include <cerrno>
 #include <ctime>
-#include <execinfo.h>
-#include <string_view>
-#include <sys/resource.h>
 #include <unistd.h>
 
 namespace goakt::daemon {
@@ -30,27 +26,10 @@ void on_last_signal(int signal) {
   ::_exit(signal == SIGTERM ? kTerminated : kInterrupted);
 }
 
-void on_abort(int) {
-  constexpr std::string_view kText =
-      "goaktd: an invariant was violated. This is a bug: please report the lines above and this "
-      "stack:\n";
-  [[maybe_unused]] const auto wrote = ::write(STDERR_FILENO, kText.data(), kText.size());
-  std::array<void*, 64> frames{};
-  const int count = ::backtrace(frames.data(), static_cast<int>(frames.size()));
-  ::backtrace_symbols_fd(frames.data(), count, STDERR_FILENO);
-  rlimit core{};
-  if (::getrlimit(RLIMIT_CORE, &core) == 0 && core.rlim_cur == 0) ::_exit(kInternal);
-  std::signal(SIGABRT, SIG_DFL);  // abort() raises it again, which leaves a core dump.
-}
-
 }  // namespace
 
 Signals::Signals() : main_(::pthread_self()) {
   std::signal(SIGPIPE, SIG_IGN);
-  // The first call loads libgcc, which must not happen in a signal handler.
-  void* unused[1];
-  ::backtrace(unused, 1);
-  std::signal(SIGABRT, on_abort);
   sigemptyset(&set_);
   for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGQUIT, wake_signal()})
     sigaddset(&set_, signal);

@@ -12,8 +12,7 @@ namespace goakt::daemon {
 // The signals of the process (docs/operations.md). Create it on the main thread before any other
 // thread exists: it blocks the signals in all threads, and the main thread takes them with wait().
 //
-// Ignores SIGPIPE. SIGABRT, which a violated invariant raises, prints the stack and ends the
-// process with exit code 70; if core dumps are enabled (ulimit -c), it leaves one instead.
+// Ignores SIGPIPE. For fatal signals, see crash_handler.h.
 class Signals {
  public:
   // Returned by wait() after wake().

@@ -130,6 +130,55 @@ class Ender final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Ender::end);
 };
 
+// Crashes the process as its message says. If the folder $PING_CRASHES has a file NAME.soon, it
+// also does so shortly after each start, and with NAME.at-start in pre_start.
+class Crasher final : public goakt::Actor {
+  __attribute__((no_sanitize("undefined"))) static void write_to_null() {
+    volatile int* volatile null = nullptr;
+    *null = 1;
+  }
+
+  // The frames are large, because ThreadSanitizer tracks only a limited number.
+  static int recurse(const volatile int* depth) {
+    const volatile int frame[256] = {*depth + 1};
+    return frame[0] == 0 ? 0 : recurse(frame) + frame[1];
+  }
+
+  static bool has_file(std::string_view name, const char* suffix) {
+    const std::string path = std::getenv("PING_CRASHES") + ("/" + std::string(name)) + suffix;
+    return ::access(path.c_str(), F_OK) == 0;
+  }
+
+  cliping::Pong crash(const cliping::Ping& message) {
+    const volatile int depth = 0;
+    void (*volatile nowhere)() = reinterpret_cast<void (*)()>(16);
+    if (message.text() == "null") write_to_null();
+    if (message.text() == "overflow") recurse(&depth);
+    if (message.text() == "jump") call(nowhere);
+    if (message.text() == "abort") std::abort();
+    return {};
+  }
+
+  __attribute__((no_sanitize("undefined"))) static void call(void (*function)()) {
+    function();
+    std::abort();  // Prevents a tail call, which would leave no frame of the plugin.
+  }
+
+  goakt::Task<> started(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
+    if (!has_file(ctx.self().name(), ".soon")) co_return;
+    static_cast<void>(co_await ctx.sleep(std::chrono::milliseconds(1500)));
+    write_to_null();
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::started);
+
+  goakt::Status pre_start(goakt::Context& context) override {
+    if (has_file(context.actor_name(), ".at-start")) write_to_null();
+    return {};
+  }
+};
+
 // What an actor is spawned with.
 class Note final : public goakt::Dependency {
  public:
@@ -179,6 +228,7 @@ goakt::Status start(goakt::ActorSystem& system) {
   if (what == "fail") return goakt::fail("ping.Locked", "the table is locked");
   if (what == "throw") throw std::runtime_error("no ball");
   GOAKT_CHECK(system.spawn<Ponger>("first"));
+  if (what == "crasher") GOAKT_CHECK(system.spawn<Crasher>("hooked"));
   while (what == "wait" && system.is_running())
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   return {};
@@ -200,5 +250,9 @@ GOAKT_PLUGIN("ping", plugin) {
   plugin.actor<Ender>("ping.ender");
   if (std::getenv("PING_STOPPING") != nullptr) plugin.actor<Lingerer>("ping.lingerer");
   if (std::getenv("PING_DATABASE") != nullptr) plugin.actor<DatabaseClient>("ping.client");
+  if (std::getenv("PING_CRASHES") != nullptr) {
+    plugin.actor<Crasher>("ping.crasher");
+    plugin.actor<Crasher>("ping.blocking-crasher", {.dispatcher = goakt::DispatcherKind::blocking});
+  }
   if (std::getenv("PING_START") != nullptr) plugin.on_start(start);
 }

@@ -249,6 +249,27 @@ TEST_CASE("the names of a node that has failed become free when its lease has ex
   CHECK(b.resolve("x") == "10.0.0.2:1");
 }
 
+TEST_CASE("the second crash of an actor within ten minutes quarantines its name") {
+  World world;
+  Node observer(world, "10.0.0.9:1");
+  const auto crash_on = [&](const std::string& address) {
+    Node node(world, address);
+    REQUIRE(node.claim("x", true) == "ok");
+    REQUIRE(store_contract::wait<void>(
+        [&](auto done) { node.registry->count_crash("x", world.clock.wall(), "SIGSEGV", done); }));
+    pass(world, 10s, {&observer});
+  };
+  crash_on("10.0.0.1:1");
+  pass(world, 10min, {&observer});
+  crash_on("10.0.0.2:1");
+  CHECK(observer.resolve("x") == "relocation_in_progress");
+  pass(world, 9min, {&observer});
+  crash_on("10.0.0.3:1");
+  pass(world, 11min, {&observer});
+  CHECK(observer.resolve("x") == "quarantined");
+  CHECK(observer.claim("x") == "quarantined");
+}
+
 TEST_CASE("a node without the store suspends its actors before their names become free") {
   World world;
   Node a(world, "10.0.0.1:1");

@@ -58,6 +58,7 @@ void finish(Cell& cell, AsyncReceive* receive) {
 // Runs the coroutine to its next suspension or its end.
 void resume(Cell& cell, AsyncReceive& receive, std::coroutine_handle<> handle) {
   receive.waiting_for = nullptr;
+  if (const Envelope* message = Access::envelope(receive.ctx)) this_thread.handling = message->type;
   handle.resume();
   if (!receive.root.done()) return;
   cell.last_activity_ms.store(cell.system->now_ms(), std::memory_order_relaxed);

@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote_watches.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/signal_stack.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
@@ -179,6 +180,7 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   if (!message) return;
   if (this_thread.worker != nullptr)
     this_thread.worker->turn.handling.store(&message.type(), std::memory_order_release);
+  this_thread.handling = &message.type();
   // From here on it is as if the actor had received this message.
   delete_envelope(std::exchange(Access::envelope(ctx), message.release()));
   Access::outcome(ctx) |= Access::kReplaced;
@@ -217,6 +219,7 @@ void discard_control(Envelope* message) {
 [[gnu::always_inline]] inline void Runner::handle(Cell& cell, Envelope* message) {
   // A tell counts as answered, so that one comparison finds the asks that have no reply.
   static_assert(Access::kAnswered == static_cast<int>(OriginKind::slot));
+  this_thread.handling = message->type;
   Access::envelope(ctx_) = message;
   Access::outcome(ctx_) = static_cast<std::uint8_t>(~message->origin & Access::kAnswered);
   call_behaviour(cell, ctx_, *message);
@@ -268,6 +271,7 @@ bool Runner::run_control(Cell& cell) {
   while (oldest != nullptr) {
     Envelope* message = oldest;
     oldest = oldest->next;
+    this_thread.handling = nullptr;
     if (GOAKT_UNLIKELY(this_thread.gone)) {
       drop_control(message);
     } else if (message->origin == kTaskOrigin) {
@@ -412,6 +416,7 @@ void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds t
   System& system = *cell.system;
   const Pid pid = pid_of(cell);
   const MessageType* const type = message->type;
+  ensure_signal_stack();
   enqueue_received(cell, message);
   TurnState state;
   const std::uint32_t began = state.now_ms = system.now_ms();
@@ -430,9 +435,12 @@ TurnEnd run_turn(Cell& cell) {
   TurnState& state = this_thread.worker != nullptr ? this_thread.worker->turn : own;
   Cell* const outer = this_thread.running;
   const bool outer_gone = this_thread.gone;
+  const MessageType* const outer_handling = this_thread.handling;
+  ensure_signal_stack();
   const TurnEnd end = Runner(state).turn(cell);
   this_thread.running = outer;
   this_thread.gone = outer_gone;
+  this_thread.handling = outer_handling;
   state.running.store(outer, std::memory_order_release);
   return end;
 }

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/signal_stack.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/move.h"
@@ -44,10 +45,13 @@ struct Starting {
 
   const Cell& cell;
   Starting* const outer;
-  static thread_local Starting* innermost;
+  // The actor in whose turn the start has begun.
+  const Cell* const spawner = this_thread.running;
+  // With this model, a signal handler can read it.
+  static thread_local Starting* innermost __attribute__((tls_model("initial-exec")));
 };
 
-thread_local Starting* Starting::innermost = nullptr;
+thread_local Starting* Starting::innermost __attribute__((tls_model("initial-exec"))) = nullptr;
 
 // Returns false if the parent is stopping.
 bool link_child(System& system, Cell& parent, Cell& child) {
@@ -67,6 +71,7 @@ Status start_blocking(Cell& cell) {
   System& system = *cell.system;
   const Duration timeout = init_timeout_of(cell);
   const RetryBackoff backoff{.max = timeout};
+  ensure_signal_stack();
   const Starting scope(cell);
   if (Status restored = call_restore_snapshot(cell); !restored)
     return unexpected(std::move(restored).error().while_doing("restore_snapshot"));
@@ -373,6 +378,11 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
 }
 
 }  // namespace
+
+const Cell* starting_actor() noexcept {
+  const Starting* const start = Starting::innermost;
+  return start != nullptr && start->spawner == this_thread.running ? &start->cell : nullptr;
+}
 
 Result<Pid> spawn_actor(System& system, SpawnRequest request) {
   GOAKT_TRY(const Reserved reserved, reserve(system, request));

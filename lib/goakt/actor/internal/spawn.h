@@ -30,4 +30,8 @@ Result<Pid> spawn_actor(System& system, SpawnRequest request);
 std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests,
                                       Starts starts);
 
+// Returns the actor whose first start the calling thread is running, unless that start waits and
+// the thread runs the turn of another actor meanwhile. Async-signal-safe.
+const Cell* starting_actor() noexcept;
+
 }  // namespace goakt::internal

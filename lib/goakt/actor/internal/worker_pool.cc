@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/worker_pool.h"
 
 #include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/signal_stack.h"
 #include "goakt/actor/internal/spin.h"
 
 #include <algorithm>
@@ -101,6 +102,7 @@ bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
 
 void WorkerPool::run(Worker& worker) {
   this_thread.worker = &worker;
+  ensure_signal_stack();
   worker.busy.store(true, std::memory_order_relaxed);
   Runner runner(worker.turn);
   while (!stopping_.load(std::memory_order_relaxed)) {

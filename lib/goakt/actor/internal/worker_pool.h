@@ -52,6 +52,8 @@ struct ThreadState {
   std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
   Lane* lane = nullptr;
   bool must_not_block = false;  // set on threads that others depend on, such as the timer thread
+  const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
+  bool has_signal_stack = false;
 };
 
 extern constinit thread_local ThreadState this_thread __attribute__((tls_model("initial-exec")));

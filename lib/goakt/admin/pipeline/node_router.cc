@@ -104,6 +104,11 @@ std::optional<std::string> find_failed(std::string_view remoting_address, node::
   return std::nullopt;
 }
 
+// Any member can stop such an actor.
+bool runs_nowhere(const Error& lookup) {
+  return lookup.is(ErrorCode::relocation_in_progress) || lookup.is(ErrorCode::quarantined);
+}
+
 bool reports_missing_actor(const Response& response) {
   if (response.status != http_status(Problem::actor_not_found)) return false;
   const auto details = Json::parse(response.body);
@@ -167,8 +172,10 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
     if (is_leaving(node_) && !node_.find(actor))
       return problem(Problem::stopping, "the node is leaving the cluster");
     auto other = node_.find_other_node(actor);
-    if (!other) return problem(other.error());
-    address = *std::move(other);
+    if (other)
+      address = *std::move(other);
+    else if (request.method != "DELETE" || !runs_nowhere(other.error()))
+      return problem(other.error());
     if (node_.cluster() != nullptr) request.actor = actor;
   }
   if (!address) {

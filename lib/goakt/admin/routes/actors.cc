@@ -9,9 +9,11 @@
 #include "goakt/admin/api/spawn_plan.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>
+#include <optional>
 #include <thread>
 
 namespace goakt::admin {
@@ -156,7 +158,30 @@ std::string and_children(const Pid& pid) {
                       : " and its " + std::to_string(count) + " children";
 }
 
+// Finds the actor of the request if it is registered but runs on no node.
+Result<std::optional<cluster::WaitingActor>> find_waiting_actor(const Request& request,
+                                                                node::Node& node) {
+  std::string_view name = request.param("name");
+  if (name.starts_with('/')) name.remove_prefix(1);
+  if (node.relocator() == nullptr || name != request.actor || node.find(name)) return std::nullopt;
+  return node.relocator()->waiting_actors().find(request.actor);
+}
+
+PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor, node::Node& node) {
+  const std::string name(actor.record.address.name());
+  return {"actor.stop", name, "would remove " + name + ", which runs on no node",
+          [actor, &node]() -> HandlerResult {
+            const Status removed = node.relocator()->waiting_actors().remove(actor);
+            if (!removed) return problem(removed.error());
+            node.relocator()->wake();
+            return no_content();
+          }};
+}
+
 Prepared stop_actor(const Request& request, node::Node& node) {
+  const auto waiting = find_waiting_actor(request, node);
+  if (!waiting) return problem(waiting.error());
+  if (*waiting) return remove_waiting_actor(**waiting, node);
   const auto pid = find_user_actor(request, node);
   if (!pid) {
     // Children of other actors may have the name, but an actor of exactly that name does not exist.

@@ -199,6 +199,10 @@ void membership(Exposition& out, node::Node& node) {
   out.gauge("goakt_cluster_quorum", "1 if the quorum of members is present.",
             cluster.has_quorum() ? 1 : 0);
   if (const cluster::RelocationService* const relocator = node.relocator()) {
+    out.gauge(
+        "goakt_actors_quarantined",
+        "Actors that no node starts because they have crashed processes; 0 except on the leader.",
+        static_cast<double>(relocator->quarantined()));
     out.counter("goakt_relocated_total",
                 "Actors of nodes that have left, started on other nodes by this one as the leader.",
                 static_cast<double>(relocator->relocated()));

@@ -36,6 +36,7 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_drain_routes(router, node);
   add_move_routes(router, node);
   add_placement_routes(router, node);
+  add_quarantine_routes(router, node);
   add_partition_routes(router, node);
   add_datacenter_routes(router, node);
   add_discovery_routes(router, node);

@@ -49,6 +49,7 @@ void add_cluster_routes(Router& router, node::Node& node);
 void add_drain_routes(Router& router, node::Node& node);
 void add_move_routes(Router& router, node::Node& node);
 void add_placement_routes(Router& router, node::Node& node);
+void add_quarantine_routes(Router& router, node::Node& node);
 void add_partition_routes(Router& router, node::Node& node);
 void add_datacenter_routes(Router& router, node::Node& node);
 void add_discovery_routes(Router& router, node::Node& node);

@@ -72,7 +72,8 @@ coro::Task<ActorLocator::Answer> ActorLocator::attempt(coro::Strand& strand) {
       co_return Answer::unknown;
     }
     if (record.error().is(ErrorCode::relocation_in_progress)) co_return Answer::unknown;
-    const bool is_missing = record.error().is(ErrorCode::actor_not_found);
+    const bool is_missing =
+        record.error().is(ErrorCode::actor_not_found) || record.error().is(ErrorCode::quarantined);
     if (is_missing && was_denied) co_return Answer::denied;
     const Answer answer = co_await ask_members(strand);
     if (answer != Answer::denied) co_return answer;

@@ -2,7 +2,9 @@
 
 #include "goakt/base/assert.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/type_names.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
 
 #include <utility>
 
@@ -20,6 +22,13 @@ std::string ownerless(const std::string& value) {
   auto record = ActorRecord::decode(value);
   if (!record->relocatable) return {};
   record->owner.number = NodeSession::kNone;
+  return record->encode();
+}
+
+// An actor of the same name and kind continues the former one, whoever spawns it.
+std::string with_crashes_of(const ActorRecord& former, const std::string& value) {
+  auto record = ActorRecord::decode(value);
+  if (names::is_same_type(record->kind, former.kind)) record->crashes = former.crashes;
   return record->encode();
 }
 
@@ -47,6 +56,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
 
   record.owner = session_.id();
+  record.crashes = former.record.crashes;
   Name& claim = names_[name];
   claim.value = record.encode();
   claim.is_singleton = ActorRecord::is_of_singleton(claim.value);
@@ -114,6 +124,10 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
 
   GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
   if (has_ended) {
+    if (record->crashes.is_quarantined())
+      co_return unexpected(mode == Mode::spawn ? quarantine_error(name)
+                                               : errors::actor_already_exists(name));
+    if (record->crashes.count != 0) claim.value = with_crashes_of(*record, claim.value);
     if (mode == Mode::spawn) claim.fallback = ownerless(value);
     // The end of a session has invalidated its names in all caches, but an offer has not.
     if (record->owner.number != NodeSession::kNone && value == other.value)
@@ -231,6 +245,21 @@ std::optional<std::string> Claims::prepare_offer(const std::string& name) {
   std::string offered = ownerless(found->second.value);
   if (offered.empty()) return std::nullopt;
   return offered;
+}
+
+// -- Crashes
+
+coro::Task<Status> Claims::count_crash(std::string name, WallTime time, std::string cause) {
+  while (contains(name) && names_.at(name).state != State::held) co_await strand_.next_tick();
+  if (!contains(name)) co_return unexpected(errors::actor_not_found(name));
+  Name& claim = names_.at(name);
+  ActorRecord record = *ActorRecord::decode(claim.value);
+  const bool is_repeated = record.crashes.last > time - kCrashWindow;
+  record.crashes = {is_repeated ? record.crashes.count + 1 : 1, time, std::move(cause)};
+  claim.value = record.encode();
+  co_await register_again(name, claim, std::nullopt);
+  if (!contains(name)) co_return unexpected(errors::actor_not_found(name));
+  co_return Status();
 }
 
 // -- Moves

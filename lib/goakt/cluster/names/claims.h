@@ -65,6 +65,8 @@ class Claims {
   coro::Task<Status> release(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of relocatable actors remain.
   coro::Task<> release_all();
+  // See Registry::count_crash().
+  coro::Task<Status> count_crash(std::string name, WallTime time, std::string cause);
 
   // The actor is stopping for an offer. Returns the record that will be offered, if any.
   std::optional<std::string> prepare_offer(const std::string& name);

@@ -74,6 +74,7 @@ coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::stri
   if (!record->owner.is_goaktd() || (live != live_.end() && is_fresh(live->second)))
     co_return found;
   GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
+  if (has_ended && record->crashes.is_quarantined()) co_return unexpected(quarantine_error(name));
   if (has_ended && record->relocatable) co_return fail(ErrorCode::relocation_in_progress);
   if (has_ended) co_return std::nullopt;
   if (!request.is_outdated) live_[found.owner] = found.resolved_at;

@@ -212,6 +212,12 @@ void Registry::offer(const std::string& name, Callback<std::optional<std::string
                                                     [&] { return parts_->offer(name); });
 }
 
+void Registry::count_crash(const std::string& name, WallTime time, std::string cause,
+                           Callback<void> done) {
+  parts_->strand->serve<void>(
+      std::move(done), [&] { return parts_->claims.count_crash(name, time, std::move(cause)); });
+}
+
 Status Registry::check_move(const std::string& name) {
   GOAKT_CHECK(parts_->strand->access([&] { return parts_->claims.find_movable(name); }));
   return {};

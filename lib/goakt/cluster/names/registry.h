@@ -91,9 +91,9 @@ class GOAKT_API Registry {
   void close();
 
   // Claims the name in the record's address. `owner` is set by the registry. Errors:
-  // actor_already_exists, invalid_argument (the name is too long), cluster_quorum (this node is
-  // suspended, or the store has lost its data), or an error of the store; the name is then released
-  // as soon as possible.
+  // actor_already_exists, quarantined, invalid_argument (the name is too long), cluster_quorum
+  // (this node is suspended, or the store has lost its data), or an error of the store; the name is
+  // then released as soon as possible.
   void claim(ActorRecord record, Callback<void> done);
   // Releases a claimed name. If the store does not respond, `done` gets the error, and the registry
   // tries again until it succeeds.
@@ -111,6 +111,10 @@ class GOAKT_API Registry {
   // Announces offer() for an actor that is about to stop. From now on, resolve() asks the store,
   // and does not return this node for an actor that is relocatable.
   void prepare_offer(const std::string& name);
+
+  // Notes in the record of a claimed name that its actor has crashed this process at `time`. Tries
+  // until the store has the record. Error: actor_not_found.
+  void count_crash(const std::string& name, WallTime time, std::string cause, Callback<void> done);
 
   // Returns true if RegistryOptions::members has that node.
   bool is_member(const NodeAddress& node) const;
@@ -137,7 +141,7 @@ class GOAKT_API Registry {
 
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
-  // it), or an error of the store.
+  // it), quarantined, or an error of the store.
   void resolve(const std::string& name, Callback<Address> done);
   // Returns the address if it is known without asking the store.
   std::optional<Address> cached(const std::string& name);

@@ -55,11 +55,13 @@ std::map<NodeAddress, std::size_t> Relocation::update(
   // What has not been sent is planned again, and so is what a member that has left was to start.
   due_.clear();
   backlog_.clear();
+  quarantined_.clear();
   std::erase_if(requests_, [&](const auto& item) { return !members.contains(item.second.target); });
   for (const StoreEntry& entry : records) {
     auto record = ActorRecord::decode(entry.value);
     // The nodes of GoAkt have no sessions.
-    if (!record || !record->relocatable || record->owner.birthdate == 0) continue;
+    if (!record || record->owner.birthdate == 0) continue;
+    if (!record->relocatable && !record->crashes.is_quarantined()) continue;
     const NodeSession& owner = record->owner;
     const bool is_offered = owner.number == NodeSession::kNone;
     if (!is_offered && (sessions.contains(owner) || sessions.has_process_of(owner))) continue;
@@ -84,6 +86,12 @@ std::map<NodeAddress, std::size_t> Relocation::update(
       // The target has given the record back, but another start delays its response.
       actor.placed.failed_targets.insert(actor.target_id);
       fail(name, actor, "its start has failed on " + request->second.target.text(), now);
+    }
+    if (record->crashes.is_quarantined()) {
+      quarantined_[name] = "it is quarantined after two crashes (" + record->crashes.cause + ")";
+      actor.placed.failed_targets.clear();
+      fail(name, actor, quarantined_[name], now);
+      continue;
     }
     actor.placed.kind = std::move(record->kind);
     actor.placed.role = record->role.value_or("");

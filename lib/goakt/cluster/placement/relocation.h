@@ -32,6 +32,8 @@ namespace goakt::cluster {
 // when update() has found that record again; so the caller's intervals between reads are the
 // back-off, and an actor whose name has been used meanwhile does not return.
 //
+// A quarantined actor is missing and is reported like one that no member can start.
+//
 // Pure: the caller reads the store, asks the members and sends the requests. Not thread-safe.
 class GOAKT_API Relocation {
  public:
@@ -82,6 +84,9 @@ class GOAKT_API Relocation {
 
   // Returns true if actors are missing, including those whose failure has been reported.
   bool has_missing() const { return !missing_.empty(); }
+
+  // Returns the missing actors that are quarantined: their reasons by their names.
+  const std::map<std::string, std::string>& quarantined() const { return quarantined_; }
 
   // Returns true if update() has found actors for which members must be chosen.
   bool is_due() const { return !due_.empty(); }
@@ -142,6 +147,7 @@ class GOAKT_API Relocation {
 
   std::size_t max_bytes_ = kMaxBatchBytes;
   std::unordered_map<std::string, Missing> missing_;
+  std::map<std::string, std::string> quarantined_;
   // The names of the missing actors that are in no batch, in the order of their records.
   std::vector<std::string> due_;
   // The batches that have not been sent, by target. No queue is empty.

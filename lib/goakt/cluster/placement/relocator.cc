@@ -47,6 +47,7 @@ void Relocator::close() {
 coro::Task<> Relocator::run() {
   for (;;) {
     const Duration interval = co_await step();
+    quarantined_ = relocation_.quarantined().size();
     co_await wakeup_.wait_for(interval);
   }
 }
@@ -162,11 +163,17 @@ coro::Task<Status> Relocator::read_records() {
   GOAKT_CO_CHECK(co_await adopt_go_actors(records));
   // Again, because an owner's session may have begun after the first list.
   GOAKT_CO_TRY(sessions_, co_await store_.list(kSessionPrefix));
+  const auto were_quarantined = relocation_.quarantined();
   for (const auto& [node, count] :
        relocation_.update(records, sessions_, present_, strand_->now())) {
     options_.log.info("the actors of a node that has left are being started on other nodes",
                       {{"node", id_of(node)}, {"actors", count}});
     options_.on_begun(id_of(node), count);
+  }
+  for (const auto& [name, reason] : relocation_.quarantined()) {
+    if (were_quarantined.contains(name)) continue;
+    options_.log.error("an actor is quarantined", {{"actor", name}, {"reason", reason}});
+    options_.on_quarantined(name, reason);
   }
   record_count_ = std::ssize(records);
   read_at_ = strand_->now();

@@ -12,6 +12,7 @@
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store_client.h"
 
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -50,6 +51,8 @@ struct RelocatorOptions {
       [](const std::string&, std::size_t) {};
   std::function<void(const std::string& name, const std::string& target)> on_relocated =
       [](const std::string&, const std::string&) {};
+  std::function<void(const std::string& name, const std::string& reason)> on_quarantined =
+      [](const std::string&, const std::string&) {};
   // So many actors have not started for kStartFailureReportDelay. They are tried again.
   std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
   std::function<void(const std::string& departed, const Relocation::Summary&)> on_finished =
@@ -81,6 +84,9 @@ class Relocator {
   void wake();
   // Waits for the running task. Requests that have been sent remain valid.
   void close();
+
+  // Returns the number of quarantined actors, or 0 if another member is responsible.
+  std::size_t quarantined() const { return quarantined_; }
 
  private:
   // The outcome of a request to start actors.
@@ -129,6 +135,7 @@ class Relocator {
   SingletonReporter reporter_;
   PartitionRecovery recovery_;
   Relocation relocation_;
+  std::atomic<std::size_t> quarantined_{0};
   // Of the current step.
   ClusterView view_;
   coro::Wakeup wakeup_;

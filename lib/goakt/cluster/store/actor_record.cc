@@ -25,6 +25,12 @@ std::optional<NodeSession> NodeSession::parse(std::string_view text) {
   return session;
 }
 
+Error quarantine_error(const std::string& name) {
+  // Other nodes recognise the code by its text, so the name is only in the hint.
+  return Error(ErrorCode::quarantined)
+      .with_hint("goaktctl quarantine release " + name + ", or goaktctl kill " + name);
+}
+
 std::string ActorRecord::encode() const {
   internalpb::Actor record;
   record.ParseFromString(options);
@@ -38,6 +44,9 @@ std::string ActorRecord::encode() const {
   if (role) record.set_role(*role);
   record.set_owner_birthdate(owner.birthdate);
   record.set_owner_session(owner.number);
+  record.set_crash_count(crashes.count);
+  record.set_crash_time(crashes.last.time_since_epoch().count());
+  record.set_crash_cause(crashes.cause);
   return record.SerializeAsString();
 }
 
@@ -54,6 +63,7 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
   record.relocatable = from.relocatable();
   if (from.has_role()) record.role = from.role();
   record.is_singleton = from.has_singleton();
+  record.crashes = {from.crash_count(), WallTime(Duration(from.crash_time())), from.crash_cause()};
   from.clear_address();
   from.clear_incarnation_id();
   from.clear_type();
@@ -61,6 +71,9 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
   from.clear_role();
   from.clear_owner_birthdate();
   from.clear_owner_session();
+  from.clear_crash_count();
+  from.clear_crash_time();
+  from.clear_crash_cause();
   record.options = from.SerializeAsString();
   return record;
 }

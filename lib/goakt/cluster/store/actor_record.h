@@ -1,6 +1,8 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/error.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/store/node_address.h"
 
@@ -38,6 +40,21 @@ struct NodeSession {
   bool operator==(const NodeSession&) const = default;
 };
 
+// The crashes of processes that an actor has caused (docs/design/020-crashing-actors.md).
+struct Crashes {
+  // Restarts at 1 if the previous crash is older than kCrashWindow.
+  std::uint32_t count = 0;
+  WallTime last = {};
+  // Of the last one, for people: "SIGSEGV while handling shop.Order".
+  std::string cause = {};
+
+  // No node starts the actor, or another one with its name.
+  bool is_quarantined() const { return count >= 2; }
+};
+
+// The error for the name of a quarantined actor.
+GOAKT_API Error quarantine_error(const std::string& name);
+
 // What the cluster stores about an actor: GoAkt's message internalpb.Actor. Additional fields,
 // which GoAkt ignores, name the session of the node that runs the actor.
 struct ActorRecord {
@@ -56,6 +73,8 @@ struct ActorRecord {
   // All other options, as an encoded internalpb.Actor that has only their fields. Without a
   // passivation strategy, the record says that the actor is long-lived.
   std::string options = {};
+  // The registry sets it.
+  Crashes crashes = {};
 
   // Returns true if both records are those of one actor, possibly for different sessions.
   bool is_same_actor(const ActorRecord& other) const {

@@ -40,6 +40,7 @@ std::vector<std::string> find_records(Store& store, const NodeAddress& node,
   for (StoreEntry& entry : *entries) {
     const auto record = ActorRecord::decode(entry.value);
     if (record && record->relocatable && record->owner.node == node &&
+        !record->crashes.is_quarantined() &&
         std::any_of(kinds.begin(), kinds.end(), [&](const std::string& kind) {
           return names::is_same_type(kind, record->kind);
         }))

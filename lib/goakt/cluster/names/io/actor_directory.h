@@ -75,6 +75,9 @@ class GOAKT_API ActorDirectory final : public Directory {
   // name.
   void offer_when_stopped(std::string name, Offered done);
 
+  // See Registry::count_crash().
+  void count_crash(const std::string& name, std::string cause, std::function<void(Status)> done);
+
   // Returns true if a forwarder holds messages until it has found its actor.
   bool holds_messages() const;
 

@@ -65,6 +65,7 @@ RelocatorOptions RelocationService::relocator_options() {
   options.on_relocated = [this](const std::string& name, const std::string& target) {
     cluster_.on_event("actor.relocated", name, "to " + target);
   };
+  options.on_quarantined = std::bind_front(cluster_.on_event, "actor.quarantined");
   options.on_failed = [this](std::size_t actors) { failed_ += actors; };
   options.on_finished = [this](const std::string& departed, const Relocation::Summary& summary) {
     const auto& [address, relocated, failures, lost] = summary;
@@ -93,6 +94,15 @@ void RelocationService::wake() {
 
 void RelocationService::stop() {
   relocator_->close();
+}
+
+Status RelocationService::count_crash(const std::string& name, std::string cause) {
+  return await_call<void>(
+      [&](auto done) { cluster_.directory->count_crash(name, cause, std::move(done)); });
+}
+
+std::size_t RelocationService::quarantined() const {
+  return relocator_->quarantined();
 }
 
 void RelocationService::hand_over_singletons() {

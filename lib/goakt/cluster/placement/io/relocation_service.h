@@ -3,11 +3,14 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
+#include "goakt/base/result.h"
 #include "goakt/base/task_thread.h"
 #include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/partition_recovery.h"
+#include "goakt/cluster/placement/io/waiting_actors.h"
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -46,7 +49,7 @@ class GOAKT_API RelocationService {
     Logger log;
     // Called for "actor.relocated" with the name and the new node, for "relocation.finished"
     // with the node that has left and the numbers, and for "partitions.lost". The other events are
-    // on the system's stream.
+    // on the system's stream, except for "actor.quarantined", which has the name and the reason.
     std::function<void(std::string_view type, std::string subject, std::string text)> on_event;
   };
 
@@ -61,6 +64,15 @@ class GOAKT_API RelocationService {
   // Moves the singletons of this node to other members, because it is about to stop. Those that no
   // other member can run stay. Blocks.
   void hand_over_singletons();
+
+  // Notes in the record of a top-level actor that it has crashed this process. Blocks until the
+  // store has the record. Errors: those of Registry::count_crash().
+  [[nodiscard]] Status count_crash(const std::string& name, std::string cause);
+
+  WaitingActors waiting_actors() const { return WaitingActors(cluster_.store); }
+
+  // See Relocator::quarantined().
+  std::size_t quarantined() const;
 
   // The numbers of actors since the start of this node.
   std::uint64_t relocated() const { return relocated_; }

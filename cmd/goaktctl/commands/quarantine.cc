@@ -1,0 +1,65 @@
+#include "command.h"
+#include "exit_codes.h"
+#include "goakt/backend/http/client.h"
+#include "requests/each_target.h"
+#include "requests/query.h"
+#include "session.h"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace goaktctl {
+
+namespace {
+
+Command quarantine_list_command() {
+  return {
+      .noun = "quarantine",
+      .verb = "list",
+      .summary = "List the actors that no node starts, because they have crashed two processes",
+      .http = "GET /v1/quarantine",
+      .examples = {"goaktctl quarantine list",
+                   "goaktctl quarantine list -o name | goaktctl kill -y -f -"},
+      .run = [](Session& session) -> int {
+        int exit = Exit::ok;
+        const auto actors = session.get("/v1/quarantine", exit);
+        if (actors) session.out().list(schema_of("QuarantinedActor"), actors->items("items"));
+        return exit;
+      },
+      .exits = {Exit::unsupported},
+  };
+}
+
+Command quarantine_release_command() {
+  auto names = std::make_shared<std::vector<std::string>>();
+  return {
+      .noun = "quarantine",
+      .verb = "release",
+      .summary = "Let quarantined actors start again; goaktctl kill removes them instead",
+      .http = "POST /v1/quarantine/{name}/release",
+      .examples = {"goaktctl quarantine release order-7"},
+      .flags = {{"NAME", names.get(), "names of actors, also in the form actor/NAME", true}},
+      .run = [names](Session& session) -> int {
+        return change_each(
+            session, *names,
+            {.objects = "actors",
+             .schema = schema_of("QuarantinedActor"),
+             .request = [](const std::string& name) -> goakt::admin::Call {
+               const std::string target =
+                   "/v1/quarantine/" + goakt::http::encode(plain_name(name)) + "/release";
+               return {"POST", target, "{}", "application/json", {}};
+             },
+             .line = [](const Json& actor) { return "released " + actor.text("name"); }});
+      },
+      .exits = {Exit::not_found, Exit::partial, Exit::unsupported},
+  };
+}
+
+}  // namespace
+
+std::vector<Command> quarantine_commands() {
+  return {quarantine_list_command(), quarantine_release_command()};
+}
+
+}  // namespace goaktctl

@@ -1,0 +1,30 @@
+#include "goakt/actor/running_actor.h"
+
+#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/internal/spawn.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/worker_pool.h"
+#include "goakt/message/type.h"
+
+namespace goakt {
+
+RunningActor running_actor() noexcept {
+  const internal::ThreadState& thread = internal::this_thread;
+  RunningActor actor;
+  const internal::Cell* cell = internal::starting_actor();
+  if (cell == nullptr) {
+    if (thread.running == nullptr || thread.gone) return actor;
+    cell = thread.running;
+    if (thread.handling != nullptr) actor.message_type = thread.handling->name;
+  }
+  actor.name = cell->name();
+  actor.kind = cell->kind->name;
+  if (cell->has(internal::kSystemActor)) return actor;
+  if (!cell->parent->has(internal::kSystemActor)) actor.parent = cell->parent->name();
+  while (!cell->parent->has(internal::kSystemActor)) cell = cell->parent;
+  if (cell->parent == cell->system->user && !cell->has(internal::kInternal))
+    actor.top_level = cell->name();
+  return actor;
+}
+
+}  // namespace goakt

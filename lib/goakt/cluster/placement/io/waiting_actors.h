@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/store.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+
+// An actor that is registered but runs on no node: it waits for its relocation, or is quarantined.
+struct WaitingActor {
+  ActorRecord record;
+  StoreEntry entry;
+};
+
+// Lets operators find and change such actors. No node owns their records, so any member can do
+// that in the store, where the leader finds the result. All calls block, and fail with
+// cluster_quorum if the store does not respond. Thread-safe.
+class GOAKT_API WaitingActors {
+ public:
+  explicit WaitingActors(std::shared_ptr<Store> store) : store_(std::move(store)) {}
+
+  // Returns nothing if the actor runs or does not exist.
+  [[nodiscard]] Result<std::optional<WaitingActor>> find(const std::string& name) const;
+  // Returns the quarantined actors, ordered by name. Reads all records.
+  [[nodiscard]] Result<std::vector<WaitingActor>> quarantined() const;
+
+  // These fail with relocation_in_progress if the record has changed since it was read.
+
+  // Removes the record, so that the actor never starts and its name is free.
+  [[nodiscard]] Status remove(const WaitingActor& actor) const;
+  // Forgets the crashes of the actor, which ends its quarantine.
+  [[nodiscard]] Status release(const WaitingActor& actor) const;
+
+ private:
+  Result<std::optional<StoreEntry>> get(const std::string& key) const;
+  Result<bool> has_ended(const NodeSession& session) const;
+
+  std::shared_ptr<Store> store_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "goakt/base/log.h"
+#include "goakt/base/log_format.h"
+
+#include <string>
+#include <thread>
+
+namespace goakt::cluster {
+class RelocationService;
+}
+
+// What the process does when it crashes (docs/design/020-crashing-actors.md).
+namespace goakt::daemon {
+
+// From now on, a fatal signal logs the running actor and the stack to `log_file`, or to standard
+// error if that is empty, and waits for the CrashCounter. Then an earlier handler is called, such
+// as that of a sanitizer, and the process dies of the signal. After a SIGABRT outside of actors,
+// which a violated invariant raises, it exits with code 70 instead, unless core dumps are enabled.
+//
+// Call it once, before any actor runs.
+void handle_fatal_signals(LogFormat format, const std::string& log_file);
+
+// A thread that does what the signal handler cannot do safely: it counts the crash in the record of
+// the actor, and flushes the log. At most one may exist.
+class CrashCounter {
+ public:
+  // `relocator` must outlive it, and is null without an actor registry.
+  CrashCounter(cluster::RelocationService* relocator, Logger log);
+  ~CrashCounter();
+  CrashCounter(const CrashCounter&) = delete;
+  CrashCounter& operator=(const CrashCounter&) = delete;
+
+ private:
+  std::thread thread_;
+};
+
+}  // namespace goakt::daemon
