@@ -182,6 +182,7 @@ class Membership::Impl {
   void on_contacted(const std::string& address, const gossip::CallDone& done);
   // Ends the first search for other members when all seeds were tried, or at search_deadline_.
   void check_first_search() GOAKT_REQUIRES(mutex_);
+  void end_first_search() GOAKT_REQUIRES(mutex_);
 
   // Returns the id of the oldest member that is present.
   std::string find_leader() const GOAKT_REQUIRES(mutex_);
@@ -300,6 +301,8 @@ Status Membership::Impl::join(Duration timeout) {
                           .with_hint("start the missing members, then this node again; check the "
                                      "settings of discovery and cluster.minimum-peers-quorum"));
   }
+  // Each attempt to reach a seed that drops packets takes as long as the whole start may.
+  if (!first_search_ended_) end_first_search();
   started_ = true;
   return {};
 }
@@ -454,11 +457,15 @@ void Membership::Impl::check_first_search() {
     search_deadline_ = now + kSeedGrace;
   const bool is_overdue = search_deadline_ && *search_deadline_ <= now;
   if (!is_overdue && (expects_seeds_ || !join_policy_.has_tried_all(attempts))) return;
+  end_first_search();
+}
+
+void Membership::Impl::end_first_search() {
   first_search_ended_ = true;
   search_deadline_.reset();
   if (options_.map) options_.map->start();
   changed_.notify_all();
-  if (present_.size() == 1 && join_policy_.wakeup())
+  if (present_.size() == 1 && (join_policy_.wakeup() || !join_policy_.has_tried_all(1)))
     options_.log.warn("no other node has responded; this node continues alone");
 }
 
