@@ -194,7 +194,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.quarantined, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.quarantined, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, actor.duplicate, finding.raised, finding.cleared, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -268,13 +268,15 @@ paths:
       tags: [cluster]
       operationId: checkCluster
       x-role: viewer
-      summary: "Checks the health of the cluster as seen by this member: quorum, leader, members that do not respond"
+      summary: "Merges the findings of all members, and compares their actors to find duplicates"
       parameters:
         - {name: minMembers, in: query, schema: {type: integer, minimum: 1, default: 1}}
         - {name: settledMs, in: query, schema: {type: integer, minimum: 0, default: 0}, description: "the time for which no member may have joined, left or failed"}
         - {name: noDrains, in: query, schema: {type: boolean}, description: no node may be drained at present}
         - {name: maxDeadLettersRate, in: query, schema: {type: number, minimum: 0}, description: "dead letters per second on this node, averaged over the last minute"}
       responses: {"200": {description: "the findings, also if the cluster is unhealthy", content: {application/json: {schema: {$ref: "#/components/schemas/ClusterCheck"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/cluster/findings: {get: {tags: [cluster], operationId: listFindings, x-role: viewer, summary: "Runs the checks of this member, which takes up to four seconds", responses: {"200": {description: findings, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Finding"}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/cluster/names: {get: {tags: [cluster], operationId: listRunningNames, x-role: viewer, summary: "The names of the top-level actors on this node, except those that are paused, moving or stopping", parameters: [{name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page"}], responses: {"200": {description: names, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: string}}, next: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/down-unreachable:
     post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Marks the unreachable members as down, so that this side of a split continues; they must not be running", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -506,6 +508,7 @@ components:
         members: {type: object, required: [active, suspect, dead, left], properties: {active: {type: integer, minimum: 0}, suspect: {type: integer, minimum: 0}, dead: {type: integer, minimum: 0}, left: {type: integer, minimum: 0}}}
         quorum: {type: integer, minimum: 1}
         hasQuorum: {type: boolean}
+        notReady: {type: array, items: {type: string}, description: the checks of /readyz that fail on this member}
         splitBrain: {type: object, description: "the split-brain resolver, if the store is the distributed map", required: [strategy, state, detail, unreachable], properties: {strategy: {enum: [keep-majority, static-quorum, keep-oldest, lease, "off"]}, state: {enum: [joining, active, paused, down, left, "off"]}, detail: {type: string}, unreachable: {type: array, items: {type: string}, description: members that do not respond and may still run actors}}}
         healthScore: {type: integer, minimum: 0, description: local health score of the gossip protocol; 0 is healthy}
         newsQueued: {type: integer, minimum: 0}
@@ -530,7 +533,16 @@ components:
       required: [healthy, findings]
       properties:
         healthy: {type: boolean}
-        findings: {type: array, items: {type: object, required: [check, detail], properties: {check: {type: string, examples: [quorum, leader, members, responds, settled, dead-letters]}, detail: {type: string}}}}
+        findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
+    Finding:
+      type: object
+      required: [check, subject, detail, remedy]
+      properties:
+        check: {type: string, description: the kind of the finding, examples: [responds, port, store, paused, waiting, singleton, duplicate]}
+        subject: {type: string, description: "the member, port, actor, provider or datacenter that is affected; empty for the whole cluster"}
+        detail: {type: string}
+        remedy: {type: string}
+        nodes: {type: array, items: {type: string}, description: in a ClusterCheck the members that report it}
     ActorPlace:
       type: object
       required: [name, node, address, source]

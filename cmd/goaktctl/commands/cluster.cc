@@ -30,12 +30,20 @@ bool prints_for_people(Session& session) {
          (is_terminal(STDOUT_FILENO) || session.settings().at("output").origin == Origin::flag);
 }
 
-// Lines for people: "unhealthy", and a line for each finding.
+// Lines for people: "UNHEALTHY", the findings, and a remedy after those of each kind.
 std::string check_text(const Json& check) {
   std::string text = check.is_true("healthy") ? "healthy\n" : "UNHEALTHY\n";
-  for (const Json& finding : check.items("findings"))
-    text +=
-        "  " + printable(finding.text("check")) + ": " + printable(finding.text("detail")) + "\n";
+  const auto findings = check.items("findings");
+  for (std::size_t i = 0; i < findings.size(); ++i) {
+    const Json& finding = findings[i];
+    std::string observers;
+    for (const Json& node : finding.items("nodes"))
+      observers += (observers.empty() ? "" : ", ") + node.text();
+    text += "  " + printable(finding.text("check") + ": " + finding.text("detail")) + " (seen by " +
+            printable(observers) + ")\n";
+    if (i + 1 == findings.size() || findings[i + 1].text("check") != finding.text("check"))
+      text += "    remedy: " + printable(finding.text("remedy")) + "\n";
+  }
   return text;
 }
 
@@ -94,6 +102,10 @@ std::string status_text(const Json& cluster) {
   const std::string leader = cluster.text("leader");
   std::string text = "system:   " + printable(cluster.text("system", "-")) + "\n";
   text += "node:     " + printable(node) + "\n";
+  std::string obstacles;
+  for (const Json& obstacle : cluster.items("notReady"))
+    obstacles += (obstacles.empty() ? "NO, " : "; ") + printable(obstacle.text());
+  text += "ready:    " + (obstacles.empty() ? "yes" : obstacles) + "\n";
   text += "leader:   " + (leader.empty() ? "none" : printable(leader)) +
           (leader == node ? " (this node)" : "") + "\n";
   text += "members:  " + members + "\n";

@@ -50,6 +50,7 @@ std::vector<Flag> with_watch_flags(std::vector<Flag> flags, EventOptions& o) {
        "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node.joined|"
        "node.left|node.failed|node.state|node.leader-changed|relocation.started|"
        "relocation.finished|relocation.failed|partitions.lost|placement.changed|operation.changed|"
+       "actor.duplicate|finding.raised|finding.cleared|"
        "split-brain.paused|split-brain.down|split-brain.resolved|config.reloaded|dc.changed"});
   flags.push_back(
       {"--since", &o.since,

@@ -12,7 +12,7 @@ add_custom_command(
   COMMENT "openapi.yaml" VERBATIM)
 
 # client/ is a component of its own.
-set(folders . api auth http pipeline routes)
+set(folders . api auth findings http pipeline routes)
 list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
 goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net actor node observe

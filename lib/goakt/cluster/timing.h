@@ -184,6 +184,15 @@ static_assert(kMoveSettleTime + 2 * kMoveQuestionTimeout < kDelegationTimeout);
 // A node stops when it has forwarded no message for this time.
 inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500);
 
+// -- Findings
+
+// How often a member runs its checks without a request.
+inline constexpr Duration kCheckInterval = std::chrono::seconds(10);
+// For a port of another member, for the store, and for another datacenter.
+inline constexpr Duration kProbeTimeout = std::chrono::seconds(3);
+// The probes of all members create the same entry, so the store changes only this often.
+inline constexpr Duration kProbeKeyTtl = std::chrono::minutes(1);
+
 // -- GoAkt (Go) members
 
 // After a spawn, the record of the actor is awaited for this time, at intervals that double.

@@ -2,6 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
 #include "goakt/controlplane/record.h"
@@ -31,8 +32,8 @@ struct SearchResult {
 //
 // Does not block. Calls `done` once within `timeout`, on any thread. Errors: unreachable (no member
 // has responded), and those of the member.
-void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
-                      std::string actor, Duration timeout,
-                      std::function<void(Result<SearchResult>)> done);
+GOAKT_API void search_endpoints(std::weak_ptr<remoting::Client> client,
+                                controlplane::Record datacenter, std::string actor,
+                                Duration timeout, std::function<void(Result<SearchResult>)> done);
 
 }  // namespace goakt::datacenter

@@ -38,6 +38,7 @@
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/internal/system_options.h"
 #include "goakt/node/maintenance.h"
+#include "goakt/node/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
@@ -324,6 +325,11 @@ Status Node::join() {
   };
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
+  if (store_->store) {
+    const auto metered = std::make_shared<MeteredStore>(std::move(store_->store));
+    metered_store_ = metered.get();
+    store_->store = metered;
+  }
   GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_.adapters(), *remoting_, *system_,
                                                birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
@@ -450,6 +456,14 @@ bool Node::is_alive() {
 
 dmap::MapService* Node::map() const {
   return store_ ? store_->map.get() : nullptr;
+}
+
+std::vector<Pid> Node::singletons() const {
+  return names_ ? names_->directory()->singletons() : std::vector<Pid>();
+}
+
+std::uint64_t Node::stopped_duplicates() const {
+  return names_ ? names_->stopped_duplicates() : 0;
 }
 
 bool Node::is_paused() const {

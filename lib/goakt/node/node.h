@@ -57,6 +57,7 @@ namespace goakt::node {
 class ActorNames;
 class AuditLog;
 class Maintenance;
+class MeteredStore;
 class Remoting;
 struct SharedStore;
 
@@ -145,6 +146,9 @@ class GOAKT_API Node {
   // Returns the recent log lines, which `goaktctl log tail` shows.
   observe::LogRing& logs() { return *options_.logs; }
 
+  // Returns the parent of the node's loggers.
+  const Logger& log() const { return options_.log; }
+
   // Returns logs() as a sink, for further loggers whose lines belong in the node's log.
   std::shared_ptr<LogSink> log_sink() const { return options_.logs; }
 
@@ -202,6 +206,14 @@ class GOAKT_API Node {
 
   // Cordons, drains and rebalances. Null if the cluster has no actor registry.
   Maintenance* maintenance() const { return maintenance_.get(); }
+
+  // The store of the actor registry. Null if the cluster has none.
+  MeteredStore* store() const { return metered_store_; }
+
+  // Returns the singletons that run on this node. Its other actors add nothing to the cost.
+  std::vector<Pid> singletons() const;
+  // Returns how many actors this node has stopped because another node had their name.
+  std::uint64_t stopped_duplicates() const;
 
   // This node's part of the distributed map. Null if the cluster has none.
   dmap::MapService* map() const;
@@ -309,6 +321,7 @@ class GOAKT_API Node {
   std::shared_ptr<cluster::DepartedGoNodes>
       departed_go_nodes_;                               // if the cluster has an actor registry
   std::unique_ptr<SharedStore> store_;                  // set by start() in a cluster
+  MeteredStore* metered_store_ = nullptr;               // owned by store_
   std::shared_ptr<cluster::Membership> cluster_;        // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
   std::unique_ptr<ActorNames> names_;  // set by start() if the cluster has an actor registry

@@ -8,6 +8,7 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/net/connect.h"
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
 #include "goakt/node/audit_log.h"
@@ -127,6 +128,7 @@ struct Remoting::Parts {
   net::Loops loops;
   std::optional<remoting::Server> server;
   std::shared_ptr<remoting::Client> client;
+  std::shared_ptr<remoting::Client> unpooled_client;
   std::shared_ptr<remoting::Service> service;
   const std::shared_ptr<ClientRemoteNodes> for_actors = std::make_shared<ClientRemoteNodes>();
   std::string host;
@@ -183,11 +185,12 @@ std::shared_ptr<Extension> Remoting::extension() const {
 void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& audit_log,
                      std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes,
                      std::shared_ptr<remoting::PlacementHandler> placement) {
-  parts_->client = std::make_shared<remoting::Client>(
-      system,
-      std::make_shared<remoting::SocketDialer>(parts_->loops,
-                                               dialer_options(parts_->settings, parts_->tls)),
-      client_options(parts_->settings));
+  const auto dialer = std::make_shared<remoting::SocketDialer>(
+      parts_->loops, dialer_options(parts_->settings, parts_->tls));
+  remoting::ClientOptions client = client_options(parts_->settings);
+  parts_->client = std::make_shared<remoting::Client>(system, dialer, client);
+  client.max_idle_connections = 0;
+  parts_->unpooled_client = std::make_shared<remoting::Client>(system, dialer, client);
   remoting::ServiceOptions options;
   options.datacenter = datacenter_id(parts_->settings);
   options.make_actor = [&kinds](std::string_view name,
@@ -247,6 +250,27 @@ std::shared_ptr<remoting::Client> Remoting::shared_client() {
   return parts_->client;
 }
 
+std::shared_ptr<remoting::Client> Remoting::probe_client(bool is_goaktd) {
+  return is_goaktd ? parts_->client : parts_->unpooled_client;
+}
+
+void Remoting::try_connect(const std::string& ip, std::uint16_t port, Duration timeout,
+                           std::function<void(Status)> done) {
+  auto endpoint = net::Endpoint::parse(ip, port);
+  if (!endpoint) return done(unexpected(std::move(endpoint).error()));
+  net::connect(parts_->loops.next(), *endpoint, {.timeout = timeout},
+               [done = std::move(done)](Result<net::Connection> made) {
+                 if (!made) return done(unexpected(std::move(made).error()));
+                 made->close();
+                 done({});
+               })
+      .detach();
+}
+
+std::size_t Remoting::inbound_connections() const {
+  return parts_->server->connections();
+}
+
 bool Remoting::is_secured() const {
   return parts_->tls.server != nullptr;
 }
@@ -263,6 +287,7 @@ void Remoting::close(Duration timeout) {
   parts_->server->close();
   parts_->for_actors->use(nullptr);
   if (parts_->client) parts_->client->close(timeout);
+  if (parts_->unpooled_client) parts_->unpooled_client->close(Duration::zero());
   parts_->loops.stop();
 }
 

@@ -12,6 +12,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -69,6 +70,15 @@ class GOAKT_API Remoting {
   // The client for actors on other nodes. Requires: serve() was called.
   remoting::Client& client();
   std::shared_ptr<remoting::Client> shared_client();
+  // The client for periodic requests to a node. Unless that is a goaktd, it keeps no idle
+  // connections, because GoAkt (Go) waits for their end when it stops.
+  std::shared_ptr<remoting::Client> probe_client(bool is_goaktd);
+  // Opens a TCP connection, without TLS, and closes it. Calls `done` on any thread, unless remoting
+  // is closed first. Errors: those of net::connect.
+  void try_connect(const std::string& ip, std::uint16_t port, Duration timeout,
+                   std::function<void(Status)> done);
+  // Returns the number of connections that other nodes have open to this one.
+  std::size_t inbound_connections() const;
   // Returns true if connections between nodes use TLS.
   bool is_secured() const;
   const PeerTls& tls() const;

@@ -146,6 +146,17 @@ std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t po
   return endpoint_of(host, port)->lost_connections();
 }
 
+ClientStats Client::stats() {
+  std::map<std::string, std::shared_ptr<RemoteEndpoint>> all;
+  {
+    MutexLock lock(mutex_);
+    all = endpoints_;
+  }
+  ClientStats sums;
+  for (const auto& [name, endpoint] : all) endpoint->add_stats(sums);
+  return sums;
+}
+
 void Client::close(Duration timeout) {
   std::map<std::string, std::shared_ptr<RemoteEndpoint>> all;
   {

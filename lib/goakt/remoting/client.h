@@ -45,6 +45,16 @@ struct ClientOptions {
   Duration idle_timeout = std::chrono::seconds(1200);
 };
 
+// What a Client has sent since its creation.
+struct ClientStats {
+  std::uint64_t tells = 0;
+  std::uint64_t failed_tells = 0;      // not acknowledged, and therefore dead letters
+  std::uint64_t pending_tells = 0;     // queued or in flight now
+  std::uint64_t requests = 0;          // asks and others that have a connection of their own
+  std::uint64_t failed_requests = 0;   // without a response
+  std::uint64_t lost_connections = 0;  // of tells
+};
+
 // Sends messages and requests to other nodes. Creates the handles (Pids) of remote actors, whose
 // messages it delivers.
 //
@@ -110,6 +120,9 @@ class GOAKT_API Client {
   // Counts how often the connection of tells to that node has ended. That happens as soon as the
   // node's process ends, if its machine and the network still work.
   std::uint64_t lost_connections(const std::string& host, std::uint16_t port);
+
+  // Returns the sums for all nodes.
+  ClientStats stats();
 
   // Rejects further messages, waits at most `timeout` until queued messages have been sent and
   // acknowledged, and closes all connections. Messages that remain become dead letters. Only the

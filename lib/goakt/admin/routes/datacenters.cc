@@ -132,21 +132,6 @@ void add_datacenter_metrics(observe::Exposition& out, const node::Node& node) {
               static_cast<double>(node.datacenters()->changes()));
 }
 
-std::vector<std::string> datacenter_findings(const node::Node& node) {
-  if (node.datacenters() == nullptr) return {};
-  const datacenter::Snapshot known = node.datacenters()->snapshot();
-  const std::string id = node.datacenters()->self().id();
-  if (known.is_stale) return {datacenter::staleness_error(known).message()};
-  std::vector<std::string> findings;
-  if (!known.error.empty()) findings.push_back("the control plane fails: " + known.error);
-  if (!known.conflict.empty())
-    findings.push_back("another cluster, led by " + known.conflict + ", has the id " + id);
-  if (std::none_of(known.records.begin(), known.records.end(),
-                   [&](const auto& record) { return record.id == id; }))
-    findings.push_back("the leader has not registered " + id);
-  return findings;
-}
-
 ProblemDetails datacenters_disabled(const node::Node& node) {
   if (node.cluster() == nullptr) return not_clustered();
   return ProblemDetails(Problem::feature_disabled, "this cluster is not connected to datacenters")

@@ -2,9 +2,6 @@
 
 #include "goakt/admin/router.h"
 
-#include <string>
-#include <vector>
-
 namespace goakt::node {
 class Node;
 }
@@ -19,8 +16,6 @@ namespace goakt::admin {
 // Sets the member "dc" to the id of this node's datacenter.
 void add_datacenter(Json& json, const node::Node& node);
 void add_datacenter_metrics(observe::Exposition& out, const node::Node& node);
-// Returns what is wrong with the connection to other datacenters.
-std::vector<std::string> datacenter_findings(const node::Node& node);
 // The problem of a request that needs datacenters, on a node without them.
 ProblemDetails datacenters_disabled(const node::Node& node);
 

@@ -1,5 +1,6 @@
 #include "goakt/actor/inspect.h"
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/findings/monitor.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
@@ -11,10 +12,12 @@
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/gossip/packet.h"
 #include "goakt/net/tls.h"
+#include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
 #include "goakt/node/remoting.h"
 #include "goakt/observe/exposition.h"
+#include "goakt/remoting/client.h"
 
 #include <algorithm>
 #include <array>
@@ -209,6 +212,9 @@ void membership(Exposition& out, node::Node& node) {
     out.counter("goakt_relocation_failed_total",
                 "Actors of nodes that have left that could not be started on other nodes.",
                 static_cast<double>(relocator->failed()));
+    out.gauge("goakt_actors_waiting",
+              "Actors without a node, on the member that relocates them; 0 on the others.",
+              static_cast<double>(relocator->status(0).waiting));
   }
   if (cluster.resolver() != nullptr) {
     const auto split = cluster.resolver()->status();
@@ -251,6 +257,52 @@ void membership(Exposition& out, node::Node& node) {
             static_cast<double>(facts.health));
   out.gauge("goakt_gossip_queue", "Membership updates that are still to be broadcast.",
             static_cast<double>(facts.queued));
+}
+
+// What this node sends to other nodes, and their connections to it.
+void remoting_traffic(Exposition& out, node::Node& node) {
+  if (node.remoting() == nullptr) return;
+  const remoting::ClientStats sent = node.remoting()->client().stats();
+  out.counter("goakt_remoting_tells_total", "Tells to actors of other nodes.",
+              static_cast<double>(sent.tells));
+  out.counter("goakt_remoting_tells_failed_total",
+              "Tells that the other node has not acknowledged; they are dead letters.",
+              static_cast<double>(sent.failed_tells));
+  out.gauge("goakt_remoting_tells_pending", "Tells that are queued or not yet acknowledged.",
+            static_cast<double>(sent.pending_tells));
+  out.counter("goakt_remoting_requests_total", "Asks and other requests to other nodes.",
+              static_cast<double>(sent.requests));
+  out.counter("goakt_remoting_requests_failed_total", "Requests that have got no response.",
+              static_cast<double>(sent.failed_requests));
+  out.counter("goakt_remoting_connections_lost_total", "Connections for tells that have ended.",
+              static_cast<double>(sent.lost_connections));
+  out.gauge("goakt_remoting_inbound_connections", "Open connections from other nodes.",
+            static_cast<double>(node.remoting()->inbound_connections()));
+}
+
+void store_of_names(Exposition& out, node::Node& node) {
+  if (node.store() == nullptr) return;
+  using node::MeteredStore;
+  const MeteredStore::AllCalls all = node.store()->calls();
+  out.family("goakt_store_request_seconds", Type::histogram,
+             "Duration of requests to the store of names, including those that have failed.");
+  for (const MeteredStore::Calls& calls : all) {
+    const std::string_view operation = calls.operation;
+    for (std::size_t i = 0; i < calls.at_most.size(); ++i)
+      out.sample({{"operation", operation}, {"le", format_general(MeteredStore::kBuckets[i])}},
+                 static_cast<double>(calls.at_most[i]), "_bucket");
+    out.sample({{"operation", operation}, {"le", "+Inf"}}, static_cast<double>(calls.count),
+               "_bucket");
+    out.sample({{"operation", operation}}, calls.seconds, "_sum");
+    out.sample({{"operation", operation}}, static_cast<double>(calls.count), "_count");
+  }
+  out.family("goakt_store_errors_total", Type::counter,
+             "Requests to the store of names that have failed.");
+  for (const MeteredStore::Calls& calls : all)
+    out.sample({{"operation", calls.operation}}, static_cast<double>(calls.errors));
+  out.counter("goakt_duplicates_stopped_total",
+              "Actors that this node has stopped because another node had their name.",
+              static_cast<double>(node.stopped_duplicates()));
 }
 
 // This node's part of the distributed map.
@@ -378,14 +430,17 @@ void process(Exposition& out, node::Node& node) {
             std::chrono::duration<double>(node.birthdate().time_since_epoch()).count());
 }
 
-}  // namespace
-
-std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics, bool open_metrics) {
+// Returns the metrics in the text format of Prometheus or OpenMetrics.
+std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics,
+                         const FindingMonitor& monitor, bool open_metrics) {
   Exposition out(open_metrics);
   actors(out, node);
   mailboxes(out, node);
   runtime(out, node);
   membership(out, node);
+  monitor.add_metrics(out);
+  remoting_traffic(out, node);
+  store_of_names(out, node);
   distributed_map(out, node);
   discovery_providers(out, node);
   add_datacenter_metrics(out, node);
@@ -395,17 +450,20 @@ std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics, bo
   return std::move(out).finish();
 }
 
-void add_metric_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics) {
+}  // namespace
+
+void add_metric_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics,
+                       std::shared_ptr<const FindingMonitor> monitor) {
   router.add(
       "GET", "/metrics", Role::viewer,
-      [&node, &admin_metrics](const Request& request) -> HandlerResult {
+      [&node, &admin_metrics, monitor](const Request& request) -> HandlerResult {
         const bool open_metrics =
             request.header("accept").find("application/openmetrics-text") != std::string_view::npos;
         Response response;
         response.content_type = open_metrics
                                     ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                     : "text/plain; version=0.0.4; charset=utf-8";
-        response.body = metrics_text(node, admin_metrics, open_metrics);
+        response.body = metrics_text(node, admin_metrics, *monitor, open_metrics);
         return response;
       });
 }

@@ -1,6 +1,7 @@
 #include "goakt/admin/routes/routes.h"
 
 #include "goakt/admin/api/rates.h"
+#include "goakt/admin/findings/monitor.h"
 
 #include <memory>
 
@@ -13,8 +14,9 @@ ProblemDetails not_clustered() {
 
 void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   const auto rates = std::make_shared<Rates>();
+  const auto monitor = std::make_shared<FindingMonitor>(node);
   add_health_routes(router, node);
-  add_metric_routes(router, node, admin_metrics);
+  add_metric_routes(router, node, admin_metrics, monitor);
   add_meta_routes(router, node);
   add_node_routes(router, node, admin_metrics);
   add_actor_routes(router, node, rates);
@@ -33,6 +35,7 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_debug_routes(router, node, admin_metrics);
   add_split_brain_routes(router, node);
   add_cluster_routes(router, node);
+  add_check_routes(router, node, monitor);
   add_drain_routes(router, node);
   add_move_routes(router, node);
   add_placement_routes(router, node);

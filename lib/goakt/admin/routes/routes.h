@@ -15,6 +15,7 @@ namespace goakt::admin {
 
 class Rates;
 class AdminMetrics;
+class FindingMonitor;
 
 // The effective configuration as a list of keys, with secrets masked.
 Json config_json(node::Node& node);
@@ -23,11 +24,10 @@ Response own_node_response(node::Node& node);
 // How many partitions of the distributed map there are, belong to this node, and are being moved.
 // Requires: the node has a part of the map.
 Json partition_counts(const node::Node& node);
-// The response of GET /metrics, in the text format of Prometheus or OpenMetrics.
-std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics, bool open_metrics);
 
 void add_health_routes(Router& router, node::Node& node);
-void add_metric_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics);
+void add_metric_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics,
+                       std::shared_ptr<const FindingMonitor> monitor);
 void add_meta_routes(Router& router, node::Node& node);
 void add_node_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 void add_actor_routes(Router& router, node::Node& node, std::shared_ptr<Rates> rates);
@@ -46,6 +46,7 @@ void add_bench_routes(Router& router, node::Node& node);
 void add_debug_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics);
 void add_split_brain_routes(Router& router, node::Node& node);
 void add_cluster_routes(Router& router, node::Node& node);
+void add_check_routes(Router& router, node::Node& node, std::shared_ptr<FindingMonitor> monitor);
 void add_drain_routes(Router& router, node::Node& node);
 void add_move_routes(Router& router, node::Node& node);
 void add_placement_routes(Router& router, node::Node& node);

@@ -40,7 +40,7 @@ std::uint64_t SplitBrainOptions::digest() const {
 std::string SplitBrainStatus::describe() const {
   constexpr std::string_view kTexts[] = {
       "the other members have not accepted this node yet",
-      "this node runs actors",
+      "this node has the support of enough members",
       "this node has paused its actors because the cluster is split",
       "this node has stopped its actors because the cluster was split, and waits to rejoin",
       "this node has left the cluster",

@@ -4,6 +4,8 @@
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <string_view>
 #include <unordered_set>
 #include <utility>
@@ -195,6 +197,7 @@ std::vector<std::string> Relocation::finish(const Batch& batch,
 
 void Relocation::fail(const std::string& name, Missing& actor, std::string reason, TimePoint now) {
   actor.batch = 0;
+  actor.reason = reason;
   if (!actor.failing_since) actor.failing_since = now;
   if (now - *actor.failing_since < kStartFailureReportDelay ||
       std::exchange(actor.is_reported, true))
@@ -203,6 +206,28 @@ void Relocation::fail(const std::string& name, Missing& actor, std::string reaso
   --progress.pending;
   progress.new_failures.push_back({name, reason});
   progress.summary.failures.push_back({name, std::move(reason)});
+}
+
+std::vector<Relocation::Failure> Relocation::first_missing(std::size_t limit, TimePoint now) const {
+  std::set<std::string> first;
+  for (const auto& [name, actor] : missing_) {
+    if (first.size() == limit && (limit == 0 || name > *first.rbegin())) continue;
+    first.insert(name);
+    if (first.size() > limit) first.erase(std::prev(first.end()));
+  }
+  std::vector<Failure> actors;
+  for (const std::string& name : first) {
+    const Missing& actor = missing_.at(name);
+    const auto request = requests_.find(actor.batch);
+    const bool is_slow =
+        request != requests_.end() && now - request->second.sent_at >= kSlowStartTime;
+    std::string reason = actor.reason;
+    if (is_slow || (reason.empty() && actor.batch != 0))
+      reason = actor.target_id + " has not confirmed the start yet";
+    if (reason.empty()) reason = "no member that accepts actors has responded";
+    actors.push_back({name, std::move(reason)});
+  }
+  return actors;
 }
 
 void Relocation::count_out(const Missing& actor, bool is_relocated) {

@@ -88,6 +88,11 @@ class GOAKT_API Relocation {
   // Returns the missing actors that are quarantined: their reasons by their names.
   const std::map<std::string, std::string>& quarantined() const { return quarantined_; }
 
+  std::size_t missing_count() const { return missing_.size(); }
+
+  // Returns the first `limit` missing actors by name, each with the reason why it does not run.
+  std::vector<Failure> first_missing(std::size_t limit, TimePoint now) const;
+
   // Returns true if update() has found actors for which members must be chosen.
   bool is_due() const { return !due_.empty(); }
 
@@ -122,6 +127,7 @@ class GOAKT_API Relocation {
     std::uint64_t batch = 0;
     std::string target_id = {};  // of that batch
     std::optional<TimePoint> failing_since = {};
+    std::string reason = {};  // of the last failure
     bool is_reported = false;
     // It has failed since the last update(), so its record may not have been given back yet.
     bool has_just_failed = false;

@@ -44,6 +44,20 @@ void Relocator::close() {
   strand_->close();
 }
 
+RelocatorStatus Relocator::status(std::size_t examples) const {
+  return strand_->access([&] {
+    if (!is_responsible()) return RelocatorStatus();
+    RelocatorStatus status{.waiting = relocation_.missing_count(),
+                           .examples = relocation_.first_missing(examples, strand_->now()),
+                           .error = look_error_};
+    const std::vector<NodeAddress> present = present_nodes();
+    for (const StoreEntry& session : sessions_)
+      if (const NodeAddress node(session.value); std::ranges::count(present, node) == 0)
+        status.absent.push_back(id_of(node));
+    return status;
+  });
+}
+
 coro::Task<> Relocator::run() {
   for (;;) {
     const Duration interval = co_await step();
@@ -68,7 +82,9 @@ coro::Task<Duration> Relocator::step() {
     note_change();
     co_return kIdleRelocatorInterval;
   }
-  if (const Status looked = co_await look(); !looked) co_return kBusyRelocatorInterval;
+  const Status looked = co_await look();
+  look_error_ = looked ? std::string() : looked.error().message();
+  if (!looked) co_return kBusyRelocatorInterval;
   co_await start_missing();
   report();
   const bool is_busy = relocation_.is_busy() || relocation_.is_due() || relocation_.has_backlog();
@@ -148,7 +164,7 @@ coro::Task<> Relocator::end_sessions(const std::vector<StoreEntry>& sessions) {
     if (const auto removed = co_await store_.remove(session.key, session.version); !removed)
       continue;
     note_change();
-    options_.log.info("the names of a node are free, because its process has ended",
+    options_.log.info("the names of a node are free, because it is no longer a member",
                       {{"node", id_of(NodeAddress(session.value))}});
   }
 }

@@ -9,6 +9,7 @@
 #include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/placement/relocation.h"
 #include "goakt/cluster/placement/singleton_reporter.h"
+#include "goakt/cluster/placement/relocator_status.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store_client.h"
 
@@ -84,6 +85,8 @@ class Relocator {
   void wake();
   // Waits for the running task. Requests that have been sent remain valid.
   void close();
+  // Names at most `examples` actors. Waits for the running task.
+  RelocatorStatus status(std::size_t examples) const;
 
   // Returns the number of quarantined actors, or 0 if another member is responsible.
   std::size_t quarantined() const { return quarantined_; }
@@ -148,6 +151,8 @@ class Relocator {
   std::vector<StoreEntry> sessions_;
   std::vector<NodeAddress> present_;
   TimePoint looked_at_{};
+  // Why that look has failed; empty if it has not.
+  std::string look_error_;
   // When these have changed last.
   TimePoint changed_at_{};
   // When the records were read. Empty if that was before the last change.

@@ -74,7 +74,18 @@ void schedule_tick(const RemoteAccess& runtime, const std::shared_ptr<Registry>&
              });
 }
 
-cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& remoting,
+void stop_duplicate(ActorSystem& system, EventLog& events, const Logger& log,
+                    const std::string& name) {
+  constexpr const char* kText = "another node has taken over the name of an actor; it is stopped";
+  log.error(kText, {{"actor", name}});
+  events.add({0, SystemClock::instance().wall(), "actor.duplicate", name, kText});
+  const RemoteAccess runtime(system);
+  // In the order in which an actor passes these states.
+  const Pid starting = runtime.find_starting(name);
+  if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
+}
+
+cluster::RegistryOptions registry_options(const Remoting& remoting,
                                           std::shared_ptr<const cluster::Membership> membership,
                                           WallTime birthdate, Duration ttl, const Logger& log,
                                           const std::shared_ptr<ActorPause>& pause,
@@ -100,13 +111,6 @@ cluster::RegistryOptions registry_options(ActorSystem& system, const Remoting& r
   options.on_resumed = [log, pause] {
     log.info("the store of names responds again; actors continue");
     pause->set(ActorPause::Reason::store, false);
-  };
-  options.on_lost = [&system, log](const std::string& name) {
-    log.error("another node has taken over the name of an actor; it is stopped", {{"actor", name}});
-    const RemoteAccess runtime(system);
-    // In the order in which an actor passes these states.
-    const Pid starting = runtime.find_starting(name);
-    if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
   };
   return options;
 }
@@ -216,8 +220,13 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
       new ActorNames(system, shared.store,
                      std::static_pointer_cast<cluster::ActorDirectory>(runtime.ports().directory)));
   const auto announcer = std::make_shared<StoreAnnouncer>(shared.map ? nullptr : membership);
-  auto options = registry_options(system, remoting, membership, birthdate, shared.session_ttl, log,
-                                  names->pause_, announcer);
+  cluster::RegistryOptions options = registry_options(
+      remoting, membership, birthdate, shared.session_ttl, log, names->pause_, announcer);
+  options.on_lost = [&system, &events, log,
+                     &count = names->stopped_duplicates_](const std::string& name) {
+    ++count;
+    stop_duplicate(system, events, log, name);
+  };
   if (shared.map)
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, std::move(singletons));

@@ -15,6 +15,8 @@
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 
+#include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -64,6 +66,9 @@ class ActorNames {
   // the cluster is split.
   bool are_safe() const { return !pause_->is_paused(); }
 
+  // Returns how many actors were stopped because another node had their name.
+  std::uint64_t stopped_duplicates() const { return stopped_duplicates_; }
+
  private:
   ActorNames(ActorSystem& system, std::shared_ptr<cluster::Store> store,
              std::shared_ptr<cluster::ActorDirectory> directory)
@@ -74,6 +79,7 @@ class ActorNames {
   const std::shared_ptr<cluster::Store> store_;
   const std::shared_ptr<cluster::ActorDirectory> directory_;
   const std::shared_ptr<ActorPause> pause_;
+  std::atomic<std::uint64_t> stopped_duplicates_{0};
   std::shared_ptr<cluster::Registry> registry_;  // set by open()
   bool is_closed_ = false;
 };

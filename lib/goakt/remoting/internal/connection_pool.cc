@@ -32,6 +32,7 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
   {
     MutexLock lock(mutex_);
     is_closed = is_closed_;
+    ++requests_;
   }
   if (is_closed) return on_response(fail(ErrorCode::remoting_disabled));
   const auto call =
@@ -40,14 +41,18 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
     connection->send(std::move(call->frame), call->deadline,
                      [self, call, connection](Result<std::string_view> response) {
                        // First, so that the next request of the caller can use the connection.
-                       if (response) self->keep_idle(connection);
+                       if (response)
+                         self->keep_idle(connection);
+                       else
+                         ++self->failed_requests_;
                        call->on_response(std::move(response));
                      });
   };
   const auto dial_and_send = [self, call, send] {
     self->dialer_->dial(self->host_, self->port_, [=](Result<std::unique_ptr<Transport>> dialed) {
-      if (!dialed) return call->on_response(unexpected(std::move(dialed).error()));
-      send(ClientConnection::start(self->runtime_, *std::move(dialed)));
+      if (dialed) return send(ClientConnection::start(self->runtime_, *std::move(dialed)));
+      ++self->failed_requests_;
+      call->on_response(unexpected(std::move(dialed).error()));
     });
   };
   const auto idle = take_idle();
@@ -103,6 +108,12 @@ void ConnectionPool::keep_idle(std::shared_ptr<ClientConnection> connection) {
     }
   }
   connection->close();
+}
+
+void ConnectionPool::add_stats(ClientStats& sums) {
+  sums.failed_requests += failed_requests_;
+  MutexLock lock(mutex_);
+  sums.requests += requests_;
 }
 
 void ConnectionPool::close() {

@@ -6,6 +6,8 @@
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/transport.h"
 
+#include <atomic>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -23,6 +25,8 @@ class ConnectionPool final : public std::enable_shared_from_this<ConnectionPool>
   // which must not block. Errors: those of Dialer::dial and ClientConnection::send;
   // remoting_disabled after close().
   void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response);
+
+  void add_stats(ClientStats& sums);
 
   // Rejects further requests and closes idle connections at once, the others after their response.
   void close();
@@ -42,8 +46,10 @@ class ConnectionPool final : public std::enable_shared_from_this<ConnectionPool>
   const Duration idle_timeout_;
   const std::string host_;
   const std::uint16_t port_;
+  std::atomic<std::uint64_t> failed_requests_{0};
 
   Mutex mutex_;
+  std::uint64_t requests_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
   std::vector<IdleConnection> idle_ GOAKT_GUARDED_BY(mutex_);  // the most recently used last
 };

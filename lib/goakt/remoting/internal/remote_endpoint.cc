@@ -305,7 +305,8 @@ void RemoteEndpoint::dead_letter_queued(const Error& why) {
   frames_done_.notify_all();
 }
 
-void RemoteEndpoint::dead_letter_frame(const TellFrame& frame, const Error& why) const {
+void RemoteEndpoint::dead_letter_frame(const TellFrame& frame, const Error& why) {
+  failed_tells_ += frame.messages;
   const std::string reason = errors::remote_send_failure(why.clone()).message();
   const auto parsed = wire::parse_frame(frame.bytes.view(), wire::FrameKind::request);
   wire::Batch batch;
@@ -456,6 +457,15 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
       return request(request_about<internalpb::RemoteReinstateRequest>(actor, host_, port_),
                      nullptr, deadline, "internalpb.RemoteReinstateResponse", ended);
   }
+}
+
+void RemoteEndpoint::add_stats(ClientStats& sums) {
+  pool_->add_stats(sums);
+  sums.failed_tells += failed_tells_;
+  sums.lost_connections += lost_connections_;
+  MutexLock lock(mutex_);
+  sums.tells += queued_tells_;
+  sums.pending_tells += queued_tells_ - finished_tells_;
 }
 
 void RemoteEndpoint::close(TimePoint deadline) {

@@ -60,6 +60,8 @@ class RemoteEndpoint final : public RemoteRoute,
   // See Client::lost_connections.
   std::uint64_t lost_connections() const { return lost_connections_; }
 
+  void add_stats(ClientStats& sums);
+
   // Rejects further messages and waits until `deadline` for queued ones to be acknowledged. The
   // remaining messages become dead letters.
   void close(TimePoint deadline);
@@ -99,7 +101,7 @@ class RemoteEndpoint final : public RemoteRoute,
   void post_flush(const ConnectionPtr& connection);
   // Also lets the calls fail that wait for a connection.
   void dead_letter_queued(const Error& why);
-  void dead_letter_frame(const TellFrame& frame, const Error& why) const;
+  void dead_letter_frame(const TellFrame& frame, const Error& why);
 
   const RemoteAccess runtime_;
   const std::shared_ptr<Dialer> dialer_;
@@ -108,6 +110,7 @@ class RemoteEndpoint final : public RemoteRoute,
   const std::uint16_t port_;
   const std::shared_ptr<ConnectionPool> pool_;
   std::atomic<std::uint64_t> lost_connections_{0};
+  std::atomic<std::uint64_t> failed_tells_{0};
 
   Mutex mutex_;
   CondVar frames_done_;

@@ -15,6 +15,7 @@
 #include "goakt/remoting/peer.h"
 
 #include <chrono>
+#include <set>
 #include <utility>
 
 namespace goakt::cluster {
@@ -75,6 +76,19 @@ class ActorDirectory::Names {
     if (const auto offered = take_offer(name)) offered(std::nullopt);
   }
 
+  void set_singleton(std::string_view name, bool is_singleton) {
+    MutexLock lock(mutex_);
+    if (is_singleton)
+      singletons_.emplace(name);
+    else if (const auto found = singletons_.find(name); found != singletons_.end())
+      singletons_.erase(found);
+  }
+
+  std::vector<std::string> singleton_names() {
+    MutexLock lock(mutex_);
+    return {singletons_.begin(), singletons_.end()};
+  }
+
   // Converts a callback for a handle into one for the resolver.
   NameResolver::Found with_handle(std::function<void(Result<Pid>)> done) const {
     return [resolver = resolver_, done = std::move(done)](Result<Receiver> actor) {
@@ -115,6 +129,8 @@ class ActorDirectory::Names {
   const std::shared_ptr<Routes> routes_ = std::make_shared<Routes>(resolver_);
   Mutex mutex_;
   std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
+  // May also have singletons that have moved away, or whose claim has failed.
+  std::set<std::string, std::less<>> singletons_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // Creates the entry of a run, and tries it again while the store does not respond.
@@ -207,6 +223,7 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
   if (!address) return done(unexpected(std::move(address).error()));
   ActorRecord record =
       record_of(actor, *std::move(address), names->options.is_relocatable(actor.kind()));
+  if (actor.is_singleton()) names->set_singleton(actor.name(), true);
   auto on_claimed = [done = std::move(done)](Status claimed) {
     if (claimed) return done({});
     done(unexpected(explain_store_error(std::move(claimed).error())));
@@ -224,6 +241,7 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
 void ActorDirectory::release(std::string_view name) {
   const auto names = this->names();
   if (!names) return;
+  names->set_singleton(name, false);
   const NameResolver& resolver = names->resolver();
   if (resolver.runtime().find_starting(name))
     resolver.registry().give_back(std::string(name));
@@ -271,6 +289,16 @@ void ActorDirectory::forget_node(std::string_view node) {
 
 void ActorDirectory::forget_name(std::string_view name) {
   if (const auto names = this->names()) names->resolver().registry().forget_name(std::string(name));
+}
+
+std::vector<Pid> ActorDirectory::singletons() const {
+  const auto names = this->names();
+  if (!names) return {};
+  std::vector<Pid> actors;
+  for (const std::string& name : names->singleton_names())
+    if (const Pid actor = names->resolver().runtime().find({}, name); actor.is_singleton())
+      actors.push_back(actor);
+  return actors;
 }
 
 bool ActorDirectory::holds_messages() const {

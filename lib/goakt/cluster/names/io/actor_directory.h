@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt {
 class ActorSystem;
@@ -77,6 +78,9 @@ class GOAKT_API ActorDirectory final : public Directory {
 
   // See Registry::count_crash().
   void count_crash(const std::string& name, std::string cause, std::function<void(Status)> done);
+
+  // Returns the singletons that have started on this node, without looking at its other actors.
+  std::vector<Pid> singletons() const;
 
   // Returns true if a forwarder holds messages until it has found its actor.
   bool holds_messages() const;

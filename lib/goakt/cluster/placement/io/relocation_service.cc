@@ -92,6 +92,10 @@ void RelocationService::wake() {
   relocator_->wake();
 }
 
+RelocatorStatus RelocationService::status(std::size_t examples) const {
+  return relocator_->status(examples);
+}
+
 void RelocationService::stop() {
   relocator_->close();
 }

@@ -8,6 +8,7 @@
 #include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
+#include "goakt/cluster/placement/relocator_status.h"
 
 #include <atomic>
 #include <cstddef>
@@ -73,6 +74,9 @@ class GOAKT_API RelocationService {
 
   // See Relocator::quarantined().
   std::size_t quarantined() const;
+
+  // See Relocator::status().
+  RelocatorStatus status(std::size_t examples) const;
 
   // The numbers of actors since the start of this node.
   std::uint64_t relocated() const { return relocated_; }

@@ -1,0 +1,250 @@
+#include "goakt/admin/findings/checks.h"
+
+#include "goakt/actor/inspect.h"
+#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/readiness.h"
+#include "goakt/admin/routes/members.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/datacenter/datacenters.h"
+#include "goakt/datacenter/endpoint_search.h"
+#include "goakt/datacenter/selection.h"
+#include "goakt/discovery/peer_finder.h"
+#include "goakt/node/metered_store.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/peer.h"
+
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+using cluster::kProbeTimeout;
+
+// One run of all checks.
+class Inspection {
+ public:
+  explicit Inspection(node::Node& inspected)
+      : node(inspected), cluster(*node.cluster()), members(cluster.members()) {}
+
+  node::Node& node;
+  const cluster::Membership& cluster;
+  const std::vector<cluster::MemberInfo> members;
+
+  void add(FindingKind kind, std::string subject, std::string detail) {
+    findings_.push_back({kind, std::move(subject), errors::in_one_line(detail)});
+  }
+
+  // Calls start(done), and adds the finding, followed by the error, unless `done` gets a successful
+  // Result in time. All probes run at the same time.
+  template <class Start>
+  void probe(FindingKind kind, std::string subject, std::string detail, const Start& start) {
+    auto outcome = begin_call<void>([&](auto done) {
+      start([done](const auto& result) {
+        done(result ? Status() : Status(unexpected(result.error().clone())));
+      });
+    });
+    probes_.emplace_back(Finding{kind, std::move(subject), std::move(detail)}, std::move(outcome));
+  }
+
+  Findings finish() && {
+    // The additional time lets a probe report its own timeout, which says more.
+    const auto deadline = std::chrono::steady_clock::now() + kProbeTimeout * 7 / 6;
+    for (auto& [finding, outcome] : probes_) {
+      const bool is_ready = outcome.wait_until(deadline) == std::future_status::ready;
+      try {
+        if (const Status status = is_ready ? outcome.get() : fail(ErrorCode::request_timeout);
+            !status)
+          add(finding.kind, finding.subject, finding.detail + ": " + status.error().message());
+      } catch (const std::future_error&) {
+        // The node is stopping, and has dropped the callback.
+      }
+    }
+    return std::move(findings_);
+  }
+
+ private:
+  Findings findings_;
+  std::vector<std::pair<Finding, std::future<Status>>> probes_;
+};
+
+void inspect_readiness(Inspection& in) {
+  const std::string id = in.node.id();
+  for (const Check& check : check_readiness(in.node)) {
+    // A node that is drained or is stopping is not ready either, but on purpose.
+    if (check.ok || check.problem != Problem::no_quorum) continue;
+    if (std::string_view(check.name) == "quorum")
+      in.add(FindingKind::quorum, {}, "only " + check.detail + " are present");
+    else
+      in.add(FindingKind::paused, id, id + ": " + check.detail);
+  }
+}
+
+void inspect_members(Inspection& in) {
+  if (in.cluster.leader().empty()) in.add(FindingKind::leader, {}, "there is no leader");
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.state == gossip::State::suspect)
+      in.add(FindingKind::responds, member.id, member.id + " does not respond");
+    if (member.state == gossip::State::dead)
+      in.add(FindingKind::responds, member.id, member.id + " has failed");
+  }
+  if (std::ranges::none_of(in.members, [&](const cluster::MemberInfo& member) {
+        const std::string_view state = member_state(member, in.node);
+        return member.is_present() && state != "cordoned" && state != "draining" &&
+               state != "drained";
+      }))
+    in.add(FindingKind::cordoned, {},
+           "all members are cordoned, so actors can neither be placed nor relocated");
+}
+
+// Gossip also works through third members, and without the other two ports.
+void inspect_ports(Inspection& in) {
+  node::Remoting& remoting = *in.node.remoting();
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.self || !member.is_present() || !member.node) continue;
+    const cluster::NodeMeta& meta = *member.node;
+    const auto probe_port = [&](const char* use, std::uint16_t port, const auto& start) {
+      in.probe(FindingKind::port, member.id + "/" + use,
+               member.id + " does not respond to " + use + " on port " + std::to_string(port),
+               start);
+    };
+    const auto connect_to = [&](const char* use, std::uint16_t port) {
+      probe_port(use, port,
+                 [&](auto done) { remoting.try_connect(meta.host, port, kProbeTimeout, done); });
+    };
+    connect_to("gossip", meta.discovery_port);
+    if (in.node.map() != nullptr) connect_to("map", meta.peers_port);
+    if (meta.remoting_port == 0) continue;
+    const remoting::Peer peer(*remoting.probe_client(meta.goaktd.has_value()), meta.host,
+                              meta.remoting_port, kProbeTimeout);
+    probe_port("remoting", meta.remoting_port, [&](auto done) { peer.load(done); });
+  }
+}
+
+void inspect_resolver(Inspection& in) {
+  if (in.cluster.resolver() == nullptr) return;
+  const cluster::SplitBrainStatus split = in.cluster.resolver()->status();
+  for (const std::string& id : split.unreachable)
+    in.add(FindingKind::split_brain, id, id + " answers no heartbeats, and may still run actors");
+  for (const std::string& id : split.misconfigured)
+    in.add(FindingKind::settings, id,
+           id + " has another cluster.split-brain.strategy, quorum or timeout, so both sides of "
+                "a split may continue");
+}
+
+void inspect_store(Inspection& in) {
+  const cluster::StoreUsers users = cluster::find_store_users(in.members);
+  for (const std::string& id : users.another)
+    in.add(FindingKind::settings, id,
+           id + " registers the names of its actors in another store (cluster.etcd.endpoints), "
+                "so they can exist twice");
+  for (const std::string& id : users.none)
+    in.add(FindingKind::paused, id,
+           id + " cannot register names: it is starting, or the store does not respond to it");
+  cluster::SplitBrainResolver* const resolver = in.cluster.resolver();
+  // On the losing side of a split, this node itself refuses to use the store.
+  if (in.node.store() == nullptr || (resolver != nullptr && !resolver->check())) return;
+  // An entry with a ttl, because a full etcd still reads, and renews the sessions that it has.
+  in.probe(FindingKind::store, {}, "the store of names accepts no writes", [&](auto done) {
+    in.node.store()->create(std::string(cluster::kProbeKey), in.node.id(), cluster::kProbeKeyTtl,
+                            done);
+  });
+}
+
+// Returns for example "a, b: REASON; c: REASON".
+std::string names_by_reason(const std::vector<cluster::Peers::Failure>& actors) {
+  std::string text;
+  for (std::size_t i = 0; i < actors.size(); ++i) {
+    const bool is_last = i + 1 == actors.size();
+    text += actors[i].name;
+    if (!is_last && actors[i + 1].reason == actors[i].reason)
+      text += ", ";
+    else
+      text += ": " + actors[i].reason + (is_last ? "" : "; ");
+  }
+  return text;
+}
+
+void inspect_relocation(Inspection& in) {
+  if (in.node.relocator() == nullptr) return;
+  const cluster::RelocatorStatus status = in.node.relocator()->status(kNamedActors);
+  if (!status.error.empty())
+    in.add(FindingKind::store, "relocation",
+           "no actor is relocated, because the store of names fails: " + status.error);
+  for (const std::string& node : status.absent)
+    in.add(FindingKind::responds, node,
+           node + " is not a member, but still holds the names of its actors");
+  if (status.waiting == 0) return;
+  in.add(FindingKind::waiting, {},
+         std::to_string(status.waiting) + (status.waiting == 1 ? " actor has" : " actors have") +
+             " no node: " + names_by_reason(status.examples) +
+             (status.waiting > status.examples.size() ? "; and others" : ""));
+}
+
+void inspect_singletons(Inspection& in) {
+  for (const Pid& actor : in.node.singletons()) {
+    if (!actor.is_suspended()) continue;
+    const std::string name(actor.name());
+    if (const auto info = inspect(actor))
+      in.add(FindingKind::singleton, name,
+             "the singleton " + name + " is suspended on " + in.node.id() + ": " +
+                 (info->state_reason.empty() ? "it is restarting" : info->state_reason));
+  }
+}
+
+void inspect_discovery(Inspection& in) {
+  for (const discovery::ProviderStatus& one : in.node.peer_finder()->status())
+    if (one.failing_since)
+      in.add(FindingKind::discovery, one.provider,
+             one.provider + " has failed since " + time_text(*one.failing_since) + ": " +
+                 one.last_error);
+}
+
+void inspect_datacenters(Inspection& in) {
+  if (in.node.datacenters() == nullptr) return;
+  const datacenter::Snapshot known = in.node.datacenters()->snapshot();
+  const std::string id = in.node.datacenters()->self().id();
+  if (known.is_stale)
+    return in.add(FindingKind::datacenter, {}, datacenter::staleness_error(known).message());
+  if (!known.error.empty())
+    in.add(FindingKind::datacenter, {}, "the control plane fails: " + known.error);
+  if (!known.conflict.empty())
+    in.add(FindingKind::datacenter, id,
+           "another cluster, led by " + known.conflict + ", has the id " + id);
+  if (std::ranges::count(known.records, id, &controlplane::Record::id) == 0)
+    in.add(FindingKind::datacenter, id, "the leader has not registered " + id);
+  for (const controlplane::Record& other : known.records) {
+    if (other.id == id) continue;
+    const bool is_goaktd = other.datacenter.labels.contains(controlplane::kImplLabel);
+    // No actor has an empty name, so the member responds without a lookup.
+    in.probe(FindingKind::datacenter_link, other.id, "messages cannot reach " + other.id,
+             [&](auto done) {
+               datacenter::search_endpoints(in.node.remoting()->probe_client(is_goaktd), other, {},
+                                            kProbeTimeout, done);
+             });
+  }
+}
+
+}  // namespace
+
+Findings run_checks(node::Node& node) {
+  Inspection inspection(node);
+  for (const auto check :
+       {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
+        inspect_relocation, inspect_singletons, inspect_discovery, inspect_datacenters})
+    check(inspection);
+  return std::move(inspection).finish();
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "goakt/admin/findings/finding.h"
+#include "goakt/admin/router.h"
+#include "goakt/cluster/members/io/membership.h"
+
+#include <vector>
+
+namespace goakt::node {
+class Node;
+}
+
+// The registry can be wrong, so duplicates are found by comparing the actors that run. The cost
+// grows with their number, and therefore this is done on request only.
+namespace goakt::admin {
+
+// Handles GET /v1/cluster/names: a page of the top-level actors that handle messages on this node.
+HandlerResult list_running_names(const Request& request, node::Node& node);
+
+// Compares the names of these members, which must be goaktd nodes, on behalf of `request`. Blocks.
+Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
+                         const Router& here, node::Node& node);
+
+}  // namespace goakt::admin

@@ -1,0 +1,91 @@
+#pragma once
+
+#include "goakt/base/json.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// Whatever keeps an actor from running or a message from arriving is a finding. A new kind needs a
+// row here, a few lines in checks.cc, and a section in docs/operations/troubleshooting.md.
+namespace goakt::admin {
+
+// X(enumerator, name, remedy). Causes precede their effects, because reports have this order.
+#define GOAKT_FINDING_KINDS(X)                                                                     \
+  X(settings, "settings", "give all members the same cluster.* settings")                          \
+  X(quorum, "quorum", "start the missing members, or restore the network to them")                 \
+  X(leader, "leader", "look for invalid metadata in goaktctl members -o json")                     \
+  X(responds, "responds", "check the process, the load and the network of that member")            \
+  X(port, "port",                                                                                  \
+    "open the port between all members; for remoting, also compare remoting.compression and "      \
+    "tls.*")                                                                                       \
+  X(split_brain, "split-brain",                                                                    \
+    "restore the network; if those members do not run: goaktctl cluster down-unreachable")         \
+  X(store, "store",                                                                                \
+    "with etcd, check etcdctl endpoint health and etcdctl alarm list; with the map, check "        \
+    "cluster.peers-port of all members")                                                           \
+  X(paused, "paused", "restore the connections of that member to the store and the other members") \
+  X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \
+  X(waiting, "waiting",                                                                            \
+    "remove the reason, for example by adding a node with the kind and role; the leader retries")  \
+  X(singleton, "singleton", "remove the cause, then run goaktctl actor restart NAME")              \
+  X(discovery, "discovery", "check the provider's server and credentials")                         \
+  X(datacenter, "datacenter", "check the control plane and the settings datacenter.*")             \
+  X(datacenter_link, "datacenter-link",                                                            \
+    "check the network to the remoting ports of that datacenter, and its members")                 \
+  X(duplicate, "duplicate",                                                                        \
+    "if it remains for 30 s, stop one instance: goaktctl kill NAME --node ID")                     \
+  X(members, "members", "start more nodes")                                                        \
+  X(drains, "drains", "wait for the drain, or run goaktctl node drain-cancel ID")                  \
+  X(settled, "settled", "wait, and check again")                                                   \
+  X(dead_letters, "dead-letters", "goaktctl dead-letters shows the receivers and reasons")
+
+enum class FindingKind : std::uint8_t {
+#define GOAKT_FINDING_ENUMERATOR(kind, name, remedy) kind,
+  GOAKT_FINDING_KINDS(GOAKT_FINDING_ENUMERATOR)
+#undef GOAKT_FINDING_ENUMERATOR
+};
+
+struct FindingText {
+  std::string_view name;
+  std::string_view remedy;
+};
+
+// Indexed by FindingKind.
+inline constexpr FindingText kFindingTexts[] = {
+#define GOAKT_FINDING_TEXT(kind, name, remedy) {name, remedy},
+    GOAKT_FINDING_KINDS(GOAKT_FINDING_TEXT)
+#undef GOAKT_FINDING_TEXT
+};
+
+// The kinds from `duplicate` on are found by GET /v1/cluster/check only, and not by run_checks().
+inline constexpr auto kPeriodicKinds = static_cast<std::size_t>(FindingKind::duplicate);
+
+// A finding about many actors names at most so many of them.
+inline constexpr std::size_t kNamedActors = 10;
+
+// Plain value.
+struct Finding {
+  FindingKind kind = FindingKind::quorum;
+  // The member, address, actor, provider or datacenter that is affected; empty for the cluster.
+  // Together with the kind, it identifies a finding from one check to the next.
+  std::string subject;
+  // A sentence that names the subject. It omits the observer, so that equal reports are merged.
+  std::string detail;
+
+  const FindingText& text() const { return kFindingTexts[static_cast<std::size_t>(kind)]; }
+
+  // Returns the document Finding.
+  Json to_json() const {
+    return {{"check", text().name},
+            {"subject", subject},
+            {"detail", detail},
+            {"remedy", text().remedy}};
+  }
+};
+
+using Findings = std::vector<Finding>;
+
+}  // namespace goakt::admin

@@ -1,0 +1,94 @@
+#include "goakt/admin/findings/monitor.h"
+
+#include "goakt/admin/findings/checks.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/node/node.h"
+#include "goakt/observe/exposition.h"
+
+#include <algorithm>
+#include <pthread.h>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+// Returns the findings that `others` does not have, one for each kind and subject.
+Findings findings_without(const Findings& findings, const Findings& others) {
+  std::set<std::pair<FindingKind, std::string_view>> seen;
+  for (const Finding& other : others) seen.emplace(other.kind, other.subject);
+  Findings rest;
+  for (const Finding& finding : findings)
+    if (seen.emplace(finding.kind, finding.subject).second) rest.push_back(finding);
+  return rest;
+}
+
+void announce_finding(node::Node& node, const Finding& finding, bool is_raised) {
+  const std::string_view check = finding.text().name;
+  node.log().named("cluster").log(is_raised ? LogLevel::warn : LogLevel::info,
+                                  is_raised ? "finding raised" : "finding cleared",
+                                  {{"check", check}, {"detail", finding.detail}});
+  node.events().add({0, SystemClock::instance().wall(),
+                     is_raised ? "finding.raised" : "finding.cleared", finding.subject,
+                     std::string(check) + ": " + finding.detail, finding.to_json().dump()});
+}
+
+}  // namespace
+
+FindingMonitor::FindingMonitor(node::Node& node) : node_(node) {
+  if (node.settings().flag("cluster.enabled")) thread_ = std::thread([this] { run(); });
+}
+
+FindingMonitor::~FindingMonitor() {
+  {
+    MutexLock lock(mutex_);
+    is_stopping_ = true;
+  }
+  stopping_.notify_all();
+  if (thread_.joinable()) thread_.join();
+}
+
+void FindingMonitor::run() {
+  ::pthread_setname_np(::pthread_self(), "goakt-checks");
+  MutexLock lock(mutex_);
+  while (!stopping_.wait_for(lock, cluster::kCheckInterval,
+                             [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; })) {
+    lock.unlock();
+    check();
+    lock.lock();
+  }
+}
+
+Findings FindingMonitor::check() {
+  if (!node_.has_started() || node_.cluster() == nullptr || !node_.system().is_running()) return {};
+  const TimePoint begin = SystemClock::instance().now();
+  Findings found = run_checks(node_);
+  // The node may have closed its own connections meanwhile.
+  if (!node_.system().is_running()) return {};
+  MutexLock lock(mutex_);
+  // A check whose probes have timed out can end after a later one.
+  if (begin < checked_at_) return found;
+  for (const Finding& one : findings_without(findings_, found)) announce_finding(node_, one, false);
+  for (const Finding& one : findings_without(found, findings_)) announce_finding(node_, one, true);
+  checked_at_ = begin;
+  findings_ = found;
+  return found;
+}
+
+void FindingMonitor::add_metrics(observe::Exposition& out) const {
+  if (node_.cluster() == nullptr) return;
+  out.family("goakt_findings", observe::Exposition::Type::gauge,
+             "Findings of this node at its last check; goaktctl cluster check describes them.");
+  MutexLock lock(mutex_);
+  for (const FindingText& kind : std::span(kFindingTexts).first(kPeriodicKinds)) {
+    const auto is_of_kind = [&](const Finding& one) { return one.text().name == kind.name; };
+    out.sample({{"check", kind.name}},
+               static_cast<double>(std::ranges::count_if(findings_, is_of_kind)));
+  }
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/admin/findings/finding.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+
+#include <thread>
+
+namespace goakt::node {
+class Node;
+}
+
+namespace goakt::observe {
+class Exposition;
+}
+
+namespace goakt::admin {
+
+// Runs the checks of a member periodically and on request. Each finding that appears or disappears
+// becomes an event and a log line. Thread-safe.
+class FindingMonitor {
+ public:
+  // `node` must outlive it.
+  explicit FindingMonitor(node::Node& node);
+  // Waits for a periodic check that is running.
+  ~FindingMonitor();
+  FindingMonitor(const FindingMonitor&) = delete;
+  FindingMonitor& operator=(const FindingMonitor&) = delete;
+
+  // Runs the checks now: see run_checks(). Finds nothing unless the node is a running member.
+  Findings check();
+  // Adds the number of findings of each kind at the last check.
+  void add_metrics(observe::Exposition& out) const;
+
+ private:
+  void run();
+
+  node::Node& node_;
+  mutable Mutex mutex_;
+  CondVar stopping_;
+  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  Findings findings_ GOAKT_GUARDED_BY(mutex_);
+  // When the check of `findings_` began.
+  TimePoint checked_at_ GOAKT_GUARDED_BY(mutex_){};
+  std::thread thread_;
+};
+
+}  // namespace goakt::admin

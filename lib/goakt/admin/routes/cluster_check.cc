@@ -1,0 +1,155 @@
+#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/member_request.h"
+#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/findings/duplicates.h"
+#include "goakt/admin/findings/monitor.h"
+#include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/base/text.h"
+#include "goakt/node/node.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+// Merges the findings of all members.
+class ClusterReport {
+ public:
+  // `finding` is a document Finding. Its kind may be one that only a later version has.
+  void add(const Json& finding, const std::string& observer) {
+    const std::string check = finding.text("check");
+    const auto rank = std::ranges::find(kFindingTexts, check, &FindingText::name) - kFindingTexts;
+    const Key key(rank, finding.text("subject"), finding.text("detail"));
+    Json& observers = findings_.try_emplace(key, finding).first->second["nodes"];
+    if (observers.items().empty() || observers.items().back().text() != observer)
+      observers.push_back(observer);
+  }
+
+  void add(const Findings& findings, const std::string& observer) {
+    for (const Finding& finding : findings) add(finding.to_json(), observer);
+  }
+
+  Json to_json() const {
+    Json findings = Json::array();
+    for (const auto& [key, finding] : findings_) findings.push_back(finding);
+    return {{"healthy", findings_.empty()}, {"findings", std::move(findings)}};
+  }
+
+ private:
+  using Key = std::tuple<std::ptrdiff_t, std::string, std::string>;
+
+  std::map<Key, Json> findings_;
+};
+
+// Dead letters per second on this node in the last minute.
+double dead_letters_rate(const ActorSystem& system) {
+  constexpr std::chrono::minutes kPeriod{1};
+  DeadletterQuery all;
+  all.limit = SIZE_MAX;
+  const auto letters = system.dead_letters(all);
+  const WallTime begin = SystemClock::instance().wall() - kPeriod;
+  const auto recent = std::count_if(letters.begin(), letters.end(), [begin](const Deadletter& one) {
+    return one.send_time >= begin;
+  });
+  return static_cast<double>(recent) / static_cast<double>(std::chrono::seconds(kPeriod).count());
+}
+
+// Checks the further conditions that the parameters of the request set.
+tl::expected<Findings, ProblemDetails> check_conditions(const Request& request, node::Node& node) {
+  const auto min_members = query_number(request, "minMembers", 1, 1, 100'000);
+  if (!min_members) return problem(min_members.error());
+  const auto settled = query_number(request, "settledMs", 0, 0, 86'400'000);
+  if (!settled) return problem(settled.error());
+  Findings findings;
+  if (const auto text = request.query_value("maxDeadLettersRate"); !text.empty()) {
+    const double max_rate = parse_real(text).value_or(-1);
+    if (!(max_rate >= 0))
+      return problem(Problem::invalid_argument,
+                     "maxDeadLettersRate must be a number of at least 0");
+    if (const double rate = dead_letters_rate(node.system()); rate > max_rate)
+      findings.push_back(
+          {FindingKind::dead_letters, node.id(),
+           std::to_string(rate) + " per second on " + node.id() + " in the last minute"});
+  }
+  if (const std::size_t size = node.cluster()->size(); std::cmp_less(size, *min_members))
+    findings.push_back({FindingKind::members,
+                        {},
+                        std::to_string(size) + " members are present, fewer than " +
+                            std::to_string(*min_members)});
+  for (const cluster::MemberInfo& member : node.cluster()->members()) {
+    if (query_flag(request, "noDrains") && member_state(member, node) == "draining")
+      findings.push_back({FindingKind::drains, member.id, member.id + " is being drained"});
+    if (*settled > 0 &&
+        SystemClock::instance().wall() - member.since < std::chrono::milliseconds(*settled))
+      findings.push_back({FindingKind::settled, member.id,
+                          member.id + " became " + std::string(state_word(member.state)) + " at " +
+                              time_text(member.since)});
+  }
+  return findings;
+}
+
+HandlerResult check_cluster(const Request& request, const Router& here, node::Node& node) {
+  if (node.cluster() == nullptr) return problem(not_clustered());
+  const auto unmet = check_conditions(request, node);
+  if (!unmet) return problem(unmet.error());
+  ClusterReport report;
+  report.add(*unmet, node.id());
+
+  // GoAkt (Go) members have no findings of their own, but the others probe them.
+  std::vector<cluster::MemberInfo> asked = present_members(node);
+  std::erase_if(asked, [](const auto& member) { return !member.self && !is_goaktd(member); });
+  Request question = request;
+  question.method = "GET";
+  question.path = "/v1/cluster/findings";
+  question.query.clear();
+  MemberResponses responses(question, asked, here, node);
+  std::vector<cluster::MemberInfo> responding;
+  for (const cluster::MemberInfo& member : asked) {
+    const Response response = responses.next();
+    const Json document = Json::parse(response.body).value_or(Json());
+    for (const Json& finding : document.items("items")) report.add(finding, member.id);
+    if (response.status == 200) {
+      responding.push_back(member);
+      continue;
+    }
+    const Finding silence{FindingKind::responds, member.id,
+                          member.id + " does not report its findings: " + document.text("detail")};
+    report.add(silence.to_json(), node.id());
+  }
+  if (node.store() != nullptr)
+    report.add(find_duplicates(question, responding, here, node), node.id());
+  return json_response(report.to_json());
+}
+
+HandlerResult own_findings(FindingMonitor& monitor, node::Node& node) {
+  if (node.cluster() == nullptr) return problem(not_clustered());
+  if (!node.system().is_running()) return problem(Problem::stopping, "the node is stopping");
+  Json items = Json::array();
+  for (const Finding& finding : monitor.check()) items.push_back(finding.to_json());
+  return json_response(list_json(std::move(items)));
+}
+
+}  // namespace
+
+void add_check_routes(Router& router, node::Node& node, std::shared_ptr<FindingMonitor> monitor) {
+  router.add("GET", "/v1/cluster/check", Role::viewer, [&router, &node](const Request& request) {
+    return check_cluster(request, router, node);
+  });
+  router.add("GET", "/v1/cluster/findings", Role::viewer,
+             [monitor, &node](const Request&) { return own_findings(*monitor, node); });
+  router.add("GET", "/v1/cluster/names", Role::viewer,
+             [&node](const Request& request) { return list_running_names(request, node); });
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,71 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/store/store.h"
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::node {
+
+// Passes all calls to another store, and counts their durations and errors. Thread-safe.
+class GOAKT_API MeteredStore final : public cluster::Store {
+ public:
+  // The upper bounds of the histogram's buckets, in seconds.
+  static constexpr std::array<double, 7> kBuckets{0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10};
+
+  // The calls of one operation that have ended, including those that have failed.
+  struct Calls {
+    std::string_view operation;
+    std::uint64_t count = 0;
+    std::uint64_t errors = 0;
+    double seconds = 0;
+    std::array<std::uint64_t, kBuckets.size()> at_most{};
+  };
+
+  using AllCalls = std::array<Calls, 4>;
+
+  explicit MeteredStore(std::shared_ptr<cluster::Store> store) : store_(std::move(store)) {}
+
+  AllCalls calls() const;
+
+  void get(std::string key, Callback<std::optional<cluster::StoreEntry>> done) override;
+  void create(std::string key, std::string value, Duration ttl,
+              Callback<cluster::StoreWrite> done) override;
+  void replace(std::string key, std::string value, cluster::Expected expected,
+               Callback<cluster::StoreWrite> done) override;
+  void remove(std::string key, cluster::Expected expected,
+              Callback<cluster::StoreWrite> done) override;
+  void renew(std::string key, Callback<bool> done) override;
+  void list(std::string prefix, Callback<std::vector<cluster::StoreEntry>> done) override;
+  void increment(std::string key, Callback<std::uint64_t> done) override;
+  std::unique_ptr<cluster::StoreWatch> watch(
+      std::string prefix, cluster::WatchedChanges changes,
+      std::function<void(const cluster::StoreChange&)> on_change) override;
+
+ private:
+  // The indexes of Meter::calls.
+  enum Call : std::uint8_t { kGet, kList, kWrite, kRenew };
+
+  // Shared with the callbacks, which the map may call after this object has been destroyed.
+  struct Meter {
+    Mutex mutex;
+    AllCalls calls GOAKT_GUARDED_BY(mutex) = {{{"get"}, {"list"}, {"write"}, {"renew"}}};
+  };
+
+  template <class T>
+  Callback<T> metered(Call call, Callback<T> done) const;
+
+  const std::shared_ptr<Meter> meter_ = std::make_shared<Meter>();
+  const std::shared_ptr<cluster::Store> store_;
+};
+
+}  // namespace goakt::node
