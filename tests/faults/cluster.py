@@ -1,5 +1,6 @@
 """Five nodes on hosts of their own, what can be done to them, and what can be seen of them."""
 import collections
+import concurrent.futures
 import math
 import signal
 import time
@@ -8,12 +9,17 @@ from faults.checker import REPAIR, Message, Period, Survey, Trouble
 from faults.schedule import NODES
 from faults.workload import identify, request
 from support import build
+from support.findings import findings
 from support.node import Node
 
 # The exit code of a node that has not found its members or its store in time. A service manager starts it again.
 TRY_AGAIN = 75
 # The exit code after a drain that has left actors behind.
 NOT_DRAINED = 81
+# `cluster check` begins so many seconds after a fault, if that lasts until the probes of the check have timed out.
+CHECK_BEGIN, CHECKED_LENGTH = 2, 9
+# A shutdown and a restore of etcd keep no actor from running.
+HARMLESS = ("terminate", "restore")
 
 
 class FaultyCluster:
@@ -62,9 +68,25 @@ class FaultyCluster:
         for fault in faults:
             effect = getattr(self, fault.kind.replace("-", "_"))(fault)
             steps += [(fault.begin, effect), (fault.end, effect)]
+        # The end of one fault can end another, so only single faults are checked.
+        if len(faults) == 1 and fault.kind not in HARMLESS and fault.end - fault.begin >= CHECKED_LENGTH:
+            check = self.check_during(fault)
+            steps += [(fault.begin + CHECK_BEGIN, check), (fault.end, check)]
         for offset, effect in sorted(steps, key=lambda step: step[0]):
             self.run_until(begin + offset)
             next(effect, None)
+
+    def check_during(self, fault):
+        """Asks another node, which must report a finding about the affected one, or one that this has made."""
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            check = pool.submit(findings, self.nodes[(fault.node + 1) % len(NODES)])
+            yield
+        affected, found = self.id(fault.node), check.result()
+        assert any(one["subject"].startswith(affected) or one["nodes"] == [affected] for one in found), \
+            f"during {fault}, cluster check has found: {found}"
+
+    def findings(self):
+        return [f"cluster check: {one['check']}: {one['detail']}" for one in findings(self.nodes[0])]
 
     # Each kind of fault is a generator that begins the fault, yields, and ends it.
 

@@ -48,6 +48,7 @@ def settle(cluster, checker):
         if not problems:
             survey = cluster.survey()
             problems = checker.unsettled(survey) if survey else ["a node does not list its actors"]
+            problems = problems or cluster.findings()
         check_history(cluster, checker)
         return problems
 

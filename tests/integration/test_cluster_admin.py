@@ -7,7 +7,8 @@ import pytest
 
 from support import build
 from support.admin import UnixConnection
-from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, healthy, members, rows, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, members, rows, three_nodes, wait_for_members
+from support.findings import check_says
 from support.waiting import eventually
 
 
@@ -110,7 +111,7 @@ def test_one_endpoint_reaches_all_nodes(folder):
             first.ctl("send", "shop", "--int", "1", "--node", ids[2], "--timeout", "5s", code=7), "frozen node"
         assert ids[1] in first.ctl("members", "--endpoint", f"unix://{third.folder}/admin.sock", "--endpoint",
                                    f"unix://{first.folder}/admin.sock", "--timeout", "5s"), "frozen endpoint"
-        eventually("the check fails", lambda: not healthy(first), CRASH_DETECTION)
+        check_says(first, {"responds": ids[2]})
 
 
 def test_the_events_of_an_actor_are_those_of_all_nodes(folder):

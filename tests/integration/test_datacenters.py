@@ -12,6 +12,7 @@ import pytest
 from support.admin import metric, status_of
 from support.cluster import members
 from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, crash, view, wait_for, wait_for_state
+from support.findings import announced, check_says, check_says_healthy
 from support.node import run_goaktd
 from support.waiting import eventually
 
@@ -126,7 +127,7 @@ def check_outages(folder, kind):
         error = spawn(strict, "a@nyc", code=6)
         assert "are stale" in error
         assert '"code":"cluster-unavailable"' in error
-        assert "are stale" in strict.ctl("cluster", "check", code=11)
+        check_says(strict, {"datacenter": "are stale"})
         assert "actor-not-found" in ask(strict, "ghost", code=3), "a missing actor"
         assert status_of(strict, "/readyz") == 200
         spawn(lenient, "a@fra")
@@ -135,6 +136,7 @@ def check_outages(folder, kind):
         plane.lose_data()
         wait_for(strict, fra=1, nyc=1)
         wait_for_state(strict, "nyc", "draining")
+        check_says_healthy(strict)
         strict.stop()
 
 
@@ -171,9 +173,12 @@ def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
         far.send(signal.SIGSTOP)
         assert "not all datacenters were searched" in ask(node, "ghost", code=3), "the first lookup"
         assert "nyc is skipped after a timeout" in ask(node, "ghost", code=3), "the next one"
+        check_says(node, {"datacenter-link": "messages cannot reach nyc"}, only=True)
+        assert announced(node, "datacenter-link") == (1, "finding.raised")
         far.send(signal.SIGCONT)
         eventually("it is searched again", lambda: "skipped" not in ask(node, "ghost", code=3))
         ask(node, "remote")
+        check_says_healthy(node)
 
 
 def test_a_silent_member_does_not_delay_the_answer_of_another(folder, etcd):

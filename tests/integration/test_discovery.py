@@ -14,9 +14,10 @@ import pytest
 
 from support import nats_accounts
 from support.admin import metric
-from support.cluster import healthy, wait_for_members
+from support.cluster import wait_for_members
 from support.discovery import DiscoveringCluster, check_three_nodes, providers
 from support.etcd import Etcd
+from support.findings import check_says_healthy
 from support.nats import Nats
 from support.node import run_goaktd
 from support.ports import free_ports, listens
@@ -199,7 +200,7 @@ def test_nodes_write_their_records_again_after_etcd_has_lost_them(folder, etcd):
             return [provider["name"], provider["state"], sorted(provider["addresses"])]
         eventually("both nodes", lambda: found() == ["etcd", "active", gossip])
         assert [metric(first, f'goakt_discovery_{name}{{provider="etcd"}}') for name in ("up", "addresses")] == [1, 2]
-        assert healthy(first)
+        check_says_healthy(first)
         etcd.lose_data()
         eventually("new records", lambda: len(etcd.records("Orders/")) == 4)
         etcd.put("Orders/settings", "not a node")

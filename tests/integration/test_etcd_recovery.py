@@ -3,7 +3,8 @@ import pytest
 
 from support.actors import places, spawned
 from support.cluster import NO_DRAIN, Cluster, start_node, three_nodes, wait_for_members
-from support.etcd import ACTORS, SESSIONS, Etcd
+from support.etcd import ACTORS, SESSIONS, SHORT_LEASE, Etcd
+from support.findings import check_says, check_says_healthy
 from support.waiting import eventually
 
 # The registry agrees with the running actors within 15 s. A busy machine gets as much again.
@@ -44,6 +45,7 @@ def test_the_registry_agrees_with_the_running_actors_after_a_restore_of_etcd(fol
         assert places(third, ["kept", "moved", "new", "old"]) == [
             ("kept", cluster.id(0)), ("moved", cluster.id(1)), ("new", cluster.id(1)), ("old", cluster.id(2))]
         assert f"127.0.0.1:{cluster.remoting[0]}".encode() not in etcd.value(ACTORS + "moved"), "the former node"
+        check_says_healthy(third)
 
 
 def test_a_record_that_is_deleted_in_etcd_is_written_again(folder, etcd):
@@ -85,7 +87,20 @@ def test_a_node_that_stops_keeps_the_records_of_a_node_that_has_lost_etcd(folder
             spawn_with_state(stopping.ready(), "own")
             store.drop(hosts[0])
             eventually("the session has expired", lambda: len(etcd.keys(SESSIONS)) == 1)
+            check_says(stopping, {"paused": f"{hosts[0].address}:3320: the store of names does not respond"})
             stopping.stop()
         assert "kept" in etcd.actor_names()
         store.heal()
         eventually("the actor continues", lambda: has_state(cut_off, "kept"))
+        check_says_healthy(cut_off)
+
+
+@pytest.mark.slow
+def test_the_actors_of_a_cluster_that_has_crashed_start_on_a_new_node(folder, etcd):
+    cluster = Cluster(folder, 2, *etcd.store_flags, SHORT_LEASE, "--cluster.bootstrap-timeout=1s")
+    with cluster.start(0) as lost:
+        lost.ready().ctl("spawn", "sum", "--kind", "demo.counter")
+    with cluster.start(1) as node:
+        node.ready()
+        eventually("the actor runs", lambda: places(node, ["sum"]) == [("sum", cluster.id(1))])
+        check_says_healthy(node)

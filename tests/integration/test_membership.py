@@ -8,8 +8,9 @@ import pytest
 
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, Cluster, events, healthy, members, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, events, members, wait_for_members
 from support.etcd import Etcd
+from support.findings import check_says, check_says_healthy
 from support.waiting import DEADLINE, eventually
 
 
@@ -79,6 +80,7 @@ def test_a_crash_is_detected_and_the_node_can_return(folder):
             assert first.said("member failed")[0]["level"] == "warn", "level of the crash"
             assert events(first, "node.left") == [], "events about leaves"
             assert first.ctl("health", code=11) == "failing\n  quorum: 1 of 2 members\n"
+            check_says(first, {"quorum": "only 1 of 2 members", "responds": f"{ids[1]} has failed"})
             states = {id: one["state"] for id, one in members(first).items()}
             assert states == {ids[0]: "active", ids[1]: "dead"}, "members after the crash"
             first.ctl("wait", f"node/{ids[1]}", "--for", "gone")
@@ -91,6 +93,7 @@ def test_a_crash_is_detected_and_the_node_can_return(folder):
             assert first.ctl("health") == "ok\n"
             for target in ("nodes", "cluster", "endpoint", f"node/{ids[1]}"):
                 first.ctl("wait", target, "--for", "ready")
+            check_says_healthy(again)
 
 
 def test_a_start_without_a_quorum_exits_with_75(folder):
@@ -171,15 +174,14 @@ def test_a_node_with_another_etcd_does_not_start(folder, etcd):
             first.ready()
             with cluster.start(1, f"--cluster.etcd.endpoints={other.endpoint}") as lost:
                 first.said("a member registers names in another store, so they can exist twice")
-                findings = json.loads(first.ctl("cluster", "check", code=11))["findings"]
-                assert f"{cluster.id(1)} registers the names of its actors in another store" in findings[0]["detail"]
+                check_says(first, {"settings": f"{cluster.id(1)} registers the names of its actors in another store"})
                 assert json.loads(first.ctl("spawn", "sum", "--kind", "demo.counter", "--placement", "least-load", "-o",
                                             "json"))["node"] == cluster.id(0)
                 lost.ends(78)
                 assert f"the member {cluster.id(0)} uses another etcd" in lost.stderr()
             with cluster.start(2, f"--cluster.etcd.endpoints={etcd.endpoint}") as second:
                 second.ready()
-                eventually("the cluster is healthy", lambda: healthy(first))
+                check_says_healthy(first)
 
 
 def test_gossip_over_tls(folder):

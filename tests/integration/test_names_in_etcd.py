@@ -11,6 +11,7 @@ from support.actors import spawn_with_barrier, spawned
 from support.admin import admin_of
 from support.cluster import CRASH_DETECTION, Cluster, events, members, rows, wait_for_members
 from support.etcd import SHORT_LEASE, Etcd
+from support.findings import check_says, check_says_healthy
 from support.ports import free_ports
 from support.waiting import eventually
 
@@ -261,6 +262,8 @@ def test_actors_pause_while_the_store_of_names_does_not_respond(folder, etcd):
         etcd.process.send_signal(signal.SIGSTOP)
         node.said("the store of names does not respond; actors wait until it does")
         assert "the store of names does not respond" in node.ctl("health", code=11)
+        assert "\nready:    NO, names: the store of names does not respond" in node.ctl("status", "-o", "table")
+        check_says(other, {"paused": f"{cluster.id(0)}: the store of names does not respond", "store": "accepts no writes"})
         assert "goakt_actors_paused 1" in admin.ask("GET", "/metrics")[1]
         assert len(members(node)) == 2, "other requests work"
         assert admin.ask("GET", "/livez")[0] == 200, "the node is alive"
@@ -278,3 +281,5 @@ def test_actors_pause_while_the_store_of_names_does_not_respond(folder, etcd):
         node.said("the store of names responds again; actors continue")
         node.ctl("wait", "actor/sum", "--for", "running")
         assert node.ctl("ask", "sum", "--int", "1").strip() == '"9"', "waiting messages were handled"
+        check_says_healthy(other)
+        assert "\nready:    yes\n" in node.ctl("status", "-o", "table")

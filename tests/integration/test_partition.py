@@ -15,9 +15,10 @@ import time
 import pytest
 
 from support.actors import actors_of
-from support.admin import UnixConnection, admin_of
-from support.cluster import healthy, start_node, wait_for_members
+from support.admin import UnixConnection, admin_of, metric
+from support.cluster import events, start_node, wait_for_members
 from support.etcd import SESSIONS, Etcd
+from support.findings import check_says, check_says_healthy
 from support.history import FREE, NEVER, Call, conflict, overlap
 from support.node import Node
 from support.waiting import DEADLINE, eventually
@@ -189,6 +190,7 @@ def test_names_have_one_owner_while_a_node_is_cut_off(folder, network):
                 hosts[2].unplug()
                 third.said("the store of names does not respond; actors wait until it does")
                 eventually("another node takes over a name", lambda: spawn(first, "taken", "after") == 201)
+                check_says(third, {"paused": "the actors of this node are paused", "store": "accepts no writes"})
                 time.sleep(5)
                 hosts[2].plug_in()
                 third.said("the store of names responds again; actors continue")
@@ -200,6 +202,7 @@ def test_names_have_one_owner_while_a_node_is_cut_off(folder, network):
                 time.sleep(5)
             lost = {line["actor"] for line in third.lines("another node has taken over the name of an actor; it is stopped")}
             assert "taken" in lost and "kept" not in lost, f"names taken over: {lost}"
+            check_says_healthy(first)
             check_history(clients, handled_messages(nodes), cut, healed)
             print(f"  cut off for {healed - cut:.1f} s; errors: {dict(clients.unexpected)}")
 
@@ -231,6 +234,9 @@ def test_after_a_partition_the_distributed_map_has_one_owner_of_each_name(folder
         lost = [line["actor"] for node in nodes
                 for line in node.lines("another node has taken over the name of an actor; it is stopped")]
         assert lost == ["both"], "stopped actors"
+        assert [name for node in nodes for name in events(node, "actor.duplicate")] == ["both"]
+        assert sum(metric(node, "goakt_duplicates_stopped_total") for node in nodes) == 1
+        check_says_healthy(first)
 
 
 @contextlib.contextmanager
@@ -278,6 +284,7 @@ def test_the_minority_of_a_split_stops_its_singleton_and_rejoins(folder, network
         assert "\ngoakt_split_brain 1" in admin.ask("GET", "/metrics")[1]
         assert "waits to rejoin" in first.ctl("event", "list", "--node", "self", "--type", "split-brain.down", "-o", "json")
         assert spawn(first, "late", "late") == 503, "spawn on the minority"
+        check_says(first, {"paused": "has stopped its actors", "split-brain": f"{hosts[1].address}:3320"})
 
         hosts[0].plug_in()
         eventually("the minority has rejoined", lambda: spawn(first, "late", "late") == 201)
@@ -285,6 +292,15 @@ def test_the_minority_of_a_split_stops_its_singleton_and_rejoins(folder, network
         assert [own_actors(node) for node in (first, second, third)] == [["late"], ["one"], []]
         before, after = (handled_messages([node])["one"] for node in (first, second))
         assert max(before) < min(after), "both sides have run the singleton at the same time"
+        check_says_healthy(second)
+
+
+def test_a_node_whose_seeds_drop_its_packets_starts_alone(folder, network):
+    hosts = network.hosts[:2]
+    hosts[1].drop(hosts[0])
+    with start_node(folder, hosts, 0, flags=("--cluster.bootstrap-timeout=2s",)) as node:
+        node.ready().said("no other node has responded; this node continues alone")
+        assert spawn(node, "own", "own") == 201
 
 
 def test_an_operator_lets_the_losing_side_of_a_split_continue(folder, network):
@@ -295,6 +311,7 @@ def test_an_operator_lets_the_losing_side_of_a_split_continue(folder, network):
         first.process.kill()
         second.said("this side of the split has lost; actors stop")
         lost = f"{hosts[0].address}:3320"
+        check_says(second, {"paused": "has stopped its actors", "split-brain": lost})
         assert f"would continue without {lost}" in second.ctl("cluster", "down-unreachable", "--dry-run")
         assert json.loads(second.ctl("cluster", "down-unreachable", "-y", "-o", "json")) == {"downed": [lost]}
         eventually("all actors run again", lambda: [owner(second, name) for name in ("one", "own")] == ["one", "own"])
@@ -359,7 +376,8 @@ def test_no_actor_runs_twice_if_a_firewall_rejects_the_nodes_but_not_etcd(folder
         nodes[0].said("member failed", times=2)
         for node in nodes[1:]:
             node.said("member failed")
-        assert not any(healthy(node) for node in nodes)
+        for node, other in zip(nodes, (ids[1], ids[0], ids[0])):
+            check_says(node, {"responds": f"{other} is not a member, but still holds the names of its actors"})
         # Each side has a leader now, which reads the sessions four times per second.
         end = time.monotonic() + 3
         while time.monotonic() < end:
@@ -374,7 +392,7 @@ def test_no_actor_runs_twice_if_a_firewall_rejects_the_nodes_but_not_etcd(folder
                 eventually(f"{name} is found", lambda node=node, name=name: owner(node, name))
         check_places()
         assert [set(handled_messages([node])) for node in nodes] == places, "each name was handled on one node"
-        eventually("the cluster is healthy", lambda: all(healthy(node) for node in nodes))
+        check_says_healthy(*nodes)
 
 
 @pytest.mark.slow

@@ -11,6 +11,7 @@ from support.actors import ask_while_relocated, places, wait_until_relocated
 from support.admin import metric, post
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
+from support.findings import announced, check_says, check_says_healthy
 from support.waiting import eventually
 
 
@@ -57,6 +58,15 @@ def test_actors_of_a_node_that_leaves_continue_on_others_with_etcd(folder, etcd)
     check_relocation_after_a_leave(Cluster(folder, 3, NO_DRAIN, *etcd.store_flags))
 
 
+def test_listed_actors_are_relocated_like_others(folder):
+    cluster = Cluster(folder, 2, NO_DRAIN, "--demo.kinds=true")
+    with cluster.start(0) as first, cluster.start(1, '--actors={"name": "listed", "kind": "demo.counter"}') as second:
+        first.ready(), second.ready()
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        second.stop()
+        wait_until_relocated(first, ["listed"], [cluster.id(0)])
+
+
 def check_relocation_after_crashes(cluster, killed):
     """Kills the nodes with these numbers at once."""
     ids = [cluster.id(number) for number in range(3)]
@@ -72,6 +82,7 @@ def check_relocation_after_crashes(cluster, killed):
         eventually("the crashes are noticed",
                    lambda: set(events(nodes[left[0]], "node.failed")) == {ids[number] for number in killed}, CRASH_DETECTION)
         wait_until_relocated(nodes[left[0]], names, [ids[number] for number in left])
+        check_says(nodes[left[0]], {"responds": f"{ids[killed[0]]} has failed"}, only=True)
 
 
 def test_actors_of_a_killed_node_continue_on_others(folder):
@@ -92,7 +103,7 @@ def check_a_crash_frees_the_names(cluster, waits_for_lease):
         third.ctl("spawn", "bound", "--kind", "demo.counter", "--no-relocatable")
         third.kill()
         with cluster.start(2) as again:
-            ended = "the names of a node are free, because its process has ended"
+            ended = "the names of a node are free, because it is no longer a member"
             if not waits_for_lease:
                 first.said(ended)
             again.said("goaktd ready", times=2)
@@ -103,6 +114,7 @@ def check_a_crash_frees_the_names(cluster, waits_for_lease):
             again.ctl("spawn", "new", "--kind", "demo.counter")
             assert places(first, ["new"]) == [("new", ids[2])], "place of a new actor"
             assert bool(first.lines(ended)) != waits_for_lease, "the leader has ended the session"
+            check_says_healthy(again)
 
 
 @pytest.mark.slow
@@ -145,7 +157,7 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
     ids = [cluster.id(number) for number in range(3)]
     plugin = f"--plugin={build.plugin('cli_plugin')}"
     flags = ([], [plugin, "--demo.kinds=false"], [plugin, "--demo.kinds=true", "--cluster.roles=batch"])
-    with three_nodes(cluster, *flags) as (first, _, third):
+    with three_nodes(cluster, *flags) as (first, second, third):
         third.ctl("spawn", "sum", "--kind", "demo.counter")
         third.ctl("spawn", "narrow", "--kind", "ping.narrow")
         third.ctl("spawn", "job", "--kind", "demo.counter", "--role", "batch")
@@ -156,6 +168,8 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
         assert text == "job: no other node has the kind demo.counter and the role batch"
         assert first.said("an actor of a node that has left could not be started")[0]["actor"] == "job", "in the log"
         assert "relocation-in-progress" in first.ctl("get", "job", code=4), "a lookup"
+        check_says(second, {"waiting": f"1 actor has no node: {text}"}, only=True)
+        assert (metric(first, "goakt_actors_waiting"), announced(first, "waiting")) == (1, (1, "finding.raised"))
         # The name can be used, and a node with the role gets the actor.
         with cluster.start(2, "--cluster.roles=batch") as again:
             again.said("goaktd ready", 2)  # The log of the first process continues.
@@ -244,3 +258,5 @@ def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
             if stop:
                 stop(nodes)
                 assert etcd.actor_names() == names
+            check_says_healthy(second)
+            assert (metric(first, "goakt_actors_waiting"), announced(first, "waiting")) == (0, (0, "finding.cleared"))

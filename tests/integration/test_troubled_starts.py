@@ -8,6 +8,7 @@ from support import build
 from support.actors import actors_of, places
 from support.admin import metric, post
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, three_nodes
+from support.findings import check_says, check_says_healthy
 from support.waiting import eventually
 
 # Shorter than the timeout of the leader's request, after which a start would no longer hold back others anyway.
@@ -74,10 +75,12 @@ def test_a_relocated_actor_that_cannot_start_is_reported_and_tried_again(folder,
             reasons = reported(leader, len(names))
             assert sorted(reasons) == names
             assert all("the database is down" in reason for reason in reasons.values()), reasons
+            assert "2 actors have no node: plain" in check_says(third, {"waiting": "the database is down"})["waiting"]["detail"]
             for node in (second, third):
                 eventually("each node has tried both", lambda: len({line["actor"] for line in node.lines("the database is down")}) == 2)
         wait_until_running(second, ["fine", *names])
         assert json.loads(second.ctl("get", "single", "-o", "json"))["singleton"]
+        check_says_healthy(second)
 
 
 def test_an_actor_that_cannot_start_during_a_drain_keeps_its_state(folder):
@@ -119,7 +122,9 @@ def test_a_start_that_hangs_holds_back_no_other(folder):
                 assert list(reported(first, 1)) == ["failing"]
             second.stop()
             eventually("the other actors", lambda: {"failing", "later"} <= set(actors_of(first)), SOON)
+            check_says(first, {"waiting": f"{cluster.id(0)} has not confirmed the start yet"})
         wait_until_running(first, hanging)
+        check_says_healthy(first)
 
 
 @pytest.mark.bulk

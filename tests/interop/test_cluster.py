@@ -1,5 +1,6 @@
 """Tests clusters of goaktd and GoAkt (Go) nodes, whichever is the leader."""
 import json
+import signal
 import subprocess
 import time
 
@@ -7,6 +8,7 @@ import pytest
 
 from support import build
 from support.actors import actors_of
+from support.findings import check_says, check_says_healthy
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
@@ -54,6 +56,15 @@ def test_a_go_member_with_tls_is_probed_as_goakt_does_it(folder):
         eventually("three probes", lambda: metric(node, "goakt_gossip_probes_total") >= first + 3)
         assert time.monotonic() - begin > 5, "a probe every 5 s"
         assert metric(node, "goakt_gossip_probes_failed_total") == 0, "the Go member understands the packets"
+
+
+def test_the_ports_of_a_go_member_are_probed(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go):
+        check_says_healthy(node)
+        go.process.send_signal(signal.SIGSTOP)
+        check_says(node, {"port": f"does not respond to remoting on port {go.place.rpartition(':')[2]}"})
+        go.process.send_signal(signal.SIGCONT)
+        check_says_healthy(node)
 
 
 def names_stored_by(node):

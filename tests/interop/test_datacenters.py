@@ -5,6 +5,7 @@ import pytest
 
 from support.admin import status_of
 from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, view, wait_for
+from support.findings import check_says_healthy
 from support.go_peers import GoNode, start_go_nodes, string
 from support.ports import free_ports
 from support.waiting import eventually
@@ -31,6 +32,7 @@ def check_both_datacenters(folder, stack, plane):
     wait_for(follower, cpp=2, go=2)
     assert view(follower)["go"]["impl"] == "go"
     spawn_on_each_other(follower, go_leader, "first")
+    check_says_healthy(follower)
 
     leader.stop()
     wait_for(follower, cpp=1, go=2)

@@ -74,11 +74,6 @@ def events(node, kind):
     return [one["actor"] for one in rows(node, "event", "list", "--node", "self", "--type", kind)[0]]
 
 
-def healthy(node):
-    """Returns what `goaktctl cluster check` finds, whose exit code differs while the cluster is not healthy."""
-    return json.loads(node.try_ctl("cluster", "check").stdout)["healthy"]
-
-
 @contextlib.contextmanager
 def three_nodes(cluster, *flags):
     """Starts three nodes, each with its own flags. The first one is the leader."""

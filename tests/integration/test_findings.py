@@ -1,0 +1,121 @@
+"""Tests the findings of faults that no other test causes, and their metrics and events."""
+import contextlib
+import signal
+
+import pytest
+
+from support.actors import places
+from support.admin import metric
+from support.cluster import Cluster, start_node, wait_for_members
+from support.etcd import Etcd
+from support.findings import announced, check_says, check_says_healthy, findings
+from support.waiting import eventually
+
+RAISED, CLEARED = (1, "finding.raised"), (0, "finding.cleared")
+
+
+def test_a_suspended_singleton_is_announced_without_a_check(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        wait_for_members(second, [cluster.id(0), cluster.id(1)])
+        for name, *flags in (("billing", "--singleton"), ("plain",)):
+            second.ctl("spawn", name, "--kind", "demo.crasher", "--supervisor",
+                       '{"directives": [{"error": "*", "directive": "escalate"}]}', *flags)
+            second.ctl("send", name, "--string", "a fault")
+        [(_, place)] = places(second, ["billing"])
+        host, other = (first, second) if place == cluster.id(0) else (second, first)
+        eventually("the metric and the event", lambda: announced(host, "singleton") == RAISED)
+        found = check_says(other, {"singleton": f"billing is suspended on {place}: "}, only=True)["singleton"]
+        assert (found["subject"], found["nodes"]) == ("billing", [place])
+        assert other.ctl("cluster", "check", "-o", "table", code=11) == \
+            f"UNHEALTHY\n  singleton: {found['detail']} (seen by {place})\n    remedy: {found['remedy']}\n"
+        other.ctl("actor", "restart", "billing")
+        check_says_healthy(other)
+        assert announced(host, "singleton") == CLEARED
+
+
+def test_a_full_etcd_is_found_while_no_actor_is_spawned(folder):
+    with Etcd(folder, "--quota-backend-bytes=1000000") as etcd, Cluster(folder, 1, *etcd.store_flags).start(0) as node:
+        check_says_healthy(node.ready())
+        errors = 'goakt_store_errors_total{operation="write"}'
+        assert metric(node, errors) == 0
+        assert metric(node, 'goakt_store_request_seconds_count{operation="write"}') > 0
+        assert metric(node, 'goakt_store_request_seconds_sum{operation="write"}') > 0
+        assert not etcd.succeeds("put", "large", stdin="x" * 1_200_000)
+        check_says(node, {"store": "database space exceeded"}, only=True)
+        assert announced(node, "store") == RAISED
+        assert metric(node, errors) > 0
+        assert etcd.succeeds("alarm", "disarm")
+        check_says_healthy(node)
+        assert announced(node, "store") == CLEARED
+
+
+def test_duplicates_are_found_by_comparing_the_running_actors(folder, etcd):
+    """Two clusters with different stores merge, so that no registry ends the duplicates."""
+    with Etcd(folder, name="other") as other:
+        cluster = Cluster(folder, 2, "--cluster.bootstrap-timeout=1s")
+        cluster.seeds = cluster.gossip[1:]
+        ids = sorted(cluster.id(number) for number in range(2))
+        with cluster.start(0, *etcd.store_flags) as first:
+            first.ready().send(signal.SIGSTOP)
+            with cluster.start(1, *other.store_flags) as second:
+                second.ready()
+                first.send(signal.SIGCONT)
+                wait_for_members(first, ids)
+                for node, own in ((first, "one"), (second, "two")):
+                    for name in ("twice", own):
+                        node.ctl("spawn", name, "--kind", "demo.counter")
+                    node.ctl("spawn", "child", "--kind", "demo.counter", "--parent", own)
+                check_says(first, {"settings": "in another store", "duplicate": f"twice runs on {ids[0]} and {ids[1]}"}, only=True)
+                assert [one["subject"] for one in findings(second) if one["check"] == "duplicate"] == ["twice"]
+                first.ctl("kill", "twice", "--node", cluster.id(1), "-y")
+                check_says(first, {"settings": "in another store"}, only=True)
+
+
+@pytest.mark.slow
+def test_each_port_that_one_member_cannot_reach_is_named(folder, network):
+    hosts = network.hosts[:3]
+    ids = [f"{host.address}:3320" for host in hosts]
+    with contextlib.ExitStack() as stack:
+        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number)).ready() for number in range(3)]
+        for node in nodes:
+            wait_for_members(node, ids)
+        # The node that is asked reaches both others.
+        for use, port, action in (("gossip", 3322, "drop"), ("remoting", 50052, "drop"), ("map", 3320, "reject with tcp reset")):
+            check_says_healthy(nodes[0])
+            hosts[2].filter([hosts[1]], f"tcp dport {port} {action}")
+            found = check_says(nodes[0], {"port": f"{ids[2]} does not respond to {use} on port {port}"})["port"]
+            assert found["nodes"] == [ids[1]]
+            assert announced(nodes[1], "port") == RAISED
+            hosts[2].heal()
+        check_says_healthy(nodes[0])
+        assert announced(nodes[1], "port") == CLEARED
+
+
+def test_messages_between_nodes_are_counted(folder, etcd):
+    """With etcd, the name of an actor outlasts its node."""
+    cluster = Cluster(folder, 2, *etcd.store_flags, "--cluster.etcd.ttl=5m")
+    with cluster.start(0) as first, cluster.start(1) as second:
+        first.ready(), second.ready()
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        second.ctl("spawn", "sum", "--kind", "demo.counter")
+
+        def counted(name):
+            return metric(first, f"goakt_remoting_{name}")
+
+        tells, requests = counted("tells_total"), counted("requests_total")
+        for _ in range(3):
+            first.ctl("send", "sum", "--int", "1")
+        eventually("the tells", lambda: first.ctl("ask", "sum", "--int", "0").strip() == '"3"' and counted("tells_pending") == 0)
+        assert (counted("tells_total"), counted("tells_failed_total")) == (tells + 3, 0)
+        assert counted("requests_total") > requests
+        assert metric(second, "goakt_remoting_inbound_connections") > 0
+
+        failed = counted("requests_failed_total")
+        second.send(signal.SIGSTOP)
+        first.try_ctl("send", "sum", "--int", "1", "--retries", "0", "--timeout", "2s")
+        second.kill()
+        check_says(first, {"responds": f"{cluster.id(1)} is not a member, but still holds the names of its actors"})
+        assert counted("connections_lost_total") > 0
+        eventually("the failures", lambda: counted("requests_failed_total") + counted("tells_failed_total") > failed)

@@ -1,0 +1,47 @@
+"""What `goaktctl cluster check` says during and after a fault."""
+import json
+import pathlib
+
+from support.admin import get
+from support.waiting import DEADLINE, until_it_passes
+
+TROUBLESHOOTING = pathlib.Path(__file__).parents[2] / "docs/operations/troubleshooting.md"
+
+
+def findings(node):
+    """Checks the cluster through the node. Each finding must have a remedy and a section in the documentation."""
+    result = node.try_ctl("cluster", "check")
+    assert result.returncode in (0, 11), f"goaktctl cluster check: {result.stderr}"
+    report = json.loads(result.stdout)
+    assert report["healthy"] == (result.returncode == 0) == (report["findings"] == []), report
+    for finding in report["findings"]:
+        assert finding["remedy"] and finding["nodes"], finding
+        assert f"\n### `{finding['check']}`\n" in TROUBLESHOOTING.read_text(encoding="utf-8"), finding
+    return report["findings"]
+
+
+def check_says(node, expected, only=False, deadline=DEADLINE):
+    """Waits until the check has, for each kind in `expected`, a finding with that text, and returns these by kind.
+
+    With `only`, it must have no findings of other kinds.
+    """
+    def look():
+        found = findings(node)
+        matches = {one["check"]: one for one in found if one["check"] in expected and expected[one["check"]] in one["detail"]}
+        assert set(matches) == set(expected), f"expected {expected}, found {found}"
+        assert not only or {one["check"] for one in found} == set(expected), f"expected only {expected}, found {found}"
+        return matches
+    return until_it_passes(look, deadline)
+
+
+def check_says_healthy(*nodes, deadline=DEADLINE):
+    for node in nodes:
+        check_says(node, {}, only=True, deadline=deadline)
+
+
+def announced(node, kind):
+    """Returns the node's metric for that kind of finding, and the type of its last event about one. Runs no check."""
+    prefix = f'goakt_findings{{check="{kind}"}} '
+    [count] = [int(line.removeprefix(prefix)) for line in get(node, "/metrics")[1].splitlines() if line.startswith(prefix)]
+    events = json.loads(get(node, "/v1/events?type=finding.raised,finding.cleared")[1])["items"]
+    return count, max(((one["id"], one["type"]) for one in events if one["data"]["check"] == kind), default=(0, None))[1]
