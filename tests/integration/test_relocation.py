@@ -174,6 +174,8 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
         with cluster.start(2, "--cluster.roles=batch") as again:
             again.said("goaktd ready", 2)  # The log of the first process continues.
             eventually("the actor runs again", lambda: places(first, ["job"]) == [("job", ids[2])])
+            check_says_healthy(second)
+            assert (metric(first, "goakt_actors_waiting"), announced(first, "waiting")) == (0, (0, "finding.cleared"))
 
 
 def spawn_many(node, prefix, count, **options):
@@ -258,5 +260,3 @@ def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
             if stop:
                 stop(nodes)
                 assert etcd.actor_names() == names
-            check_says_healthy(second)
-            assert (metric(first, "goakt_actors_waiting"), announced(first, "waiting")) == (0, (0, "finding.cleared"))

@@ -8,9 +8,9 @@ import pytest
 
 from support import build
 from support.actors import actors_of
-from support.findings import check_says, check_says_healthy
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
+from support.findings import check_says, check_says_healthy
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.node import Node
 from support.ports import free_ports
