@@ -230,6 +230,7 @@ def test_lost_partitions_are_reported_and_their_singletons_return(folder):
         assert relocation_event(leader, "relocation.finished")[1].endswith(f"an unknown number lost with {len(lost)} partitions")
         assert metric(leader, "goakt_map_partitions_lost_total") == len(lost)
         leader.said("partitions of the map have lost all copies; actors of failed nodes may not restart")
+        check_says(leader, {"partitions": "have lost all copies"})
         assert not set(others) <= set(running(leader)), "the loss is real"
 
 

@@ -192,6 +192,9 @@ inline constexpr Duration kCheckInterval = std::chrono::seconds(10);
 inline constexpr Duration kProbeTimeout = std::chrono::seconds(3);
 // The probes of all members create the same entry, so the store changes only this often.
 inline constexpr Duration kProbeKeyTtl = std::chrono::minutes(1);
+// Lost partitions are a finding for this time, because no node can tell when the loss is made up
+// for.
+inline constexpr Duration kLossReportTime = std::chrono::minutes(10);
 
 // -- GoAkt (Go) members
 

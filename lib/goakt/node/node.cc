@@ -337,13 +337,13 @@ Status Node::join() {
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {
-    GOAKT_TRY(names_, ActorNames::open(*store_, *system_, *remoting_, cluster_, birthdate_,
-                                       placement_->singletons(),
+    GOAKT_TRY(names_,
+              ActorNames::open(
+                  *store_, *system_, *remoting_, cluster_, birthdate_, placement_->singletons(),
                   *events_, options_.log.named("cluster"), keep_waiting,
-                                       [this, is_on = settings.flag("system.relocation")](
-                                           const std::string& kind) {
-                                         return is_on && kinds_.find(kind) != nullptr;
-                                       }));
+                  [this, is_on = settings.flag("system.relocation")](const std::string& kind) {
+                    return is_on && kinds_.find(kind) != nullptr;
+                  }));
     store_->check_replica_count(settings, options_.log.named("cluster"));
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
   }

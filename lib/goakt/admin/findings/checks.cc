@@ -185,6 +185,11 @@ void inspect_relocation(Inspection& in) {
   for (const std::string& node : status.absent)
     in.add(FindingKind::responds, node,
            node + " is not a member, but still holds the names of its actors");
+  if (const WallTime lost_at = in.node.relocator()->last_loss();
+      SystemClock::instance().wall() < lost_at + cluster::kLossReportTime)
+    in.add(FindingKind::partitions, {},
+           "partitions of the map have lost all copies at " + time_text(lost_at) +
+               ", so actors of failed nodes may be missing");
   if (status.waiting == 0) return;
   in.add(FindingKind::waiting, {},
          std::to_string(status.waiting) + (status.waiting == 1 ? " actor has" : " actors have") +

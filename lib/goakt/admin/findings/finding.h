@@ -30,6 +30,7 @@ namespace goakt::admin {
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \
   X(waiting, "waiting",                                                                            \
     "remove the reason, for example by adding a node with the kind and role; the leader retries")  \
+  X(partitions, "partitions", "spawn the missing actors again; raise cluster.replica-count")       \
   X(singleton, "singleton", "remove the cause, then run goaktctl actor restart NAME")              \
   X(discovery, "discovery", "check the provider's server and credentials")                         \
   X(datacenter, "datacenter", "check the control plane and the settings datacenter.*")             \

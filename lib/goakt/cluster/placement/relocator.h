@@ -8,8 +8,8 @@
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/placement/relocation.h"
-#include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/relocator_status.h"
+#include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store_client.h"
 

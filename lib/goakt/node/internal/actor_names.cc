@@ -213,8 +213,7 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
     const SharedStore& shared, ActorSystem& system, Remoting& remoting,
     std::shared_ptr<cluster::Membership> membership, WallTime birthdate,
     std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
-    const KeepWaiting& keep_waiting,
-    std::function<bool(const std::string& kind)> is_relocatable) {
+    const KeepWaiting& keep_waiting, std::function<bool(const std::string& kind)> is_relocatable) {
   const RemoteAccess runtime(system);
   std::unique_ptr<ActorNames> names(
       new ActorNames(system, shared.store,

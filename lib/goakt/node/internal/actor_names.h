@@ -41,8 +41,7 @@ class ActorNames {
       const SharedStore& shared, ActorSystem& system, Remoting& remoting,
       std::shared_ptr<cluster::Membership> membership, WallTime birthdate,
       std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
-      const KeepWaiting& keep_waiting,
-      std::function<bool(const std::string& kind)> is_relocatable);
+      const KeepWaiting& keep_waiting, std::function<bool(const std::string& kind)> is_relocatable);
 
   ~ActorNames() { close(); }
 

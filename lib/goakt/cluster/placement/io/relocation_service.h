@@ -6,8 +6,8 @@
 #include "goakt/base/result.h"
 #include "goakt/base/task_thread.h"
 #include "goakt/cluster/placement/io/remote_peers.h"
-#include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
+#include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocator_status.h"
 
 #include <atomic>
