@@ -140,8 +140,9 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
     if (the_crash.is_unwinding) siglongjmp(the_crash.unwinding, 1);
     die_of(signal);
   }
-  // The process must also end if a write of the log blocks.
-  std::signal(SIGALRM, SIG_DFL);
+  // The process must also end if a write of the log blocks. The first process of a container
+  // ignores the default action of a signal.
+  std::signal(SIGALRM, [](int) { ::_exit(kInternal); });
   ::alarm(static_cast<unsigned>(2 * cluster::kCrashCountTimeout / std::chrono::seconds(1)));
   const auto deadline = std::chrono::steady_clock::now() + cluster::kCrashCountTimeout;
 

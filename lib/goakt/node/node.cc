@@ -255,7 +255,8 @@ Node::~Node() {
   // Their threads report to the event log.
   if (relocator_) relocator_->stop();
   mover_.reset();
-  // The split-brain resolver reports to the event log until then.
+  // The registry and the split-brain resolver report to the event log until then.
+  if (names_) names_->close();
   if (cluster_) cluster_->stop();
 }
 

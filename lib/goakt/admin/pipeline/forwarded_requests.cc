@@ -54,10 +54,12 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
   if (is_lowered) request.role = Role::viewer;
 
   Response response = pipeline_.handle_forwarded(request);
+  // The id changes while the node joins.
+  const auto id = [this] { return node_.has_started() ? node_.id() : "this node"; };
   if (response.status == 403 && is_lowered) {
     response =
         ProblemDetails(Problem::forbidden,
-                       "without TLS and client certificates between the nodes, " + node_.id() +
+                       "without TLS and client certificates between the nodes, " + id() +
                            " gives other nodes the role viewer only")
             .with_hint(
                 "set tls.cert, tls.key and tls.ca on all nodes, or use the admin API of that "
@@ -70,12 +72,12 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
             .with_hint("use the admin API of that node: goaktctl --endpoint")
             .to_response(request);
   } else if (response.body.size() > forwarded.max_response) {
-    response = ProblemDetails(Problem::invalid_argument, "the response of " + node_.id() + " has " +
-                                                             std::to_string(response.body.size()) +
-                                                             " bytes; the limit is " +
-                                                             std::to_string(forwarded.max_response))
-                   .with_hint("request fewer items")
-                   .to_response(request);
+    response =
+        ProblemDetails(Problem::invalid_argument,
+                       "the response of " + id() + " has " + std::to_string(response.body.size()) +
+                           " bytes; the limit is " + std::to_string(forwarded.max_response))
+            .with_hint("request fewer items")
+            .to_response(request);
   }
   return {response.status, std::move(response.content_type), std::move(response.body)};
 }

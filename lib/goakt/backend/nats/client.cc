@@ -106,6 +106,18 @@ Result<Handle<natsOptions>> convert(const Options& options) {
   return handle;
 }
 
+// Returns the URL of one of several servers that accepts a connection at once, or an empty text.
+std::string find_responsive_server(Options options) {
+  if (options.servers.size() < 2 || options.server_timeout <= http::kBriefConnect) return {};
+  options.server_timeout = http::kBriefConnect;
+  const auto converted = convert(options);
+  natsConnection* raw = nullptr;
+  if (!converted || natsConnection_Connect(&raw, converted->get()) != NATS_OK) return {};
+  const Handle<natsConnection> connection(raw);
+  char url[1024] = {};
+  return natsConnection_GetConnectedUrl(raw, url, sizeof url) == NATS_OK ? url : "";
+}
+
 }  // namespace
 
 struct Subscription::Impl {
@@ -163,13 +175,12 @@ Client& Client::operator=(Client&&) noexcept = default;
 Client::~Client() = default;
 
 Result<Client> Client::connect(const Options& options) {
-  // The library tries one server after the other.
-  if (options.servers.size() > 1 && options.server_timeout > http::kBriefConnect) {
-    Options brief = options;
-    brief.server_timeout = http::kBriefConnect;
-    if (auto client = connect(brief)) return client;
-  }
-  GOAKT_TRY(const Handle<natsOptions> converted, convert(options));
+  // The library tries one server after the other, and reconnects with the same timeout.
+  Options ordered = options;
+  const std::string responsive = find_responsive_server(options);
+  if (!responsive.empty()) ordered.servers.insert(ordered.servers.begin(), responsive);
+  GOAKT_TRY(const Handle<natsOptions> converted, convert(ordered));
+  GOAKT_CHECK(check(natsOptions_SetNoRandomize(converted.get(), !responsive.empty())));
   natsConnection* connection = nullptr;
   GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));
   auto impl = std::make_unique<Impl>();

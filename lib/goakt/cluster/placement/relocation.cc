@@ -209,9 +209,10 @@ void Relocation::fail(const std::string& name, Missing& actor, std::string reaso
 }
 
 std::vector<Relocation::Failure> Relocation::first_missing(std::size_t limit, TimePoint now) const {
+  if (limit == 0) return {};
   std::set<std::string> first;
   for (const auto& [name, actor] : missing_) {
-    if (first.size() == limit && (limit == 0 || name > *first.rbegin())) continue;
+    if (first.size() == limit && name > *first.rbegin()) continue;
     first.insert(name);
     if (first.size() > limit) first.erase(std::prev(first.end()));
   }

@@ -62,6 +62,17 @@ void publish_event(ActorSystem& system, const cluster::MembershipEvent& event) {
   }
 }
 
+// Returns the remedies for the defaults that do not suit a cluster with GoAkt (Go) members.
+std::vector<std::string> warnings_beside_go(const config::Settings& settings, bool has_tls) {
+  std::vector<std::string> remedies;
+  if (settings.is_default("cluster.replica-count"))
+    remedies.emplace_back(
+        "set cluster.replica-count to its value: 1 for GoAkt 4.2.13, and 2 by default later");
+  if (has_tls && settings.is_default("cluster.split-brain.timeout"))
+    remedies.emplace_back("with TLS, set cluster.split-brain.timeout to 20s");
+  return remedies;
+}
+
 }  // namespace
 
 cluster::NodeMeta describe_node(const config::Settings& settings, std::string host,
@@ -102,19 +113,17 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
       RemoteAccess(system).node_left(event.remoting.text());
     publish_event(system, event);
   };
+  const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
   options.on_peers =
-      [client = remoting.shared_client(), log = options.log,
-       warns_of_go =
-           std::make_shared<std::atomic<bool>>(settings.is_default("cluster.replica-count")),
+      [client = remoting.shared_client(), log = options.log, is_go,
+       warnings = warnings_beside_go(settings, options.server_tls != nullptr),
+       has_warned = std::make_shared<std::atomic<bool>>(false),
        topics = std::static_pointer_cast<cluster::RemoteTopics>(
            RemoteAccess(system).ports().topic_relay)](const std::vector<cluster::NodeMeta>& peers) {
         if (const Status set = topics->set_peers(*client, peers); !set)
           log.log(LogLevel::warn, "a member gets no published messages", set.error());
-        // GoAkt does not tell its number of copies, but its defaults are not ours.
-        const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
-        if (std::ranges::any_of(peers, is_go) && warns_of_go->exchange(false))
-          log.warn("a member runs GoAkt (Go); set cluster.replica-count to its value",
-                   {{"hint", "1 for GoAkt 4.2.13; later versions have the default 2"}});
+        if (std::ranges::none_of(peers, is_go) || has_warned->exchange(true)) return;
+        for (const std::string& remedy : warnings) log.warn("a member runs GoAkt (Go); " + remedy);
       };
   auto opened = cluster::Membership::open(std::move(options));
   if (!opened && opened.error().is(ErrorCode::address_in_use)) {

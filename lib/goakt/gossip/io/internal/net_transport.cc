@@ -143,6 +143,7 @@ net::ConnectionOptions NetTransport::connection_options() const {
   options.close_timeout = 5s;
   options.linger = 1s;
   options.idle_timeout = 5min;
+  options.read_timeout = 10s;
   return options;
 }
 
