@@ -108,6 +108,8 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
             assert [line["actor"] for line in node.lines("goaktd crashed")] == ["poison"]
         wait_until_relocated(leader, innocent, [cluster.id(0), cluster.id(1 + others.index(survivor))])
         assert quarantined(survivor)["poison"]["cause"].startswith("SIGSEGV while handling ")
+        for column in rows(survivor, "schema", "QuarantinedActor", "--table")[0]:
+            assert quarantined(survivor)["poison"][column["path"]], column
         assert metric(leader, "goakt_actors_quarantined") == 1
         assert "quarantined" in leader.said("an actor of a node that has left could not be started")[0]["reason"]
         assert "quarantined" in survivor.ctl("ask", "poison", "--json", "{}", code=4)

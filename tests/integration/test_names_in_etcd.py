@@ -187,6 +187,7 @@ def test_new_actors_are_placed_on_nodes(folder, etcd):
         for node in (first, second, third):
             node.ready()
             wait_for_members(node, ids)
+        check_says_healthy(first)  # A member is skipped until gossip reports that it has a session.
 
         def spawn(node, name, *flags, code=0):
             return node.ctl("spawn", name, "--kind", "demo.counter", *flags, "-o", "json", code=code)

@@ -10,6 +10,7 @@ from support.actors import COLLIDING_NAMES, spawn_with_barrier, spawned
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, Cluster, events, rows, three_nodes, wait_for_members
+from support.findings import check_says_healthy
 from support.waiting import DEADLINE, eventually
 
 
@@ -162,7 +163,9 @@ def test_names_survive_joins_and_leaves(folder):
             assert "already-exists" in spawn(last, name, code=4), "after the leaves"
         for name in ("own-0", "own-1"):
             spawn(last, name)
-        assert sum(one["entries"] for one in partitions(last)) == len(names) + 2 + 1 + 1 + 271
+        check_says_healthy(last)
+        # The other entries are two actors, the session, the identity of the store, the probe of the check, and the markers.
+        assert sum(one["entries"] for one in partitions(last)) == len(names) + 2 + 1 + 1 + 1 + 271
         assert metric(last, "goakt_map_partitions_lost_total") == 0
         assert last.lines("the store of names does not respond; actors wait until it does") == [], "the actors have not paused"
 

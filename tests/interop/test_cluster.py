@@ -110,7 +110,7 @@ def test_the_default_number_of_copies_is_reported_beside_a_go_node(folder):
     with GoMember(seed, theirs), \
             Node(folder, "--system.name=mixed", "--cluster.enabled=true", f"--discovery.static.hosts={seed}",
                  f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}") as node:
-        node.said("a member runs GoAkt (Go); set cluster.replica-count to its value")
+        node.said("a member runs GoAkt (Go); set cluster.replica-count to its value: 1 for GoAkt 4.2.13, and 2 by default later")
         [line] = node.said("cluster.replica-count differs from that of the leader; set the same on all members")
         assert (line["configured"], line["copies"]) == (3, 1)
 
