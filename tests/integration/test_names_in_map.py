@@ -51,16 +51,17 @@ def test_actors_are_found_by_name_on_every_node(folder):
         assert ask(first, "n0") == '"1"', "the new actor"
 
         eventually("the partitions are distributed", lambda: settled(second, ids))
+        check_says_healthy(second)
         found = partitions(second)
         assert [one["id"] for one in found] == list(range(271))
-        # The names, a session for each node, the identity of the store, and a marker in each partition.
-        assert sum(one["entries"] for one in found) == 30 + 3 + 1 + 271
+        # The names, a session for each node, the identity of the store, the probe of the check, and a marker in each partition.
+        assert sum(one["entries"] for one in found) == 30 + 3 + 1 + 1 + 271
         assert {len(one["backups"]) for one in found} == {2}
         [place] = partitions(first, "--name", "n1")
         assert place["entries"] > 0, "the partition of a name"
         assert partitions(third, "--name", "n1") == [place], "the same for all members"
         assert "MOVING FROM" in first.ctl("cluster", "partitions")
-        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == 34 + 271
+        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == 35 + 271
         assert sum(metric(node, "goakt_map_partitions_owned") for node in nodes) == 271
         assert len({metric(node, "goakt_map_epoch") for node in nodes}) == 1
 
