@@ -97,7 +97,8 @@ void hold_up(int threads, Neighbour neighbour) {
       if (neighbour == Neighbour::in_lifo_slot)
         CHECK(eventually([&] { return in_slot == threads; }));
     });
-    CHECK(gate.inside == threads);  // the blocked handlers have not returned yet
+    // No handler has returned, but the last one may only be about to begin.
+    CHECK(eventually([&] { return gate.inside == threads; }));
     gate.open = true;
     for (const Pid& pid : holders) CHECK(pid.stop_blocking(30s));
     for (const Pid& pid : others) CHECK(pid.stop_blocking(30s));
