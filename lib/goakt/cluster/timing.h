@@ -14,6 +14,20 @@ namespace goakt::cluster {
 // One of those may belong to a running cluster, beside which these nodes would form a second one.
 inline constexpr Duration kSeedGrace = std::chrono::seconds(1);
 
+// -- Links
+
+// Members probe each other's ports in rounds. A lost SYN is sent again within the timeout.
+inline constexpr Duration kLinkInterval = std::chrono::seconds(2);
+inline constexpr Duration kLinkProbeTimeout = std::chrono::milliseconds(1500);
+static_assert(kLinkProbeTimeout < kLinkInterval);
+// A member counts as alive for this time after its report, which may take a round to be passed on,
+// and another one to be used.
+inline constexpr Duration kLinkReportTime = 3 * kLinkInterval;
+// A member isolates itself when so many rounds in a row have chosen it. The last report of a member
+// that has failed completely expires before.
+inline constexpr int kRoundsToIsolate = 5;
+static_assert((kRoundsToIsolate - 1) * kLinkInterval > kLinkReportTime);
+
 // -- Sessions, claims and lookups
 
 // The durations that follow from the ttl of a session. Those of the lease count from the moment at

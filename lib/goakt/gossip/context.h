@@ -65,6 +65,8 @@ struct Context {
   Counters counters;
   // The time of the current input.
   TimePoint now{};
+  // See Memberlist::mute.
+  bool is_muted = false;
   std::uint64_t last_id = 0;
   std::uint32_t last_seq = 0;
 };

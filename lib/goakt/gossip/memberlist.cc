@@ -77,7 +77,7 @@ void Memberlist::advance(TimePoint now) {
 
 void Memberlist::packet_received(TimePoint now, const Endpoint& from, std::string_view bytes) {
   set_time(now);
-  if (!running_) return;
+  if (!running_ || context_.is_muted) return;
   ++context_.counters.packets_in;
   PacketReader reader(context_.config.wire, bytes);
   while (const auto part = reader.next()) {
@@ -263,6 +263,24 @@ void Memberlist::send_best_effort_to(TimePoint now, const Endpoint& to, std::str
   set_time(now);
   if (running_)
     packets_.send_raw(to, std::string(1, static_cast<char>(Kind::user)).append(bytes), true);
+}
+
+CallId Memberlist::ask(TimePoint now, const Endpoint& to, std::string_view bytes) {
+  set_time(now);
+  const auto call = context_.next_id();
+  if (!running_) {
+    context_.emit(CallDone{call, 0, "stopped"});
+    return call;
+  }
+  streams_.ask(to, bytes, [this, call](const std::string& error, std::string response) {
+    context_.emit(CallDone{call, 0, error, std::move(response)});
+  });
+  return call;
+}
+
+void Memberlist::respond(TimePoint now, StreamId stream, std::string bytes) {
+  set_time(now);
+  streams_.respond(stream, std::move(bytes));
 }
 
 void Memberlist::probe_like(const Config& profile) {

@@ -85,6 +85,16 @@ class GOAKT_API Memberlist {
   // Sends application data to an address in a packet, which may get lost.
   void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
 
+  // Sends application data to an address, where it is a UserRequest, and waits for the response.
+  // memberlist takes it for an ordinary message, so the error is kClosedByPeer then.
+  CallId ask(TimePoint now, const Endpoint& to, std::string_view bytes);
+  // Does nothing if the stream has ended.
+  void respond(TimePoint now, StreamId stream, std::string bytes);
+
+  // A muted member sends and accepts nothing but these requests and their responses. To the others,
+  // its machine has failed. Its calls fail with kMuted, unless their connections fail before.
+  void mute(bool is_muted) { context_.is_muted = is_muted; }
+
   // Adopts probe_interval, probe_timeout and tcp_pings of a valid profile. Probes and suspicions
   // that have begun keep their deadlines.
   void probe_like(const Config& profile);

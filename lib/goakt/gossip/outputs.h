@@ -53,6 +53,12 @@ struct UserData {
   std::string bytes;
 };
 
+// A message of Memberlist::ask. Its stream stays open for Memberlist::respond.
+struct UserRequest {
+  StreamId stream = 0;
+  std::string bytes;
+};
+
 // The application state that another member sent in a push/pull (Delegate::local_state).
 struct RemoteState {
   std::string bytes;
@@ -79,10 +85,12 @@ struct CallDone {
   std::size_t reached = 0;
   // Empty on success.
   std::string error = {};
+  // Set for Memberlist::ask.
+  std::string response = {};
 };
 
 using Output = std::variant<SendPacket, OpenStream, WriteStream, CloseStream, MemberEvent, UserData,
-                            RemoteState, StreamRejected, PingCompleted, CallDone>;
+                            UserRequest, RemoteState, StreamRejected, PingCompleted, CallDone>;
 using Outputs = std::vector<Output>;
 
 }  // namespace goakt::gossip

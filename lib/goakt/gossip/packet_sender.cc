@@ -36,6 +36,7 @@ bool PacketSender::supports_crc(const Endpoint& endpoint) const {
 
 PacketId PacketSender::send_raw(const Endpoint& to, std::string message, bool with_crc) {
   const auto id = context_.next_id();
+  if (context_.is_muted) return id;
   ++context_.counters.packets_out;
   context_.emit(SendPacket{id, to,
                            encode_packet(context_.config.wire, std::move(message),

@@ -5,6 +5,13 @@
 
 namespace goakt::gossip {
 
+namespace {
+
+// Distinguishes a request from the other user messages.
+constexpr std::string_view kRequestTag = "goaktd.request:";
+
+}  // namespace
+
 PushPull StreamSessions::local_state(bool join) {
   auto state = membership_.local_state(join);
   state.user_state = context_.delegate.local_state(join);
@@ -37,6 +44,22 @@ void StreamSessions::ping(const Endpoint& target, std::string name, std::uint32_
 
 void StreamSessions::send_user(const Endpoint& to, std::string bytes, Done done) {
   open(to, encode(UserMessage{std::move(bytes)}), std::nullopt, std::move(done));
+}
+
+void StreamSessions::ask(const Endpoint& to, std::string_view bytes,
+                         std::function<void(const std::string&, std::string)> done) {
+  const auto answer = std::make_shared<std::string>();
+  open(to, encode(UserMessage{std::string(kRequestTag).append(bytes)}), Kind::user,
+       [answer, done = std::move(done)](const std::string& error) {
+         done(error, std::move(*answer));
+       })
+      .answer = answer;
+}
+
+void StreamSessions::respond(StreamId id, std::string bytes) {
+  if (!sessions_.contains(id)) return;
+  write(id, encode(UserMessage{std::move(bytes)}));
+  finish(id, {});
 }
 
 auto StreamSessions::add(StreamId id, StreamReader::Side side, const Endpoint& peer) -> Session& {
@@ -89,6 +112,8 @@ void StreamSessions::opened(StreamId id) {
   const auto found = sessions_.find(id);
   if (found == sessions_.end()) return;
   auto& session = *found->second;
+  if (context_.is_muted && !session.answer) return finish(id, std::string(kMuted));
+  session.is_connected = true;
   arm(session);
   write(id, std::move(session.request));
   if (!session.response) finish(id, {});
@@ -98,6 +123,7 @@ void StreamSessions::received(StreamId id, std::string_view bytes) {
   const auto found = sessions_.find(id);
   if (found == sessions_.end()) return;
   auto& session = *found->second;
+  if (session.awaits_application) return;
   const bool inbound = session.side == StreamReader::Side::acceptor;
   session.received += bytes.size();
   if (inbound) inbound_bytes_ += bytes.size();
@@ -126,8 +152,8 @@ void StreamSessions::received(StreamId id, std::string_view bytes) {
   if (!*progress) return;
   auto message = session.reader.take();
   if (inbound) {
-    serve(id, std::move(message));
-    finish(id, {});
+    serve(session, std::move(message));
+    if (!session.awaits_application) finish(id, {});
   } else {
     const auto error = take_response(session, std::move(message));
     finish(id, error);
@@ -137,15 +163,24 @@ void StreamSessions::received(StreamId id, std::string_view bytes) {
 void StreamSessions::closed(StreamId id, const std::string& why) {
   const auto found = sessions_.find(id);
   if (found == sessions_.end()) return;
-  finish(id, why.empty() ? "EOF" : why);
+  // However a node without requests ends the connection, it has been reached.
+  const bool is_ignored = found->second->answer && found->second->is_connected;
+  finish(id, why.empty() || is_ignored ? std::string(kClosedByPeer) : why);
 }
 
-void StreamSessions::serve(StreamId id, StreamMessage message) {
+void StreamSessions::serve(Session& session, StreamMessage message) {
+  const StreamId id = session.id;
+  auto* const user = std::get_if<UserMessage>(&message);
+  if (user != nullptr && user->bytes.starts_with(kRequestTag)) {
+    session.awaits_application = true;
+    return context_.emit(UserRequest{id, user->bytes.substr(kRequestTag.size())});
+  }
+  if (context_.is_muted) return;
   if (const auto* remote = std::get_if<PushPull>(&message)) {
     // Like memberlist, responds before merging. The peer does not learn whether the merge succeeds.
     write(id, encode(local_state(remote->join)));
     merge(*remote);
-  } else if (auto* user = std::get_if<UserMessage>(&message)) {
+  } else if (user != nullptr) {
     if (!user->bytes.empty()) context_.emit(UserData{std::move(user->bytes)});
   } else if (const auto* ping = std::get_if<Ping>(&message)) {
     if (ping->node.empty() || ping->node == context_.config.name)
@@ -159,6 +194,12 @@ std::string StreamSessions::take_response(const Session& session, StreamMessage 
   if (session.response == Kind::push_pull) {
     const auto* remote = std::get_if<PushPull>(&message);
     return remote == nullptr ? "unexpected response" : merge(*remote);
+  }
+  if (session.answer) {
+    auto* const user = std::get_if<UserMessage>(&message);
+    if (user == nullptr) return "unexpected response";
+    *session.answer = std::move(user->bytes);
+    return {};
   }
   const auto* ack = std::get_if<Ack>(&message);
   return ack != nullptr && ack->seq == session.seq ? "" : "unexpected response";

@@ -17,6 +17,10 @@ namespace goakt::gossip {
 
 // The error of a stream whose connection was rejected because no process listens at the address.
 inline constexpr std::string_view kConnectionRefused = "connection refused";
+// The peer has closed the stream without a response.
+inline constexpr std::string_view kClosedByPeer = "EOF";
+// The connection could be opened, but this member is muted.
+inline constexpr std::string_view kMuted = "this node has isolated itself";
 
 // All open streams of a Memberlist, inbound and outbound: push/pulls, pings over TCP and user
 // messages. Each stream is closed at its deadline, whatever its state.
@@ -33,6 +37,9 @@ class StreamSessions {
   void ping(const Endpoint& target, std::string name, std::uint32_t seq, TimePoint deadline,
             Done done);
   void send_user(const Endpoint& to, std::string bytes, Done done);
+  void ask(const Endpoint& to, std::string_view bytes,
+           std::function<void(const std::string& error, std::string response)> done);
+  void respond(StreamId id, std::string bytes);
 
   // Inputs: see the functions of Memberlist with these names.
   StreamId accepted(const Endpoint& from);
@@ -63,6 +70,11 @@ class StreamSessions {
     std::uint32_t seq = 0;
     // Set for pings. Other sessions get a new deadline once they are connected.
     std::optional<TimePoint> fixed_deadline;
+    // Set for ask(): receives the response.
+    std::shared_ptr<std::string> answer;
+    bool is_connected = false;
+    // Inbound: the application has the request.
+    bool awaits_application = false;
     std::size_t received = 0;
     TimerId timer;
     Done done;
@@ -75,7 +87,7 @@ class StreamSessions {
   void arm(Session& session);
   void finish(StreamId id, const std::string& error);
   // Handles the request of an inbound stream.
-  void serve(StreamId id, StreamMessage message);
+  void serve(Session& session, StreamMessage message);
   // Handles the response on an outbound stream. Returns an error, or an empty string.
   std::string take_response(const Session& session, StreamMessage message);
   void write(StreamId id, std::string message);

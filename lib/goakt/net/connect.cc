@@ -129,6 +129,17 @@ Connecting connect(const Loop& loop, const Endpoint& to, const ConnectOptions& o
   return Connecting(std::move(dial));
 }
 
+void try_connect(const Loop& loop, const Endpoint& to, Duration timeout,
+                 Function<void(Status)> done) {
+  connect(loop, to, {.timeout = timeout},
+          [done = std::move(done)](Result<Connection> made) mutable {
+            if (!made) return done(unexpected(std::move(made).error()));
+            made->close();
+            done(Status());
+          })
+      .detach();
+}
+
 bool is_refused(const Error& error) {
   return error.is(ErrorCode::unreachable) &&
          std::string_view(error.message()).ends_with(std::strerror(ECONNREFUSED));

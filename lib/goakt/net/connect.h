@@ -49,6 +49,10 @@ class GOAKT_API Connecting {
                                            const ConnectOptions& options,
                                            Function<void(Result<Connection>)> done);
 
+// Tests whether the endpoint accepts a TCP connection, and closes it. Otherwise like connect().
+GOAKT_API void try_connect(const Loop& loop, const Endpoint& to, Duration timeout,
+                           Function<void(Status)> done);
+
 // Returns true if this error of connect() says that no process listens at the endpoint.
 GOAKT_API bool is_refused(const Error& error);
 

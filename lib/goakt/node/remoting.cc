@@ -258,13 +258,7 @@ void Remoting::try_connect(const std::string& ip, std::uint16_t port, Duration t
                            std::function<void(Status)> done) {
   auto endpoint = net::Endpoint::parse(ip, port);
   if (!endpoint) return done(unexpected(std::move(endpoint).error()));
-  net::connect(parts_->loops.next(), *endpoint, {.timeout = timeout},
-               [done = std::move(done)](Result<net::Connection> made) {
-                 if (!made) return done(unexpected(std::move(made).error()));
-                 made->close();
-                 done({});
-               })
-      .detach();
+  net::try_connect(parts_->loops.next(), *endpoint, timeout, std::move(done));
 }
 
 std::size_t Remoting::inbound_connections() const {

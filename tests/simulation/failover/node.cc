@@ -73,8 +73,9 @@ void Node::open_resolver() {
   transport.send_packet = [this](const std::string& to, const std::string& bytes) {
     member_.gossip().send_packet(clock_.now(), machine_at(to), bytes);
   };
-  transport.send_reliably = [this](const std::string& to, std::string bytes, auto on_refused) {
-    member_.gossip().send_reliably(clock_.now(), machine_at(to), std::move(bytes), on_refused);
+  transport.send_reliably = [this](const auto& to, std::string bytes, auto on_refused) {
+    member_.gossip().send_reliably(clock_.now(), machine_at(to.address), std::move(bytes),
+                                   on_refused);
   };
   transport.join = [this](const std::string& to) {
     member_.gossip().join(clock_.now(), {machine_at(to)});

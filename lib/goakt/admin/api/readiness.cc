@@ -21,6 +21,10 @@ std::vector<Check> check_readiness(node::Node& node) {
     checks.push_back({"quorum", cluster->has_quorum(), Problem::no_quorum,
                       std::to_string(cluster->size()) + " of " + std::to_string(cluster->quorum()) +
                           " members"});
+    if (const std::string links = cluster->isolation(); !links.empty())
+      checks.push_back(
+          {"links", false, Problem::no_quorum,
+           "this node has isolated itself, because links to other members are broken: " + links});
   }
   auto* const resolver = node.cluster() != nullptr ? node.cluster()->resolver() : nullptr;
   if (const Status active = resolver != nullptr && running ? resolver->check() : Status(); !active)

@@ -110,6 +110,8 @@ void inspect_members(Inspection& in) {
 
 // Gossip also works through third members, and without the other two ports.
 void inspect_ports(Inspection& in) {
+  for (const auto& [id, links] : in.cluster.isolated_nodes())
+    in.add(FindingKind::port, id, id + " has isolated itself: " + links);
   node::Remoting& remoting = *in.node.remoting();
   for (const cluster::MemberInfo& member : in.members) {
     if (member.self || !member.is_present() || !member.node) continue;

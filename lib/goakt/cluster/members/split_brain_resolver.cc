@@ -367,12 +367,12 @@ Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
 }
 
 void SplitBrainResolver::send(const MemberProcess& to, const Heartbeat& message) {
-  calls_.add([this, address = to.address, key = message.receiver, bytes = message.encode(),
+  calls_.add([this, to, key = message.receiver, bytes = message.encode(),
               is_reliable = message.is_reliable] {
     if (is_reliable || bytes.size() > kMaxHeartbeatPacket)
-      transport_.send_reliably(address, bytes, [this, key] { on_refused(key); });
+      transport_.send_reliably(to, bytes, [this, key] { on_refused(key); });
     else
-      transport_.send_packet(address, bytes);
+      transport_.send_packet(to.address, bytes);
   });
 }
 

@@ -68,8 +68,9 @@ class GOAKT_API SplitBrainResolver {
   // The addresses are those of gossip.
   struct Transport {
     std::function<void(const std::string& address, std::string bytes)> send_packet;
-    // Uses a connection. Calls `on_refused` if no process listens at the address.
-    std::function<void(const std::string& address, std::string bytes,
+    // Uses a connection. Calls `on_refused` if the member's machine says that its process has
+    // ended.
+    std::function<void(const MemberProcess& to, std::string bytes,
                        std::function<void()> on_refused)>
         send_reliably;
     // Lets gossip contact a member that it has missed or lost.

@@ -7,6 +7,7 @@
 #include "goakt/gossip/io/internal/connection_watch.h"
 #include "goakt/gossip/io/internal/net_transport.h"
 #include "goakt/gossip/memberlist.h"
+#include "goakt/net/connect.h"
 #include "goakt/net/loop.h"
 
 #include <algorithm>
@@ -71,9 +72,9 @@ class MemberlistService::Impl {
 
   const net::Endpoint& local() const { return transport_.local(); }
 
- private:
   net::Loop& loop() { return loops_[0]; }
 
+ private:
   Status open(Config config);
   void execute_outputs();
   void arm_timer();
@@ -95,6 +96,11 @@ class MemberlistService::Impl {
 
   void execute(const UserData& data) {
     if (options_.on_data) options_.on_data(data.bytes);
+  }
+
+  void execute(const UserRequest& request) {
+    if (options_.on_request) return options_.on_request(request);
+    memberlist_->stream_closed(NetTransport::now(), request.stream);
   }
 
   void execute(const StreamRejected& rejected) {
@@ -343,6 +349,37 @@ void MemberlistService::send_best_effort_to(const net::Endpoint& to, std::string
         return CallId();
       },
       {});
+}
+
+void MemberlistService::ask(const net::Endpoint& to, std::string bytes, Done done) {
+  impl_->call(
+      [to, bytes = std::move(bytes)](Memberlist& memberlist) {
+        return memberlist.ask(NetTransport::now(), from_net(to), bytes);
+      },
+      std::move(done));
+}
+
+void MemberlistService::respond(StreamId stream, std::string bytes) {
+  impl_->call(
+      [stream, bytes = std::move(bytes)](Memberlist& memberlist) {
+        memberlist.respond(NetTransport::now(), stream, bytes);
+        return CallId();
+      },
+      {});
+}
+
+void MemberlistService::mute(bool is_muted) {
+  impl_->call(
+      [is_muted](Memberlist& memberlist) {
+        memberlist.mute(is_muted);
+        return CallId();
+      },
+      {});
+}
+
+void MemberlistService::try_connect(const net::Endpoint& to, Duration timeout,
+                                    std::function<void(Status)> done) {
+  net::try_connect(impl_->loop(), to, timeout, std::move(done));
 }
 
 std::vector<MemberInfo> MemberlistService::members() const {

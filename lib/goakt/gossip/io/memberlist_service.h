@@ -38,6 +38,8 @@ struct MemberlistServiceOptions {
   // Called for each message that another member sent with send(), on the service's thread. Must not
   // block.
   std::function<void(const std::string&)> on_data = {};
+  // The same for ask(). Pass the stream to respond(). Empty: the stream is closed.
+  std::function<void(const UserRequest&)> on_request = {};
   // Called for each connection that was rejected, on the service's thread. Must not block.
   std::function<void(const StreamRejected&)> on_rejected = {};
 };
@@ -67,6 +69,12 @@ class GOAKT_API MemberlistService {
   void send(std::string member, std::string bytes, Done done = {});
   void send_to(const net::Endpoint& to, std::string bytes, Done done = {});
   void send_best_effort_to(const net::Endpoint& to, std::string bytes);
+  void ask(const net::Endpoint& to, std::string bytes, Done done);
+  void respond(StreamId stream, std::string bytes);
+  void mute(bool is_muted);
+
+  // Calls net::try_connect on the service's thread, which busy actors cannot delay.
+  void try_connect(const net::Endpoint& to, Duration timeout, std::function<void(Status)> done);
 
   // Stops without notifying other members, which will detect a failure. Pending calls end with an
   // error. Must not be called on the service's thread.

@@ -3,6 +3,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/join_policy.h"
 #include "goakt/cluster/timing.h"
@@ -32,13 +33,6 @@ constexpr auto kCancelPollInterval = 100ms;
 // A start that takes longer is reported, then again and again at longer intervals.
 constexpr Duration kQuietStart = 2s;
 constexpr Duration kMaxReportInterval = 30s;
-
-// A node says nothing to those that it rejects: it closes the connection.
-std::string explain(const std::string& error) {
-  if (error != "EOF") return error;
-  return "the node has closed the connection: does it have another system.name or cluster.store, "
-         "or other TLS settings?";
-}
 
 // The label of the cluster's packets, through which members of other systems, or with another kind
 // of store, are rejected. The one without a store is GoAkt's.
@@ -90,6 +84,11 @@ std::optional<NodeMeta> goaktd_meta(const gossip::MemberInfo& member) {
 // Returns what identifies the store in which the node registers names, or an empty text.
 std::string store_of(const std::optional<NodeMeta>& node) {
   return node && node->goaktd ? node->goaktd->store : std::string();
+}
+
+LinkNode link_node(const NodeMeta& node, std::int64_t birthdate) {
+  return {node.peers_address(), birthdate,       node.host,
+          node.discovery_port,  node.peers_port, node.remoting_port};
 }
 
 std::int64_t nanoseconds(WallTime time) {
@@ -168,8 +167,21 @@ class Membership::Impl {
 
   gossip::GossipStats gossip_stats() const { return service_->stats(); }
 
+  std::string isolation() const {
+    MutexLock lock(mutex_);
+    return isolation_;
+  }
+
+  std::map<std::string, std::string> isolated_nodes() const {
+    return links_ ? links_->monitor().isolated_nodes() : std::map<std::string, std::string>();
+  }
+
  private:
   Status start_service();
+  void start_link_monitor();
+  LinkView link_view() const;
+  void on_isolation(const std::string& reason);
+  void on_request(const gossip::UserRequest& request);
 
   // Called on the gossip thread.
   void on_event(const gossip::MemberEvent& event);
@@ -178,8 +190,8 @@ class Membership::Impl {
 
   // Runs on join_thread_: contacts the addresses that join_policy_ chooses.
   void run_join_loop();
-  // Called on the gossip thread.
-  void on_contacted(const std::string& address, const gossip::CallDone& done);
+  // Called on any thread.
+  void on_contacted(const std::string& address, const Status& joined);
   // Ends the first search for other members when all seeds were tried, or at search_deadline_.
   void check_first_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
@@ -201,6 +213,9 @@ class Membership::Impl {
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
+  // Set before join_thread_ starts, while the mutex is held. Null if partial failures are only
+  // reported.
+  std::unique_ptr<LinkService> links_;
   std::thread join_thread_;
 
   mutable Mutex mutex_;
@@ -209,6 +224,8 @@ class Membership::Impl {
   std::string store_ GOAKT_GUARDED_BY(mutex_);
   // The members that are present. No value if the metadata is invalid.
   std::map<std::string, std::optional<Present>> present_ GOAKT_GUARDED_BY(mutex_);
+  // Why this node has isolated itself, or empty.
+  std::string isolation_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
   JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
   // Until the first call of set_seeds().
@@ -251,9 +268,62 @@ Status Membership::Impl::start_service() {
                            MemberProcess{birthdate_, id_, service.bind.to_string()});
     service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
   }
+  // An isolated node relies on the resolver to stop its actors.
+  const bool has_links =
+      options_.map && options_.resolver && node.goaktd && node.remoting_port != 0 &&
+      options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
+  if (has_links) service.on_request = [this](const auto& request) { on_request(request); };
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
   if (resolver_link_) resolver_link_->start(*service_);
+  if (has_links) start_link_monitor();
   return {};
+}
+
+void Membership::Impl::start_link_monitor() {
+  LinkMonitorOptions options{.self = link_node(options_.node, birthdate_),
+                             .strategy = options_.resolver->options().strategy,
+                             .quorum = options_.quorum,
+                             .view = [this] { return link_view(); }};
+  MutexLock lock(mutex_);
+  links_ = std::make_unique<LinkService>(*service_, std::move(options),
+                                         [this](const auto& reason) { on_isolation(reason); });
+  changed_.notify_all();
+}
+
+void Membership::Impl::on_request(const gossip::UserRequest& request) {
+  MutexLock lock(mutex_);
+  // Gossip listens a moment before the monitor exists.
+  changed_.wait(lock, [this] { return links_ != nullptr; });
+  links_->monitor().on_request(request.bytes, [this, stream = request.stream](std::string bytes) {
+    service_->respond(stream, std::move(bytes));
+  });
+}
+
+LinkView Membership::Impl::link_view() const {
+  const SplitBrainStatus split = options_.resolver->status();
+  MutexLock lock(mutex_);
+  LinkView view{.has_started = first_search_ended_,
+                .is_active = split.runs_actors(),
+                .has_silent_members = !split.unreachable.empty()};
+  for (const auto& [name, present] : present_) {
+    if (name == id_ || !present || !present->node) continue;
+    if (present->node->goaktd)
+      view.members.push_back(link_node(*present->node, present->record.birthdate));
+    else
+      view.has_go_members = true;
+  }
+  return view;
+}
+
+void Membership::Impl::on_isolation(const std::string& reason) {
+  MutexLock lock(mutex_);
+  if (reason.empty())
+    options_.log.info("this node has ended its isolation");
+  else if (isolation_.empty())
+    options_.log.warn("this node has isolated itself, because links to other members are broken",
+                      {{"links", reason}});
+  isolation_ = reason;
+  changed_.notify_all();
 }
 
 Status Membership::Impl::open() {
@@ -286,12 +356,17 @@ Status Membership::Impl::join(Duration timeout) {
     std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
                           std::to_string(options_.quorum) + " required";
     if (!first_search_ended_) awaited += "; the search for them continues";
+    if (!isolation_.empty()) awaited = "working links to all members: " + isolation_;
     lock.unlock();
     if (!options_.keep_waiting(std::move(awaited))) {
       leave(kLeaveTimeout);
       return fail(ErrorCode::system_shutting_down);
     }
     lock.lock();
+  }
+  if (!isolation_.empty()) {
+    return unexpected(Error(ErrorCode::cluster_quorum, "this node cannot join: " + isolation_)
+                          .with_hint("open these ports between all nodes, in both directions"));
   }
   if (present_.size() < options_.quorum) {
     return unexpected(Error(ErrorCode::cluster_quorum,
@@ -410,10 +485,11 @@ void Membership::Impl::run_join_loop() {
   MutexLock lock(mutex_);
   while (!stopping_) {
     for (const auto& address : join_policy_.take_due(SystemClock::instance().now())) {
-      const auto endpoint = net::Endpoint::parse(address);
-      if (!endpoint) continue;
-      service_->join({*endpoint},
-                     [this, address](const auto& done) { on_contacted(address, done); });
+      const auto done = [this, address](const Status& joined) { on_contacted(address, joined); };
+      if (links_)
+        links_->monitor().join(address, done);
+      else
+        join_address(*service_, address, done);
     }
     check_first_search();
     auto wakeup = join_policy_.wakeup();
@@ -425,17 +501,17 @@ void Membership::Impl::run_join_loop() {
   }
 }
 
-void Membership::Impl::on_contacted(const std::string& address, const gossip::CallDone& done) {
+void Membership::Impl::on_contacted(const std::string& address, const Status& joined) {
   {
     MutexLock lock(mutex_);
     if (stopping_) return;
-    const bool responded = done.reached > 0;
+    const bool responded = joined.has_value();
     const auto now = SystemClock::instance().now();
     const auto level =
         join_policy_.contacted(now, address, responded) ? LogLevel::info : LogLevel::debug;
     if (!responded)
       options_.log.log(level, "cannot join, trying again",
-                       {{"seed", address}, {"error", explain(done.error)}});
+                       {{"seed", address}, {"error", joined.error().message()}});
     else if (present_.size() > 1)  // Otherwise the address is another one of this node.
       options_.log.log(level, "joined", {{"seed", address}, {"members", present_.size()}});
     // A member that uses a store has ended its own search, so its cluster is the one to join.
@@ -451,10 +527,11 @@ void Membership::Impl::check_first_search() {
   const unsigned attempts = present_.size() > 1 ? 1 : JoinPolicy::kQuickAttempts;
   if (first_search_ended_) return;
   const TimePoint now = SystemClock::instance().now();
-  if (present_.size() <= 1)
+  if (present_.size() <= 1 || !isolation_.empty())
     search_deadline_.reset();
   else if (!search_deadline_)
     search_deadline_ = now + kSeedGrace;
+  if (!isolation_.empty()) return;
   const bool is_overdue = search_deadline_ && *search_deadline_ <= now;
   if (!is_overdue && (expects_seeds_ || !join_policy_.has_tried_all(attempts))) return;
   end_first_search();
@@ -507,6 +584,7 @@ void Membership::Impl::stop() {
   }
   changed_.notify_all();
   if (join_thread_.joinable()) join_thread_.join();
+  if (links_) links_->stop();
   if (resolver_link_) resolver_link_->stop();
   if (service_) service_->stop();
 }
@@ -606,6 +684,14 @@ std::size_t Membership::size() const {
 
 std::size_t Membership::quorum() const noexcept {
   return impl_->quorum();
+}
+
+std::string Membership::isolation() const {
+  return impl_->isolation();
+}
+
+std::map<std::string, std::string> Membership::isolated_nodes() const {
+  return impl_->isolated_nodes();
 }
 
 SplitBrainResolver* Membership::resolver() const noexcept {

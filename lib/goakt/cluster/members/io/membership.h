@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -132,7 +133,8 @@ class GOAKT_API Membership {
   [[nodiscard]] static Result<std::unique_ptr<Membership>> open(MembershipOptions options);
   // Returns when the cluster was found and the quorum is reached, or after `timeout`. If no seed
   // responds in ten attempts, and a quorum of 1 is sufficient, the node continues alone. Errors:
-  // cluster_quorum (not enough members within `timeout`), system_shutting_down (cancelled).
+  // cluster_quorum (not enough members within `timeout`, or broken links to them),
+  // system_shutting_down (cancelled).
   [[nodiscard]] Status join(Duration timeout);
   // Calls open() and join().
   [[nodiscard]] static Result<std::unique_ptr<Membership>> start(MembershipOptions options,
@@ -170,6 +172,12 @@ class GOAKT_API Membership {
 
   // Returns null if the cluster has no split-brain resolver.
   SplitBrainResolver* resolver() const noexcept;
+
+  // Returns the broken links for which this node has isolated itself (LinkMonitor), or an empty
+  // text.
+  std::string isolation() const;
+  // Returns the same for the other nodes that have told this one, by their ids.
+  std::map<std::string, std::string> isolated_nodes() const;
 
   // Returns the other members that are present. Omits those with invalid metadata.
   std::vector<NodeMeta> peers() const;

@@ -1,9 +1,11 @@
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 
 #include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/gossip/io/addresses.h"
 #include "goakt/gossip/stream_sessions.h"
+#include "goakt/net/connect.h"
 
 #include <pthread.h>
 #include <utility>
@@ -18,11 +20,11 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
       service.send_best_effort_to(to, std::move(bytes));
     });
   };
-  transport.send_reliably = [this](const std::string& address, std::string bytes,
+  transport.send_reliably = [this](const MemberProcess& member, std::string bytes,
                                    std::function<void()> on_refused) {
-    with_service(address, [&](auto& service, const auto& to) {
-      service.send_to(to, std::move(bytes), [on_refused](const gossip::CallDone& done) {
-        if (done.error == gossip::kConnectionRefused) on_refused();
+    with_service(member.address, [&](auto& service, const auto& to) {
+      service.send_to(to, std::move(bytes), [this, member, on_refused](const auto& done) {
+        if (done.error == gossip::kConnectionRefused) confirm_refusal(member, on_refused);
       });
     });
   };
@@ -30,6 +32,15 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
     with_service(address, [](auto& service, const auto& to) { service.join({to}); });
   };
   resolver_->open(std::move(self), std::move(transport));
+}
+
+void ResolverLink::confirm_refusal(const MemberProcess& member, std::function<void()> on_refused) {
+  // The id of a member is the address of its map.
+  with_service(member.id, [&](auto& service, const auto& to) {
+    service.try_connect(to, kProbeTimeout, [on_refused](const Status& reached) {
+      if (!reached && net::is_refused(reached.error())) on_refused();
+    });
+  });
 }
 
 void ResolverLink::with_service(const std::string& address, const Send& send) {

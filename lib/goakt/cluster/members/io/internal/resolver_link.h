@@ -34,6 +34,8 @@ class ResolverLink {
   using Send = std::function<void(gossip::MemberlistService&, const net::Endpoint&)>;
 
   void with_service(const std::string& address, const Send& send);
+  // A firewall may reject a single port, so a second one must refuse, too.
+  void confirm_refusal(const MemberProcess& member, std::function<void()> on_refused);
   // Waits for the next tick. Returns false after stop().
   bool wait();
 

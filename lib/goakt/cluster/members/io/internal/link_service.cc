@@ -1,0 +1,61 @@
+#include "goakt/cluster/members/io/internal/link_service.h"
+
+#include "goakt/gossip/stream_sessions.h"
+#include "goakt/net/connect.h"
+
+#include <utility>
+
+namespace goakt::cluster {
+
+LinkService::LinkService(gossip::MemberlistService& service, LinkMonitorOptions options,
+                         std::function<void(const std::string&)> on_isolation)
+    : service_(service),
+      on_isolation_(std::move(on_isolation)),
+      monitor_(SystemClock::instance(), thread_.poster(), *this, std::move(options)) {}
+
+void LinkService::stop() {
+  monitor_.close();
+  thread_.stop();
+}
+
+void LinkService::probe(const std::string& host, std::uint16_t port, Duration timeout,
+                        LinkMonitor::Done done) {
+  const auto endpoint = net::Endpoint::parse(host, port);
+  if (!endpoint) return done(fail(ErrorCode::invalid_argument));
+  service_.try_connect(*endpoint, timeout, [done = std::move(done)](Status reached) {
+    if (reached || net::is_refused(reached.error())) return done(std::move(reached));
+    done(fail(ErrorCode::request_timeout));
+  });
+}
+
+void LinkService::ask(const std::string& address, std::string bytes,
+                      std::function<void(Result<LinkMonitor::Response>)> done) {
+  const auto endpoint = net::Endpoint::parse(address);
+  if (!endpoint) return done(fail(ErrorCode::invalid_argument));
+  service_.ask(*endpoint, std::move(bytes), [done = std::move(done)](const gossip::CallDone& call) {
+    if (call.error.empty()) return done(call.response);
+    if (call.error == gossip::kClosedByPeer) return done(std::nullopt);
+    done(fail(ErrorCode::unreachable, call.error));
+  });
+}
+
+void LinkService::join(const std::string& address, LinkMonitor::Done done) {
+  join_address(service_, address, std::move(done));
+}
+
+void join_address(gossip::MemberlistService& service, const std::string& address,
+                  LinkMonitor::Done done) {
+  const auto endpoint = net::Endpoint::parse(address);
+  if (!endpoint) return;
+  service.join({*endpoint}, [done = std::move(done)](const gossip::CallDone& call) {
+    if (call.reached > 0) return done({});
+    // A node says nothing to those that it rejects.
+    done(fail(ErrorCode::unreachable,
+              call.error != gossip::kClosedByPeer
+                  ? call.error
+                  : "the node has closed the connection: does it have another system.name or "
+                    "cluster.store, or other TLS settings?"));
+  });
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,46 @@
+#pragma once
+
+#include "goakt/base/task_thread.h"
+#include "goakt/cluster/members/link_monitor.h"
+#include "goakt/gossip/io/memberlist_service.h"
+
+#include <functional>
+#include <string>
+
+namespace goakt::cluster {
+
+// Runs a link monitor on gossip, with a thread for its timers. The service must outlive it.
+class LinkService final : private LinkMonitor::Transport {
+ public:
+  // `on_isolation` is Transport::on_isolation.
+  LinkService(gossip::MemberlistService& service, LinkMonitorOptions options,
+              std::function<void(const std::string&)> on_isolation);
+
+  ~LinkService() override { stop(); }
+
+  LinkMonitor& monitor() { return monitor_; }
+
+  void stop();
+
+ private:
+  void probe(const std::string& host, std::uint16_t port, Duration timeout,
+             LinkMonitor::Done done) override;
+  void ask(const std::string& address, std::string bytes,
+           std::function<void(Result<LinkMonitor::Response>)> done) override;
+  void join(const std::string& address, LinkMonitor::Done done) override;
+
+  void mute(bool is_muted) override { service_.mute(is_muted); }
+
+  void on_isolation(const std::string& reason) override { on_isolation_(reason); }
+
+  gossip::MemberlistService& service_;
+  const std::function<void(const std::string&)> on_isolation_;
+  TaskThread thread_;
+  LinkMonitor monitor_;
+};
+
+// Exchanges the lists of members with the node at the address, without a check of the links.
+void join_address(gossip::MemberlistService& service, const std::string& address,
+                  LinkMonitor::Done done);
+
+}  // namespace goakt::cluster

@@ -1,0 +1,157 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/base/strand.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/cluster/members/links.h"
+#include "goakt/cluster/members/split_brain_strategy.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// What the link monitor needs to know about its node and the cluster.
+struct LinkView {
+  // The other goaktd that gossip reports as present.
+  std::vector<LinkNode> members = {};
+  bool has_go_members = false;
+  // The first search for other members has ended.
+  bool has_started = false;
+  // The split-brain resolver lets this node run actors.
+  bool is_active = false;
+  // Some members do not respond to its heartbeats.
+  bool has_silent_members = false;
+};
+
+struct LinkMonitorOptions {
+  LinkNode self = {};
+  // Members isolate themselves only if the others then win the split and have this quorum.
+  SplitBrainStrategy strategy = {};
+  std::size_t quorum = 1;
+  // Must not call the monitor.
+  std::function<LinkView()> view = {};
+};
+
+// The distributed map needs links between all members, but gossip and the split-brain resolver
+// tolerate broken ones. This class turns such a partial failure into a complete one, which they
+// handle (docs/design/021-partial-failures.md):
+//
+// - A node joins another only after both have connected to all ports of each other, and likewise
+//   with the members of that node.
+// - Members probe each other's ports. Those that choose_isolated() names for several rounds stop
+//   gossiping, until they pass that check again.
+//
+// It does neither beside GoAkt (Go) members. Thread-safe; its functions only post tasks, except for
+// isolated_nodes() and close().
+class GOAKT_API LinkMonitor {
+ public:
+  using Done = std::function<void(Status)>;
+  // Nothing: a node has closed the connection without a response, as those of GoAkt do.
+  using Response = std::optional<std::string>;
+
+  // The addresses are those of gossip. The functions must not block.
+  class Transport {
+   public:
+    virtual ~Transport() = default;
+    // Opens a TCP connection and closes it. Fails with `unreachable` only if it is refused.
+    virtual void probe(const std::string& host, std::uint16_t port, Duration timeout,
+                       Done done) = 0;
+    // Passes the bytes to on_request() of the monitor at the address.
+    virtual void ask(const std::string& address, std::string bytes,
+                     std::function<void(Result<Response>)> done) = 0;
+    // Exchanges the lists of members.
+    virtual void join(const std::string& address, Done done) = 0;
+    // While gossip is muted, only the requests of link monitors pass.
+    virtual void mute(bool is_muted) = 0;
+    // Reports why this node has isolated itself, or an empty text when it has joined again.
+    virtual void on_isolation(const std::string& reason) = 0;
+  };
+
+  LinkMonitor(Clock& clock, PostTask post, Transport& transport, LinkMonitorOptions options);
+  ~LinkMonitor();
+
+  // Checks the links to the node at the address and to its members, and joins it if they work. A
+  // starting node isolates itself if they do not.
+  void join(std::string address, Done done);
+  void on_request(std::string bytes, std::function<void(std::string)> respond);
+
+  // Returns the reasons of the other nodes that have isolated themselves and keep calling this one,
+  // by their ids.
+  std::map<std::string, std::string> isolated_nodes() const;
+
+  void close();
+
+ private:
+  // What another node has last said about itself.
+  struct Heard {
+    TimePoint at;
+    LinkNode node;
+    BrokenLinks broken = {};
+    std::string isolation = {};
+  };
+
+  struct Probe {
+    BrokenLinks broken = {};
+    // The outcome for the port of gossip.
+    bool is_reached = false;
+    bool is_refused = false;
+  };
+
+  coro::Task<> run();
+
+  coro::Task<Probe> probe(LinkNode node, Duration timeout);
+  coro::Task<Result<std::optional<LinkMessage>>> ask(std::string address, bool is_check);
+  coro::Task<> serve(LinkMessage request, std::function<void(std::string)> respond);
+  LinkMessage message(bool is_check) const;
+  void remember(const LinkMessage& message);
+  bool is_recent(const Heard& heard) const;
+
+  // -- As a member.
+  coro::Task<Status> watch();
+  coro::Task<> exchange_reports(std::string address);
+  // Returns this node and those that have reported recently, and therefore are alive.
+  std::vector<LinkNode> reporters() const;
+  // Returns the members and the reporters, without this node.
+  std::vector<LinkNode> peers() const;
+  BrokenLinks known_broken() const;
+  // Returns the broken links of this node if it is one of those that should isolate themselves.
+  BrokenLinks reasons_to_isolate() const;
+  void isolate(const BrokenLinks& reasons, const std::vector<LinkNode>& contacts);
+  void set_isolation(std::string reason);
+
+  // -- Joining.
+  coro::Task<Status> check_and_join(std::string address);
+  // Returns the broken links between this node and another one, in both directions.
+  coro::Task<Result<BrokenLinks>> check_member(LinkNode node);
+  coro::Task<Status> join_checked(std::string address);
+  coro::Task<> rejoin(std::string address);
+  void add_contact(const LinkNode& node);
+
+  const PostTask post_;
+  const std::shared_ptr<coro::Strand> strand_;
+  Transport& transport_;
+  const LinkMonitorOptions options_;
+  BrokenLinks broken_;
+  std::map<std::string, Heard> heard_;  // by id
+  int rounds_chosen_ = 0;
+  // Empty unless this node is isolated.
+  std::string isolation_;
+  // The addresses through which an isolated node tries to rejoin, and those with a running attempt.
+  std::set<std::string> contacts_;
+  std::set<std::string> rejoining_;
+  // The running checks, by id. The attempts to join several seeds share them.
+  std::map<std::string, coro::Waiters<BrokenLinks>> checks_;
+  std::size_t open_requests_ = 0;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,79 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// The values that link monitors exchange (link_monitor.h).
+namespace goakt::cluster {
+
+// A node, and the three ports at which each other member must reach it.
+struct LinkNode {
+  std::string id = {};
+  // When the process started, in nanoseconds since 1970.
+  std::int64_t birthdate = 0;
+  // IP address.
+  std::string host = {};
+  std::uint16_t gossip_port = 0;
+  std::uint16_t map_port = 0;
+  std::uint16_t remoting_port = 0;
+
+  GOAKT_API std::string gossip_address() const;
+};
+
+// One node cannot connect to a port of another. Both are given by their ids.
+struct BrokenLink {
+  std::string from = {};
+  std::string to = {};
+  // "gossip", "map" or "remoting".
+  std::string service = {};
+  std::uint16_t port = 0;
+};
+
+using BrokenLinks = std::vector<BrokenLink>;
+
+// Returns a text for operators, which names the first few links.
+GOAKT_API std::string describe(const BrokenLinks& links);
+
+// Returns the ids of few nodes without which no broken link remains among `nodes`: repeatedly the
+// one that is cut off from most others, and of those the youngest. The result does not depend on
+// the order of the arguments. Links to other nodes are ignored.
+GOAKT_API std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
+                                                   const BrokenLinks& links);
+
+// What a member has found in its latest round of probes.
+struct LinkReport {
+  LinkNode node = {};
+  BrokenLinks broken = {};
+  // How long ago that member sent the report, which others may have passed on.
+  std::uint32_t age_ms = 0;
+};
+
+// A request, or its response. Either members exchange their reports, or a node that wants to join
+// asks for a check of its ports.
+struct LinkMessage {
+  LinkNode sender = {};
+  // Why the sender has isolated itself; empty if it has not.
+  std::string isolation = {};
+  std::vector<LinkReport> reports = {};
+  bool is_check = false;
+
+  // These are set in the response to a check.
+  // The ports of the caller that the sender cannot reach.
+  BrokenLinks broken = {};
+  // The sender has ended its first search for other members.
+  bool has_started = false;
+  bool has_go_members = false;
+  std::vector<LinkNode> members = {};
+
+  GOAKT_API std::string encode() const;
+  // Returns nothing if the bytes are invalid. Ignores unknown fields.
+  GOAKT_API static std::optional<LinkMessage> decode(std::string_view bytes);
+};
+
+}  // namespace goakt::cluster
