@@ -2,16 +2,14 @@
 import collections
 import concurrent.futures
 import contextlib
-import http.client
 import itertools
-import json
 import random
 import threading
 import time
 
 from faults.checker import Spawn, Stop
 from faults.schedule import NODES
-from support.admin import UnixConnection
+from support.admin import NOT_SENT, request
 from support.waiting import eventually
 
 # These are spawned once and never stopped, so that no later call can hide their loss.
@@ -22,27 +20,9 @@ MAX_GUESTS = 15
 # The mean time between two calls of a client.
 PAUSE = 0.25
 
-NOT_SENT, NO_RESPONSE = "not sent", "no response"
-
 
 def is_guest(name):
     return name.startswith(("guest-", "contested-"))
-
-
-def request(node, method, path, body=None):
-    """Returns the status and the document of the response. Never repeats the request."""
-    with contextlib.closing(UnixConnection(node)) as connection:
-        try:
-            connection.connect()
-        except OSError:
-            return NOT_SENT, None
-        try:
-            connection.request(method, path, body and json.dumps(body), {"Content-Type": "application/json"})
-            response = connection.getresponse()
-            text = response.read()
-        except (OSError, http.client.HTTPException):
-            return NO_RESPONSE, None
-        return response.status, json.loads(text) if text.startswith(b"{") else None
 
 
 def identify(node, name):

@@ -9,6 +9,7 @@ from support.admin import metric
 from support.cluster import Cluster, start_node, wait_for_members
 from support.etcd import Etcd
 from support.findings import announced, check_says, check_says_healthy, findings
+from support.network import PORTS, closed_port
 from support.waiting import eventually
 
 RAISED, CLEARED = (1, "finding.raised"), (0, "finding.cleared")
@@ -75,20 +76,21 @@ def test_duplicates_are_found_by_comparing_the_running_actors(folder, etcd):
 
 @pytest.mark.slow
 def test_each_port_that_one_member_cannot_reach_is_named(folder, network):
+    """Without the split-brain resolver, no member isolates itself."""
+    flags = ("--cluster.split-brain.strategy=off",)
     hosts = network.hosts[:3]
     ids = [f"{host.address}:3320" for host in hosts]
     with contextlib.ExitStack() as stack:
-        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number)).ready() for number in range(3)]
+        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number, flags=flags)).ready() for number in range(3)]
         for node in nodes:
             wait_for_members(node, ids)
         # The node that is asked reaches both others.
-        for use, port, action in (("gossip", 3322, "drop"), ("remoting", 50052, "drop"), ("map", 3320, "reject with tcp reset")):
+        for use, refuses in (("gossip", False), ("remoting", False), ("map", True)):
             check_says_healthy(nodes[0])
-            hosts[2].filter([hosts[1]], f"tcp dport {port} {action}")
-            found = check_says(nodes[0], {"port": f"{ids[2]} does not respond to {use} on port {port}"})["port"]
-            assert found["nodes"] == [ids[1]]
-            assert announced(nodes[1], "port") == RAISED
-            hosts[2].heal()
+            with closed_port(hosts[2], [hosts[1]], PORTS[use], refuses=refuses):
+                found = check_says(nodes[0], {"port": f"{ids[2]} does not respond to {use} on port {PORTS[use]}"})["port"]
+                assert found["nodes"] == [ids[1]]
+                assert announced(nodes[1], "port") == RAISED
         check_says_healthy(nodes[0])
         assert announced(nodes[1], "port") == CLEARED
 

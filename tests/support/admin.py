@@ -6,17 +6,19 @@ import socket
 
 from support.waiting import DEADLINE, eventually
 
+NOT_SENT, NO_RESPONSE = "not sent", "no response"
+
 
 class UnixConnection(http.client.HTTPConnection):
     """A connection to the admin API, which is faster than a process for each request."""
 
-    def __init__(self, node):
-        super().__init__("localhost", timeout=DEADLINE)
+    def __init__(self, node, timeout=DEADLINE):
+        super().__init__("localhost", timeout=timeout)
         self.path = f"{node.folder}/admin.sock"
 
     def connect(self):
         self.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
-        self.sock.settimeout(DEADLINE)
+        self.sock.settimeout(self.timeout)
         self.sock.connect(self.path)
 
     def ask(self, method, path):
@@ -51,6 +53,22 @@ def post(node, path, body):
     connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
     response = connection.getresponse()
     return response.status, json.loads(response.read())
+
+
+def request(node, method, path, body=None, timeout=DEADLINE):
+    """Returns the status and the document of the response. Never repeats the request."""
+    with contextlib.closing(UnixConnection(node, timeout)) as connection:
+        try:
+            connection.connect()
+        except OSError:
+            return NOT_SENT, None
+        try:
+            connection.request(method, path, body and json.dumps(body), {"Content-Type": "application/json"})
+            response = connection.getresponse()
+            text = response.read()
+        except (OSError, http.client.HTTPException):
+            return NO_RESPONSE, None
+        return response.status, json.loads(text) if text.startswith(b"{") else None
 
 
 def metric(node, line):

@@ -38,7 +38,7 @@ class Cluster:
         return f"{self.host}:{self.peers[number]}"
 
 
-def start_node(folder, hosts, number, etcd=None, flags=("--system.relocation=false",)):
+def start_node(folder, hosts, number, etcd=None, flags=("--system.relocation=false",), environment=None):
     """Starts a node on a host of a Network.
 
     Without etcd, the names are in the distributed map. Without relocation, clients can take over names.
@@ -49,7 +49,7 @@ def start_node(folder, hosts, number, etcd=None, flags=("--system.relocation=fal
     return Node(home, f"--plugin={build.plugin('cli_plugin')}", "--cluster.enabled=true", *store, *flags,
                 f"--remoting.bind={hosts[number].address}", "--remoting.insecure=true",
                 "--cluster.discovery-port=3322", f"--discovery.static.hosts={seeds}",
-                environment={"PING_RECORD": f"{home}/record"}, preexec_fn=hosts[number].enter)
+                environment={"PING_RECORD": f"{home}/record", **(environment or {})}, preexec_fn=hosts[number].enter)
 
 
 def rows(node, *words, code=0):

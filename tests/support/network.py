@@ -15,6 +15,8 @@ from support.server import requires
 CLONE_NEWUSER = 0x10000000
 CLONE_NEWNET = 0x40000000
 USER = os.geteuid()
+# The default ports of a node.
+PORTS = {"gossip": 3322, "map": 3320, "remoting": 50052}
 
 
 class Namespace:
@@ -77,21 +79,23 @@ class Host(Namespace):
         names, values = (line.split() for line in lines if line.startswith("Tcp:"))
         return int(values[names.index("ActiveOpens")])
 
-    def drop(self, *senders):
-        """Packets from these hosts to this one disappear silently. The other direction is not affected."""
-        self.filter(senders, "drop")
+    def drop(self, *senders, port=None):
+        """Packets from these hosts to this one, or to one of its ports, disappear silently. The other direction is not affected."""
+        self.filter(senders, *([f"{protocol} dport {port} drop" for protocol in ("tcp", "udp")] if port else ["drop"]))
 
-    def reject(self, *senders):
-        """A firewall refuses packets from these hosts. To them, it looks as if no process listened on this host."""
+    def reject(self, *senders, port=None):
+        """A firewall refuses packets from these hosts. To them, it looks as if no process listened on this host or port."""
         # The refusals of the sender's own firewall pass, so that two hosts can reject each other.
-        self.filter(senders, "tcp flags & rst == 0 reject with tcp reset",
-                    "meta l4proto udp reject with icmp type port-unreachable")
+        ports = port or "0-65535"
+        self.filter(senders, f"tcp dport {ports} tcp flags & rst == 0 reject with tcp reset",
+                    f"udp dport {ports} reject with icmp type port-unreachable")
 
     def heal(self):
         """Ends the effects of drop() and reject()."""
         self.nft("flush ruleset")
 
     def filter(self, senders, *actions):
+        """The rules have no state, so they also break established connections."""
         addresses = ", ".join(sender.address for sender in senders)
         rules = [f"add rule ip faults input ip saddr {{ {addresses} }} {action}" for action in actions]
         self.nft("add table ip faults", "add chain ip faults input { type filter hook input priority 0; }", *rules)
@@ -99,6 +103,20 @@ class Host(Namespace):
     def nft(self, *commands):
         requires("nft", "apt-get install nftables")
         subprocess.run(["nft", "-f", "-"], input="\n".join(commands) + "\n", preexec_fn=self.enter, text=True, check=True)
+
+
+@contextlib.contextmanager
+def closed_port(host, peers, port, inbound=True, refuses=False):
+    """The peers cannot reach this port of the host or, unless `inbound`, the host cannot reach this port of the peers.
+
+    That applies to TCP and UDP. The end heals the hosts whose port was closed, also from other faults.
+    """
+    receivers, senders = ([host], peers) if inbound else (peers, [host])
+    for receiver in receivers:
+        (receiver.reject if refuses else receiver.drop)(*senders, port=port)
+    yield
+    for receiver in receivers:
+        receiver.heal()
 
 
 class Network(contextlib.ExitStack):
