@@ -7,9 +7,11 @@ import time
 
 from faults.checker import REPAIR, Message, Period, Survey, Trouble
 from faults.schedule import NODES
-from faults.workload import identify, request
+from faults.workload import identify
 from support import build
+from support.admin import request
 from support.findings import findings
+from support.network import PORTS, closed_port
 from support.node import Node
 
 # The exit code of a node that has not found its members or its store in time. A service manager starts it again.
@@ -82,7 +84,9 @@ class FaultyCluster:
             check = pool.submit(findings, self.nodes[(fault.node + 1) % len(NODES)])
             yield
         affected, found = self.id(fault.node), check.result()
-        assert any(one["subject"].startswith(affected) or one["nodes"] == [affected] for one in found), \
+        # The other end of a broken link may have isolated itself already.
+        assert any(one["subject"].startswith(affected) or one["nodes"] == [affected]
+                   or ("has isolated itself" in one["detail"] and affected in one["detail"]) for one in found), \
             f"during {fault}, cluster check has found: {found}"
 
     def findings(self):
@@ -115,15 +119,23 @@ class FaultyCluster:
         self.hosts[fault.node].plug_in()
 
     def drop(self, fault):
+        self.note_split()
         yield from self.block(self.links(fault.node, fault.peers), refuses=False)
 
     def reject(self, fault):
         yield from self.block(self.links(fault.node, fault.peers), refuses=True)
 
     def one_way(self, fault):
+        self.note_split()
         links = [(sender, receiver) for sender, receiver in self.links(fault.node, fault.peers)
                  if (receiver == fault.node) == fault.inbound]
         yield from self.block(links, fault.refuses)
+
+    def closed_port(self, fault):
+        self.note_split()
+        with closed_port(self.hosts[fault.node], [self.hosts[peer] for peer in fault.peers], PORTS[fault.port],
+                         fault.inbound, fault.refuses):
+            yield
 
     def lose_etcd(self, fault):
         self.note(Trouble.LOST_STORE, fault.node)
@@ -164,6 +176,9 @@ class FaultyCluster:
 
     def note_cut_off(self, number):
         self.note(Trouble.LOST_STORE, number)
+        self.note_split()
+
+    def note_split(self):
         if not self.etcd:
             self.note(Trouble.MAP_SPLIT)
 

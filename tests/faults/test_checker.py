@@ -151,6 +151,9 @@ class TestSchedule:
     def test_a_seed_determines_the_faults(self):
         assert self.first_rounds(1, "etcd") == self.first_rounds(1, "etcd") != self.first_rounds(2, "etcd")
 
+    def test_with_the_map_a_firewall_rejects_only_single_ports(self):
+        assert {fault.kind for [fault] in self.first_rounds(1, "map") if fault.refuses} == {"closed-port"}
+
     def test_only_faults_that_the_cluster_must_survive_are_combined(self):
         assert {len(faults) for faults in self.first_rounds(1, "map")} == {1}
         pairs = [faults for faults in self.first_rounds(1, "etcd") if len(faults) == 2]
