@@ -7,6 +7,7 @@ import pytest
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import start_node, wait_for_members
+from support.network import PORTS
 from support.waiting import eventually
 
 
@@ -27,12 +28,19 @@ def test_idle_members_keep_their_connections(folder, network):
     with contextlib.ExitStack() as stack:
         node = start_nodes(stack, folder, network.hosts[:3])[0]
 
-        def connections_during_probes(count):
-            opened, first = network.hosts[0].opened_connections(), probes(node)
+        host = network.hosts[0]
+        host.count_connections()
+
+        def handshakes():
+            # The link monitor opens and closes a connection to each port, without TLS.
+            return host.connections_to(PORTS["gossip"]) - host.connections_to(PORTS["map"])
+
+        def handshakes_during_probes(count):
+            before, first = handshakes(), probes(node)
             eventually("probes", lambda: probes(node) >= first + count)
-            return network.hosts[0].opened_connections() - opened
+            return handshakes() - before
         # A push/pull has a connection of its own. With one for each packet, there would be more than ten.
-        eventually("probes without new connections", lambda: connections_during_probes(4) <= 1)
+        eventually("probes without new connections", lambda: handshakes_during_probes(4) <= 1)
 
 
 @pytest.mark.slow

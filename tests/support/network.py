@@ -5,6 +5,7 @@ The process of the test stays where it is, and reaches the nodes through their U
 import contextlib
 import os
 import pathlib
+import re
 import subprocess
 
 import pytest
@@ -73,11 +74,15 @@ class Host(Namespace):
         """Packets between isolated hosts disappear silently. They still reach all other hosts."""
         self.switch.ip("link", "set", self.port, "type", "bridge_slave", "isolated", "on")
 
-    def opened_connections(self):
-        """Returns how many TCP connections the processes of this host have tried to open."""
-        lines = pathlib.Path(f"/proc/{self.holder.pid}/net/snmp").read_text(encoding="ascii").splitlines()
-        names, values = (line.split() for line in lines if line.startswith("Tcp:"))
-        return int(values[names.index("ActiveOpens")])
+    def count_connections(self):
+        """Begins to count the TCP connections that the processes of this host try to open to the ports of nodes."""
+        self.nft("add table ip counts", "add chain ip counts output { type filter hook output priority 0; }",
+                 *(f"add counter ip counts to{port}\nadd rule ip counts output tcp dport {port} tcp flags & (syn | ack) == syn counter name to{port}"
+                   for port in PORTS.values()))
+
+    def connections_to(self, port):
+        listed = subprocess.check_output(["nft", "list", "counter", "ip", "counts", f"to{port}"], preexec_fn=self.enter, text=True)
+        return int(re.search(r"packets (\d+)", listed)[1])
 
     def drop(self, *senders, port=None):
         """Packets from these hosts to this one, or to one of its ports, disappear silently. The other direction is not affected."""

@@ -112,8 +112,10 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
     core->on_socket_closed([self = shared_from_this()] { self->on_connection_closed(); });
     core->open(options_.tls.get(), [self = shared_from_this(), core, &target](Status&& opened) {
       Connection connection(core);
-      if (!opened) return self->report(opened.error());
-      self->accept_(std::move(connection), target);
+      if (opened)
+        self->accept_(std::move(connection), target);
+      else if (opened.error().message() != kClosedInHandshake)
+        self->report(opened.error());
     });
   }
 

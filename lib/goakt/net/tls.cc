@@ -20,6 +20,7 @@ namespace internal {
 namespace {
 
 constexpr std::size_t kMaxSessions = 32;  // like GoAkt's client
+constexpr long kMaxServerSessions = 1024;
 
 }  // namespace
 
@@ -32,7 +33,10 @@ void TlsState::remember(const std::string& peer, TlsPtr<SSL_SESSION> session) {
 void TlsState::resume(SSL* ssl, const std::string& peer) {
   MutexLock lock(sessions_mutex);
   const auto found = sessions.find(peer);
-  if (found != sessions.end()) SSL_set_session(ssl, found->second.get());
+  if (found == sessions.end()) return;
+  // OpenSSL invalidates a session that it has used, but a short connection reads no further one.
+  const TlsPtr<SSL_SESSION> copy(SSL_SESSION_dup(found->second.get()));
+  SSL_set_session(ssl, copy.get());
 }
 
 std::string take_tls_error() {
@@ -217,6 +221,11 @@ class TlsLoader {
       add_problem(Source::options, "", "a TLS server requires a certificate");
     static constexpr unsigned char kSessionContext[] = "goakt";
     SSL_CTX_set_session_id_context(context_, kSessionContext, sizeof kSessionContext - 1);
+    // A ticket refers to a session in memory. If it contained the session, each handshake would
+    // decode the client's certificate several times, which costs more than all else.
+    SSL_CTX_set_options(context_, SSL_OP_NO_TICKET);
+    SSL_CTX_set_num_tickets(context_, 1);
+    SSL_CTX_sess_set_cache_size(context_, kMaxServerSessions);
     if (options_.authorities.empty()) return;
     load_authorities();
     const int required = options_.require_client_certificate ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;

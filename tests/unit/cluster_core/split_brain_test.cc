@@ -52,7 +52,7 @@ class Members {
     resolvers_[id].open(process(id), {[this, send](const auto& to, const auto& bytes) {
                                         if (!drops_packets) send(to, bytes, [] {});
                                       },
-                                      send, [](const auto&) {}});
+                                      [send](const auto& to, const auto& bytes, const auto& on_refused) { send(to.address, bytes, on_refused); }, [](const auto&) {}});
     report({id}, others, Presence::present);
     resolvers_[id].start({.use_of = [id](const std::string& name) {
       return name == "on-" + std::to_string(id) ? NameUse::held : NameUse::none;

@@ -128,7 +128,11 @@ coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::str
     response.broken = std::move(probed.broken);
     response.has_started = view.has_started;
     response.has_go_members = view.has_go_members;
-    response.members = std::move(view.members);
+    // A member that this node cannot reach either has probably failed.
+    for (LinkNode& member : view.members)
+      if (std::ranges::none_of(broken_,
+                               [&](const BrokenLink& link) { return link.to == member.id; }))
+        response.members.push_back(std::move(member));
   }
   strand_->output([respond, bytes = response.encode()] { respond(bytes); });
 }
@@ -262,13 +266,21 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
   if (!isolation_.empty() && !other->has_started)
     co_return fail(ErrorCode::unreachable, "the node is starting");
 
+  const bool has_found_cluster = other->has_started && isolation_.empty();
+  if (has_found_cluster) ++running_clusters_;
+  Status joined = co_await join_if_linked(address, *other);
+  if (has_found_cluster) --running_clusters_;
+  co_return std::move(joined);
+}
+
+coro::Task<Status> LinkMonitor::join_if_linked(std::string address, LinkMessage other) {
   const std::vector<LinkNode> present = options_.view().members;
   std::vector<coro::Pending<Result<BrokenLinks>>> checks;
-  for (const LinkNode& member : other->members)
+  for (const LinkNode& member : other.members)
     if (member.id != options_.self.id && (!isolation_.empty() || !has_id(present, member.id)))
       checks.push_back(strand_->executor().spawn(check_member(member)));
-  Probe probed = co_await probe(other->sender, kProbeTimeout);
-  BrokenLinks broken = other->broken;
+  Probe probed = co_await probe(other.sender, kProbeTimeout);
+  BrokenLinks broken = other.broken;
   append(broken, probed.broken);
   for (auto& check : checks) {
     GOAKT_CO_TRY(const BrokenLinks more, co_await check);
@@ -279,9 +291,9 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
   // Otherwise a starting node would begin a cluster of its own, or let a single member join it.
   // Between two starting nodes, there is no telling which one is at fault.
   const LinkView view = options_.view();
-  if (other->has_started && (!isolation_.empty() || (!view.has_started && view.members.empty()))) {
-    add_contact(other->sender);
-    isolate(broken, other->members);
+  if (other.has_started && (!isolation_.empty() || (!view.has_started && view.members.empty()))) {
+    add_contact(other.sender);
+    isolate(broken, other.members);
   }
   co_return fail(ErrorCode::unreachable, describe(broken));
 }

@@ -8,6 +8,7 @@
 #include "goakt/cluster/members/links.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -51,8 +52,8 @@ struct LinkMonitorOptions {
 // - Members probe each other's ports. Those that choose_isolated() names for several rounds stop
 //   gossiping, until they pass that check again.
 //
-// It does neither beside GoAkt (Go) members. Thread-safe; its functions only post tasks, except for
-// isolated_nodes() and close().
+// It does neither beside GoAkt (Go) members. Thread-safe; only isolated_nodes() and close() may
+// block.
 class GOAKT_API LinkMonitor {
  public:
   using Done = std::function<void(Status)>;
@@ -84,6 +85,10 @@ class GOAKT_API LinkMonitor {
   // starting node isolates itself if they do not.
   void join(std::string address, Done done);
   void on_request(std::string bytes, std::function<void(std::string)> respond);
+
+  // Returns true while join() checks the links to a node that has started. The caller must not
+  // begin a cluster of its own meanwhile.
+  bool has_found_cluster() const { return running_clusters_ > 0; }
 
   // Returns the reasons of the other nodes that have isolated themselves and keep calling this one,
   // by their ids.
@@ -131,6 +136,7 @@ class GOAKT_API LinkMonitor {
 
   // -- Joining.
   coro::Task<Status> check_and_join(std::string address);
+  coro::Task<Status> join_if_linked(std::string address, LinkMessage other);
   // Returns the broken links between this node and another one, in both directions.
   coro::Task<Result<BrokenLinks>> check_member(LinkNode node);
   coro::Task<Status> join_checked(std::string address);
@@ -152,6 +158,7 @@ class GOAKT_API LinkMonitor {
   // The running checks, by id. The attempts to join several seeds share them.
   std::map<std::string, coro::Waiters<BrokenLinks>> checks_;
   std::size_t open_requests_ = 0;
+  std::atomic<int> running_clusters_ = 0;
 };
 
 }  // namespace goakt::cluster

@@ -92,7 +92,7 @@ class MemberlistService::Impl {
   // Keeps connections to the members that this one observes.
   void observe(const std::vector<MemberInfo>& members);
   // Chooses the connections for packets over TCP, and the timings of probes that these allow.
-  void adapt_transport(const std::vector<MemberInfo>& members);
+  void adapt_transport();
 
   void execute(const UserData& data) {
     if (options_.on_data) options_.on_data(data.bytes);
@@ -246,7 +246,7 @@ void MemberlistService::Impl::execute(const MemberEvent& event) {
   if (!std::exchange(members_updated_, true)) {
     auto present = memberlist_->members();
     if (connections_) observe(present);
-    if (options_.packets_over_tcp && options_.keeps_connections) adapt_transport(present);
+    if (options_.packets_over_tcp && options_.keeps_connections) adapt_transport();
     MutexLock lock(mutex_);
     members_.swap(present);
   }
@@ -268,14 +268,16 @@ void MemberlistService::Impl::observe(const std::vector<MemberInfo>& members) {
   connections_->set_members(observed);
 }
 
-void MemberlistService::Impl::adapt_transport(const std::vector<MemberInfo>& members) {
+void MemberlistService::Impl::adapt_transport() {
   std::set<net::Endpoint> addresses;
   bool are_all_kept = true;
-  for (const auto& member : members) {
-    const auto address = to_net(member.endpoint);
-    if (address && options_.keeps_connections(member))
+  // Members that were declared dead still get packets. If they are only short of CPU time, a
+  // handshake for each one would keep them from recovering.
+  for (const auto& member : memberlist_->membership().table()) {
+    const auto address = to_net(member->endpoint);
+    if (address && options_.keeps_connections(*member))
       addresses.insert(*address);
-    else
+    else if (member->is_present())
       are_all_kept = false;
   }
   transport_.keep_connections_to(addresses);

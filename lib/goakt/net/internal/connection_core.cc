@@ -135,7 +135,7 @@ void ConnectionCore::handshake() {
   if (result.state == IoState::failed || result.state == IoState::end) {
     return fail_with(result.state == IoState::failed
                          ? std::move(result.error)
-                         : Error(ErrorCode::connection_lost, "closed during the TLS handshake"));
+                         : Error(ErrorCode::connection_lost, std::string(kClosedInHandshake)));
   }
   if (result.state != IoState::done) {
     read_waits_for_ = wait_for_state(result.state);

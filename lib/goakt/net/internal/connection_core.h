@@ -16,6 +16,9 @@
 
 namespace goakt::net::internal {
 
+// The error of a connection that the peer has closed without a complaint, as a probe of the port does.
+inline constexpr std::string_view kClosedInHandshake = "closed during the TLS handshake";
+
 // The implementation of a Connection: a state machine that only turn() advances. turn() runs when
 // the socket is ready, a deadline has passed or the user has called a method. Therefore callbacks
 // of the handler never nest. Call on the loop's thread only, including the constructor.

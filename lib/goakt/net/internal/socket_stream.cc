@@ -72,12 +72,18 @@ class TlsStream final : public SocketStream {
     if (!peer_.empty()) SSL_set_app_data(ssl_.get(), &peer_);
   }
 
+  // Keeps the session valid also if the connection is reset.
+  ~TlsStream() override { SSL_set_shutdown(ssl_.get(), SSL_SENT_SHUTDOWN); }
+
   IoResult handshake() override {
     ERR_clear_error();
     const int result = SSL_do_handshake(ssl_.get());
-    if (result != 1) return outcome(result, "TLS handshake");
-    is_established_ = true;
-    return {};
+    is_established_ = result == 1;
+    if (is_established_) return {};
+    IoResult failure = outcome(result, "TLS handshake");
+    const bool is_unused = peer_.empty() && BIO_number_read(SSL_get_rbio(ssl_.get())) == 0;
+    if (failure.state == IoState::failed && is_unused) return {.state = IoState::end};
+    return failure;
   }
 
   IoResult read(char* out, std::size_t size) override {

@@ -180,6 +180,9 @@ class Membership::Impl {
   Status start_service();
   void start_link_monitor();
   LinkView link_view() const;
+
+  bool is_checking_links() const { return links_ && links_->monitor().has_found_cluster(); }
+
   void on_isolation(const std::string& reason);
   void on_request(const gossip::UserRequest& request);
 
@@ -265,7 +268,7 @@ Status Membership::Impl::start_service() {
   };
   if (options_.resolver) {
     resolver_link_.emplace(options_.resolver,
-                           MemberProcess{birthdate_, id_, service.bind.to_string()});
+                           MemberProcess{birthdate_, id_, service.bind.to_string()}, service.packets_over_tcp);
     service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
   }
   // An isolated node relies on the resolver to stop its actors.
@@ -343,15 +346,15 @@ Status Membership::Impl::join(Duration timeout) {
   };
   Duration interval = kQuietStart;
   TimePoint report_at = SystemClock::instance().now() + interval;
-  while (!is_ready() && SystemClock::instance().now() < deadline) {
+  while (!is_ready() && (SystemClock::instance().now() < deadline ||
+                         (isolation_.empty() && is_checking_links()))) {
     if (SystemClock::instance().now() >= report_at) {
       options_.log.warn("waiting for other members",
                         {{"present", present_.size()}, {"quorum", options_.quorum}});
       interval = std::min(2 * interval, kMaxReportInterval);
       report_at = SystemClock::instance().now() + interval;
     }
-    const auto next_poll = SystemClock::instance().now() + kCancelPollInterval;
-    changed_.wait_until(lock, std::min<TimePoint>(deadline, next_poll), is_ready);
+    changed_.wait_for(lock, kCancelPollInterval, is_ready);
     if (!options_.keep_waiting) continue;
     std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
                           std::to_string(options_.quorum) + " required";
@@ -527,11 +530,12 @@ void Membership::Impl::check_first_search() {
   const unsigned attempts = present_.size() > 1 ? 1 : JoinPolicy::kQuickAttempts;
   if (first_search_ended_) return;
   const TimePoint now = SystemClock::instance().now();
-  if (present_.size() <= 1 || !isolation_.empty())
+  const bool must_wait = !isolation_.empty() || is_checking_links();
+  if (present_.size() <= 1 || must_wait)
     search_deadline_.reset();
   else if (!search_deadline_)
     search_deadline_ = now + kSeedGrace;
-  if (!isolation_.empty()) return;
+  if (must_wait) return;
   const bool is_overdue = search_deadline_ && *search_deadline_ <= now;
   if (!is_overdue && (expects_seeds_ || !join_policy_.has_tried_all(attempts))) return;
   end_first_search();

@@ -40,6 +40,8 @@ class ClientConnection final : public net::ConnectionHandler,
     return state_ == State::connecting || state_ == State::open;
   }
 
+  bool is_connecting() const noexcept { return state_ == State::connecting; }
+
   bool is_closed() const noexcept { return state_ == State::closed; }
 
   // The number of requests without a reply.

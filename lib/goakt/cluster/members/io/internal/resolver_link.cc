@@ -12,7 +12,7 @@
 
 namespace goakt::cluster {
 
-ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self)
+ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self, bool has_tls)
     : resolver_(std::move(resolver)), id_(self.id) {
   SplitBrainResolver::Transport transport;
   transport.send_packet = [this](const std::string& address, std::string bytes) {
@@ -20,11 +20,16 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
       service.send_best_effort_to(to, std::move(bytes));
     });
   };
-  transport.send_reliably = [this](const MemberProcess& member, std::string bytes,
+  transport.send_reliably = [this, has_tls](const MemberProcess& member, std::string bytes,
                                    std::function<void()> on_refused) {
+    // A firewall may reject one port, so that of the map, which is the id, must refuse as well.
+    const auto confirm = [this, id = member.id, on_refused] { probe(id, on_refused); };
+    // Packets use a connection then, which is kept. Another one would cost a handshake.
+    if (has_tls) probe(member.address, confirm);
     with_service(member.address, [&](auto& service, const auto& to) {
-      service.send_to(to, std::move(bytes), [this, member, on_refused](const auto& done) {
-        if (done.error == gossip::kConnectionRefused) confirm_refusal(member, on_refused);
+      if (has_tls) return service.send_best_effort_to(to, std::move(bytes));
+      service.send_to(to, std::move(bytes), [confirm](const gossip::CallDone& done) {
+        if (done.error == gossip::kConnectionRefused) confirm();
       });
     });
   };
@@ -34,9 +39,8 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
   resolver_->open(std::move(self), std::move(transport));
 }
 
-void ResolverLink::confirm_refusal(const MemberProcess& member, std::function<void()> on_refused) {
-  // The id of a member is the address of its map.
-  with_service(member.id, [&](auto& service, const auto& to) {
+void ResolverLink::probe(const std::string& address, std::function<void()> on_refused) {
+  with_service(address, [&](auto& service, const auto& to) {
     service.try_connect(to, kProbeTimeout, [on_refused](const Status& reached) {
       if (!reached && net::is_refused(reached.error())) on_refused();
     });

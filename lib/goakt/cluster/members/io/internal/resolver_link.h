@@ -16,7 +16,7 @@ namespace goakt::cluster {
 // delay. Thread-safe, except for start() and stop().
 class ResolverLink {
  public:
-  ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self);
+  ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self, bool has_tls);
 
   ~ResolverLink() { stop(); }
 
@@ -34,8 +34,7 @@ class ResolverLink {
   using Send = std::function<void(gossip::MemberlistService&, const net::Endpoint&)>;
 
   void with_service(const std::string& address, const Send& send);
-  // A firewall may reject a single port, so a second one must refuse, too.
-  void confirm_refusal(const MemberProcess& member, std::function<void()> on_refused);
+  void probe(const std::string& address, std::function<void()> on_refused);
   // Waits for the next tick. Returns false after stop().
   bool wait();
 

@@ -1,0 +1,302 @@
+#include "goakt/cluster/members/link_monitor.h"
+
+#include "goakt/base/random.h"
+#include "goakt/cluster/timing.h"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace link_monitor_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::uint16_t kGossip = 1, kMap = 2, kRemoting = 3;
+// Leaves the rest of 30 seconds to gossip, the fence and the relocation.
+constexpr Duration kIsolationTime = 18s;
+
+// Monitors on virtual time. The nodes are named "a", "b" and so on, from the oldest. Gossip and the
+// resolver are reduced to what they report: members never fail, but fall silent.
+class Network {
+ public:
+  struct Node final : LinkMonitor::Transport {
+    Node(Network& all, LinkNode node) : network(all), self(std::move(node)) {}
+
+    void probe(const std::string& host, std::uint16_t port, Duration timeout,
+               LinkMonitor::Done done) override {
+      if (network.reaches(name(), host[0], port)) return done({});
+      network.post(timeout, [done] { done(fail(ErrorCode::request_timeout)); });
+    }
+
+    void ask(const std::string& address, std::string bytes,
+             std::function<void(Result<LinkMonitor::Response>)> done) override {
+      ++network.requests;
+      if (!network.reaches(name(), address[0], kGossip))
+        return network.post(10s, [done] { done(fail(ErrorCode::unreachable, "i/o timeout")); });
+      Node& other = network[address[0]];
+      if (other.is_go) return done(std::nullopt);
+      other.monitor->on_request(std::move(bytes), [done](std::string text) { done(text); });
+    }
+
+    void join(const std::string& address, LinkMonitor::Done done) override {
+      if (is_muted || network[address[0]].is_muted) return done(fail(ErrorCode::unreachable));
+      is_member = true;
+      done({});
+    }
+
+    void mute(bool muted) override { is_muted = muted; }
+
+    void on_isolation(const std::string& reason) override {
+      isolation = reason;
+      if (!reason.empty()) was_isolated = true;
+    }
+
+    LinkView view() const {
+      LinkView result{.has_started = is_member, .is_active = is_member && !is_muted};
+      for (const Node& other : network.nodes) {
+        if (&other == this || !is_member || !other.is_member || other.is_muted) continue;
+        result.has_go_members |= other.is_go;
+        if (!other.is_go) result.members.push_back(other.self);
+        result.has_silent_members |= !network.reaches(name(), other.name(), kGossip) ||
+                                     !network.reaches(other.name(), name(), kGossip);
+      }
+      return result;
+    }
+
+    char name() const { return self.id[0]; }
+
+    Network& network;
+    const LinkNode self;
+    bool is_member = true, is_go = false, is_muted = false, was_isolated = false;
+    std::string isolation;
+    std::optional<LinkMonitor> monitor;
+  };
+
+  explicit Network(int size, SplitBrainStrategy strategy = {}, std::size_t quorum = 1) {
+    for (int i = 0; i < size; ++i) {
+      const std::string id(1, static_cast<char>('a' + i));
+      Node& node = nodes.emplace_back(*this, LinkNode{id, i, id, kGossip, kMap, kRemoting});
+      node.monitor.emplace(
+          clock_, std::bind_front(&Network::post, this), node,
+          LinkMonitorOptions{node.self, strategy, quorum, [&node] { return node.view(); }});
+      run_for(730ms);  // The rounds of the nodes do not coincide.
+    }
+  }
+
+  Node& operator[](char name) { return nodes.at(static_cast<std::size_t>(name - 'a')); }
+
+  void close(std::string_view senders, std::string_view receivers,
+             const std::vector<std::uint16_t>& ports = {kGossip, kMap, kRemoting}) {
+    for (const char from : senders)
+      for (const char to : receivers)
+        for (const std::uint16_t port : ports) closed.insert({from, to, port});
+  }
+
+  void cut(std::string_view some, std::string_view others) {
+    close(some, others);
+    close(others, some);
+  }
+
+  bool reaches(char from, char to, std::uint16_t port) const {
+    return !closed.contains({from, to, port});
+  }
+
+  void post(Duration delay, std::function<void()> task) {
+    tasks_.emplace(clock_.now() + delay, std::move(task));
+  }
+
+  void run_for(Duration how_long) {
+    const TimePoint end = clock_.now() + how_long;
+    while (!tasks_.empty() && tasks_.begin()->first <= end) {
+      const auto next = tasks_.extract(tasks_.begin());
+      clock_.advance(next.key() - clock_.now());
+      next.mapped()();
+    }
+    clock_.advance(end - clock_.now());
+  }
+
+  // Returns the names of the nodes that have this property.
+  std::string which(bool Node::*property) const {
+    std::string names;
+    for (const Node& node : nodes)
+      if (node.*property) names += node.name();
+    return names;
+  }
+
+  std::string muted_after(Duration how_long) {
+    run_for(how_long);
+    return which(&Node::is_muted);
+  }
+
+  // Returns the error of the attempt.
+  std::string join(char name, char seed) {
+    const auto outcome = std::make_shared<std::string>("no outcome");
+    (*this)[name].monitor->join((*this)[seed].self.gossip_address(), [outcome](const Status& s) {
+      *outcome = s ? std::string() : s.error().message();
+    });
+    run_for(3 * kProbeTimeout);
+    return *outcome;
+  }
+
+ private:
+  FakeClock clock_;
+  std::multimap<TimePoint, std::function<void()>> tasks_;
+
+ public:
+  std::set<std::tuple<char, char, std::uint16_t>> closed;
+  int requests = 0;
+  std::deque<Node> nodes;
+};
+
+}  // namespace
+
+TEST_CASE("members with working links exchange no reports") {
+  Network network(5);
+  CHECK(network.muted_after(1min) == "");
+  CHECK(network.requests == 0);
+}
+
+TEST_CASE("only the member with a closed port isolates itself, and it returns after the heal") {
+  for (const std::uint16_t port : {kGossip, kMap, kRemoting}) {
+    for (const bool is_inbound : {true, false}) {
+      CAPTURE(port);
+      CAPTURE(is_inbound);
+      Network network(3);
+      network.close(is_inbound ? "bc" : "a", is_inbound ? "a" : "bc", {port});
+      CHECK(network.muted_after(kIsolationTime) == "a");
+      CHECK(network.muted_after(5min) == "a");
+      network.closed.clear();
+      CHECK(network.muted_after(15s) == "");
+      CHECK(network['a'].isolation == "");
+      CHECK(network.which(&Network::Node::was_isolated) == "a");
+    }
+  }
+}
+
+TEST_CASE("the younger end of a broken link isolates itself, and the others know why") {
+  Network network(3);
+  network.close("b", "c", {kMap});
+  CHECK(network.muted_after(kIsolationTime) == "c");
+  network.run_for(10s);
+  CHECK(network['a'].monitor->isolated_nodes() ==
+        std::map<std::string, std::string>{{"c", "b cannot reach port 2 (map) of c"}});
+}
+
+TEST_CASE("whatever links break, the remaining members are fully connected") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    CAPTURE(seed);
+    Rng random(seed);
+    Network network(7);
+    // Three links, so that a majority can always remain.
+    for (int i = 0; i < 3; ++i) {
+      const std::uint64_t from = random.below(7), to = (from + 1 + random.below(6)) % 7;
+      network.close(network.nodes[from].self.id, network.nodes[to].self.id,
+                    {static_cast<std::uint16_t>(1 + random.below(3))});
+    }
+    const std::string muted = network.muted_after(kIsolationTime);
+    if (seed == 16) { std::string t = muted; for (auto [f, g, p] : network.closed) t += std::string(" ") + f + g + std::to_string(p); MESSAGE(t); } //DBG
+    CHECK(muted.size() <= 3);
+    for (const auto& [from, to, port] : network.closed)
+      CHECK((network[from].is_muted || network[to].is_muted));
+  }
+}
+
+TEST_CASE("a complete split and a brief fault isolate no member") {
+  Network network(5, {.kind = SplitBrainStrategy::Kind::lease});
+  SUBCASE("a lost machine") {
+    network.cut("a", "bcde");
+  }
+  SUBCASE("a split, which either side may win") {
+    network.cut("abc", "de");
+  }
+  SUBCASE("a fault that becomes a split") {
+    network.close("a", "e", {kMap});
+    network.run_for(1s);
+    network.cut("abc", "de");
+  }
+  SUBCASE("a closed port that opens again") {
+    network.close("bcde", "a");
+    network.run_for(6s);
+    network.closed.clear();
+  }
+  network.run_for(2min);
+  CHECK(network.which(&Network::Node::was_isolated) == "");
+}
+
+TEST_CASE("no member isolates itself if the others could not continue, or beside Go members") {
+  const auto muted = [](Network& network) {
+    network.cut("b", "c");
+    return network.muted_after(2min);
+  };
+  Network of_three(3, {}, 3);
+  CHECK(muted(of_three) == "");
+  Network static_three(3, {.kind = SplitBrainStrategy::Kind::static_quorum, .quorum = 3});
+  CHECK(muted(static_three) == "");
+  Network mixed(4);
+  mixed['d'].is_go = true;
+  CHECK(muted(mixed) == "");
+}
+
+TEST_CASE("a new node joins only when its links to all members work in both directions") {
+  Network network(4);
+  network['d'].is_member = false;
+  SUBCASE("inbound") {
+    network.close("b", "d", {kRemoting});
+    CHECK(network.join('d', 'a') == "b cannot reach port 3 (remoting) of d");
+  }
+  SUBCASE("outbound") {
+    network.close("d", "c", {kMap});
+    CHECK(network.join('d', 'a') == "d cannot reach port 2 (map) of c");
+  }
+  CHECK(network.join('a', 'd').starts_with("the node has isolated itself: "));
+  CHECK(network.muted_after(1min) == "d");
+  CHECK_FALSE(network['d'].is_member);
+  network.closed.clear();
+  CHECK(network.muted_after(10s) == "");
+  CHECK(network['d'].is_member);
+}
+
+TEST_CASE("a member that has just failed keeps no new node from joining") {
+  Network network(4);
+  network['d'].is_member = false;
+  network.cut("c", "abd");
+  network.run_for(2 * kLinkInterval);
+  CHECK(network.join('d', 'a') == "");
+}
+
+TEST_CASE("a Go node is joined without a check") {
+  Network network(2);
+  network['a'].is_go = true;
+  network['b'].is_member = false;
+  network.close("a", "b");
+  CHECK(network.join('b', 'a') == "");
+}
+
+TEST_CASE("invalid messages of link monitors are rejected") {
+  const std::string valid =
+      LinkMessage{.sender = {"a"}, .reports = {{{"b"}, {{"b", "a", "map", 2}}, 7}}}.encode();
+  const auto decoded = LinkMessage::decode(valid);
+  REQUIRE(decoded);
+  CHECK(decoded->encode() == valid);
+  for (std::size_t size = 0; size < valid.size(); ++size)
+    CHECK_FALSE(LinkMessage::decode(valid.substr(0, size)));
+  for (const std::string& text : {std::string("[]"), std::string(R"({"sender":1})"),
+                                  std::string(50'000, '[') + std::string(50'000, ']')})
+    CHECK_FALSE(LinkMessage::decode(text));
+}
+
+}  // namespace link_monitor_test
