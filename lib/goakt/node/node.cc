@@ -30,7 +30,6 @@
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/internal/system_options.h"
 #include "goakt/node/maintenance.h"
-#include "goakt/node/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 
@@ -278,11 +277,6 @@ Status Node::join() {
   };
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
-  if (store_->store) {
-    const auto metered = std::make_shared<MeteredStore>(std::move(store_->store));
-    metered_store_ = metered.get();
-    store_->store = metered;
-  }
   GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_.adapters(), *remoting_, *system_,
                                                birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
@@ -405,6 +399,10 @@ bool Node::is_alive() {
   if (!system_->is_running()) return true;
   const auto answer = ping(*system_, std::chrono::seconds(2));
   return answer || !answer.error().is(ErrorCode::request_timeout);
+}
+
+MeteredStore* Node::store() const {
+  return store_ ? store_->store.get() : nullptr;
 }
 
 dmap::MapService* Node::map() const {

@@ -208,7 +208,7 @@ class GOAKT_API Node {
   Maintenance* maintenance() const { return maintenance_.get(); }
 
   // The store of the actor registry. Null if the cluster has none.
-  MeteredStore* store() const { return metered_store_; }
+  MeteredStore* store() const;
 
   // Returns the singletons that run on this node. Its other actors add nothing to the cost.
   std::vector<Pid> singletons() const;
@@ -321,7 +321,6 @@ class GOAKT_API Node {
   std::shared_ptr<cluster::DepartedGoNodes>
       departed_go_nodes_;                               // if the cluster has an actor registry
   std::unique_ptr<SharedStore> store_;                  // set by start() in a cluster
-  MeteredStore* metered_store_ = nullptr;               // owned by store_
   std::shared_ptr<cluster::Membership> cluster_;        // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
   std::unique_ptr<ActorNames> names_;  // set by start() if the cluster has an actor registry

@@ -137,22 +137,27 @@ Status SharedStore::check(const config::Settings& settings) {
 Result<SharedStore> SharedStore::open(const config::Settings& settings, const Remoting& remoting) {
   SharedStore shared;
   const std::string& kind = settings.text("cluster.store");
+  std::shared_ptr<cluster::Store> etcd;
   if (uses_etcd(settings)) {
     const auto credentials = std::make_shared<EtcdCredentials>(settings);
-    shared.store = open_etcd(settings, [credentials] { return credentials->get(); });
+    etcd = open_etcd(settings, [credentials] { return credentials->get(); });
     shared.reload = [credentials](const config::Settings& fresh) { credentials->read(fresh); };
   }
-  if (kind == "etcd") shared.session_ttl = settings.duration("cluster.etcd.ttl");
+  if (kind == "etcd") {
+    shared.store = std::make_shared<MeteredStore>(etcd);
+    shared.session_ttl = settings.duration("cluster.etcd.ttl");
+  }
   if (kind != "map") return shared;
   GOAKT_TRY(shared.map, open_map(settings, remoting));
   shared.resolver = std::make_shared<cluster::SplitBrainResolver>(
-      SystemClock::instance(), split_brain_options(settings), std::move(shared.store));
+      SystemClock::instance(), split_brain_options(settings), std::move(etcd));
   cluster::MapStoreOptions options;
   options.check = [resolver = shared.resolver] { return resolver->check(); };
   options.partitions = static_cast<std::size_t>(settings.number("cluster.partition-count"));
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");
-  shared.store = std::make_shared<cluster::MapStore>(shared.map, options);
+  shared.store =
+      std::make_shared<MeteredStore>(std::make_shared<cluster::MapStore>(shared.map, options));
   shared.session_ttl =
       std::max<Duration>(kMapSession, kTimeoutsPerMapSession * shared.resolver->options().timeout);
   return shared;
