@@ -85,13 +85,6 @@ void Service::serve(Listener listener, const config::Settings& settings) {
   urls_.push_back(servers_.back()->url());
 }
 
-Result<std::unique_ptr<Service>> Service::start(const config::Settings& settings,
-                                                node::Node& node) {
-  GOAKT_TRY(auto service, listen(settings, node));
-  service->open();
-  return service;
-}
-
 void Service::open() {
   pipeline_->open_all_routes();
 }

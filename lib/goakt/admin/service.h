@@ -34,10 +34,9 @@ class Service {
   // Opens the listeners. If a default address is in use, the next free port is taken, and for the
   // default socket `admin-PORT.sock` in the same directory. Errors: address_in_use for a configured
   // address, invalid_argument with all findings of check_settings().
-  [[nodiscard]] static Result<std::unique_ptr<Service>> start(const config::Settings& settings,
-                                                              node::Node& node);
-  // The same for a node that has yet to start. Until open() is called, only health checks and the
-  // log are served, and all other requests get the problem `starting` with what the node waits for.
+  //
+  // The node need not have started. Until open() is called, only health checks and the log are
+  // served, and all other requests get the problem `starting` with what the node waits for.
   [[nodiscard]] static Result<std::unique_ptr<Service>> listen(const config::Settings& settings,
                                                                node::Node& node);
   // Serves all routes from now on. Thread-safe.

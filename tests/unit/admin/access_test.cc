@@ -130,7 +130,7 @@ TEST_CASE("an empty token file is valid for a reload, but not for the start of a
 
 TEST_CASE("a listener that is reachable from other machines requires TLS and credentials") {
   Running running;
-  const auto open = Service::start(
+  const auto open = Service::listen(
       settings_with({{"admin.listen", "0.0.0.0:0"}, {"admin.socket", ""}}), running.node());
   REQUIRE(!open);
   CHECK(contains(open.error().message(), "admin.tls.cert"));
@@ -138,7 +138,7 @@ TEST_CASE("a listener that is reachable from other machines requires TLS and cre
       config::Sources{.flags = {{"admin.tls.cert", "x.pem"}}, .check_files = false});
   REQUIRE(!half);
   CHECK(contains(half.error().message(), "admin.tls.cert"));
-  const auto missing = Service::start(settings_with({{"admin.listen", "127.0.0.1:0"},
+  const auto missing = Service::listen(settings_with({{"admin.listen", "127.0.0.1:0"},
                                                      {"admin.socket", ""},
                                                      {"admin.tls.cert", "/no/such.pem"},
                                                      {"admin.tls.key", "/no/such.key"}}),

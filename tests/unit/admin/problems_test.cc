@@ -60,7 +60,9 @@ bool eventually(Condition condition) {
 struct Bare {
   explicit Bare(node::NodeOptions options = {})
       : node(must(node::Node::create(settings, Kinds{}, std::move(options)))),
-        service(must(Service::start(settings, *node))) {}
+        service(must(Service::listen(settings, *node))) {
+    service->open();
+  }
 
   http::Client client() const {
     return http::Client(*http::Address::parse(service->urls()[0]), {});

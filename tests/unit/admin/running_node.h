@@ -46,7 +46,8 @@ class Running {
     settings_ = must(config::Settings::load(config::Sources{.flags = given, .check_files = false}));
     node_ = must(node::Node::create(settings_, std::move(kinds)));
     REQUIRE(node_->start());
-    service_ = must(Service::start(settings_, *node_));
+    service_ = must(Service::listen(settings_, *node_));
+    service_->open();
     REQUIRE(service_->urls().size() == 2);
   }
 

@@ -102,7 +102,7 @@ TEST_CASE("a batch with too many lines is rejected as a whole") {
 
 TEST_CASE("a second service on the same configured socket fails") {
   Running running;
-  const auto second = Service::start(running.settings(), running.node());
+  const auto second = Service::listen(running.settings(), running.node());
   REQUIRE(!second);
   CHECK(second.error().is(ErrorCode::address_in_use));
   CHECK(second.error().message().find("admin.socket") != std::string::npos);
