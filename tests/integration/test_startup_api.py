@@ -1,10 +1,12 @@
 """Tests the admin API of a node that has not joined its cluster yet."""
+import contextlib
+import http.client
 import json
 
 from support.admin import get, status_of
 from support.cluster import Cluster
 from support.ports import free_ports
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 
 def wait_until_it_says(node, text):
@@ -28,10 +30,15 @@ def test_a_node_says_that_it_waits_for_other_members(folder):
 
 
 def test_a_node_says_that_it_waits_for_etcd_and_stops_on_request(folder):
-    cluster = Cluster(folder, 1, "--cluster.store=etcd", f"--cluster.etcd.endpoints=http://127.0.0.1:{free_ports(1)[0]}")
-    with cluster.start(0) as node:
+    etcd, admin = free_ports(2)
+    cluster = Cluster(folder, 1, "--cluster.store=etcd", f"--cluster.etcd.endpoints=http://127.0.0.1:{etcd}", "--cluster.etcd.ttl=1m")
+    with cluster.start(0, f"--admin.listen=127.0.0.1:{admin}", "--admin.loopback-role=none") as node:
         wait_until_it_says(node, "waits for the store of names: ")
         status, body = get(node, "/v1/actors")
         assert (status, json.loads(body)["code"]) == (503, "starting")
+        for path in ("/readyz", "/v1/actors"):
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", admin, timeout=DEADLINE)) as anonymous:
+                anonymous.request("GET", path)
+                assert json.load(anonymous.getresponse())["detail"] == "the node is starting", "without a role"
         node.stop()
         assert not (node.folder / "admin.sock").exists()

@@ -76,7 +76,7 @@ Response RequestPipeline::respond_while_starting(Request& request) const {
   const bool is_about_this_node =
       !request.has_query("nodes") && (wanted.empty() || wanted == "self");
   if (is_served && is_about_this_node) return startup_routes_.dispatch(request);
-  return ProblemDetails(Problem::starting, startup_text(node_))
+  return ProblemDetails(Problem::starting, startup_text(request, node_))
       .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint")
       .to_response(request);
 }

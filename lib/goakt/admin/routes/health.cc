@@ -84,7 +84,8 @@ std::vector<Check> liveness(node::Node& node) {
 
 }  // namespace
 
-std::string startup_text(const node::Node& node) {
+std::string startup_text(const Request& request, const node::Node& node) {
+  if (request.role == Role::none) return "the node is starting";
   const std::string awaited =
       node.has_started() ? "its start hooks and configured actors" : node.awaited();
   return "the node is starting" + (awaited.empty() ? "" : " and waits for " + awaited);
@@ -94,7 +95,8 @@ void add_startup_routes(Router& router, node::Node& node, AdminMetrics& admin_me
   const auto history = std::make_shared<History>();
   for (const char* const path : {"/healthz", "/readyz", "/startupz"})
     router.add("GET", path, Role::none, [&node, history](const Request& request) {
-      return health(request, {{"started", false, Problem::starting, startup_text(node)}}, *history);
+      return health(request, {{"started", false, Problem::starting, startup_text(request, node)}},
+                    *history);
     });
   router.add("GET", "/livez", Role::none, [&node, history](const Request& request) {
     const bool ok = !node.has_failed();

@@ -59,7 +59,8 @@ void add_discovery_routes(Router& router, node::Node& node);
 ProblemDetails not_clustered();
 
 // Says that the node is starting, and what it waits for.
-std::string startup_text(const node::Node& node);
+// That includes addresses and errors of servers, so callers without a role do not get it.
+std::string startup_text(const Request& request, const node::Node& node);
 // Adds the routes that work while the node starts: health checks and the log.
 void add_startup_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 
