@@ -552,6 +552,24 @@ TEST_CASE("a move with an unknown outcome leaves the record of the actor on its 
   CHECK(b.resolve("x") == "relocation_in_progress");
 }
 
+TEST_CASE("actors move to a node that has joined after the map had lost its identity") {
+  World world;
+  const auto admit = [](const auto&, bool, const auto& done) { done(Status()); };
+  Node a(world, "10.0.0.1:1", false, {}, admit);
+  REQUIRE(a.claim("x", true) == "ok");
+  REQUIRE(store_contract::wait<StoreWrite>([&](auto done) {
+            world.store.remove("goaktd.store", world.entry("goaktd.store").version, done);
+          })->applied);
+  Node b(world, "10.0.0.2:1", false, {}, admit);
+  REQUIRE(b.started == "ok");
+  const MovingName moving = *a.registry->begin_move("x");
+  ActorRecord arriving = moving.record;
+  arriving.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
+  CHECK(store_contract::wait<void>(
+      [&](auto done) { b.registry->take_over(arriving, moving, done); }));
+  CHECK(a.resolve("x") == "10.0.0.2:1");
+}
+
 TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
   World world;
   Node a(world, "10.0.0.1:1");
