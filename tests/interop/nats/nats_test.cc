@@ -10,7 +10,9 @@
 #include <chrono>
 #include <cstdlib>
 #include <memory>
+#include <netinet/in.h>
 #include <string>
+#include <sys/socket.h>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -46,8 +48,10 @@ bool is_published(Provider& provider) {
   return eventually([&] { return provider.publish(kTimeout).has_value(); });
 }
 
+// Searches as PeerFinder does: only publish() replaces a connection that is lost.
 bool finds(Provider& provider, const Addresses& expected) {
   return eventually([&] {
+    if (!provider.publish(kTimeout)) return false;
     const auto found = provider.find(kTimeout);
     return found && *found == expected;
   });
@@ -55,6 +59,18 @@ bool finds(Provider& provider, const Addresses& expected) {
 
 Status publish_error(NatsOptions options) {
   return node(1, std::move(options))->publish(kTimeout);
+}
+
+// Makes the writes of this process to the server fail, without waking the threads that read.
+void break_writes_to(const NatsServer& server) {
+  for (int descriptor = 0; descriptor < 1'024; ++descriptor) {
+    sockaddr_in peer{};
+    socklen_t size = sizeof peer;
+    if (::getpeername(descriptor, reinterpret_cast<sockaddr*>(&peer), &size) == 0 &&
+        peer.sin_family == AF_INET &&
+        server.url().ends_with(":" + std::to_string(ntohs(peer.sin_port))))
+      REQUIRE(::shutdown(descriptor, SHUT_WR) == 0);
+  }
 }
 
 }  // namespace
@@ -115,6 +131,21 @@ TEST_CASE("a server that hangs is an error until it responds again") {
   server.resume();
   CHECK(is_published(*provider));
   CHECK(finds(*provider, {"127.0.0.1:1"}));
+}
+
+TEST_CASE("a flush fails on a broken connection whose loss has not been noticed yet") {
+  const NatsServer server;
+  Result<nats::Client> client = fail(ErrorCode::unreachable);
+  REQUIRE(eventually([&] {
+    client = nats::Client::connect(options_for({&server}).client);
+    return client.has_value();
+  }));
+  REQUIRE(client->flush(kTimeout));
+  server.pause();  // Otherwise it would close the connection.
+  break_writes_to(server);
+  const Status flushed = client->flush(kTimeout);
+  REQUIRE_FALSE(flushed);
+  CHECK(flushed.error().is(ErrorCode::connection_lost));
 }
 
 TEST_CASE("a node finds a hundred others") {

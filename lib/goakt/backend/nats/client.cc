@@ -118,6 +118,19 @@ std::string find_responsive_server(Options options) {
   return natsConnection_GetConnectedUrl(raw, url, sizeof url) == NATS_OK ? url : "";
 }
 
+// cnats 3.4 reports success if it cannot write the PING, which happens until its reader thread has
+// reported the loss of the connection. Only the last error of this thread shows that.
+natsStatus ping_server(natsConnection* connection, Duration timeout) {
+  // The public API cannot clear the last error, so it is replaced by one that no write has.
+  const natsStatus marker = natsConnection_FlushTimeout(nullptr, 1);
+  const natsStatus status =
+      natsConnection_FlushTimeout(connection, std::max<std::int64_t>(timeout / 1ms, 1));
+  if (status != NATS_OK) return status;
+  natsStatus last = NATS_OK;
+  nats_GetLastError(&last);
+  return last == marker || last == NATS_OK ? NATS_OK : NATS_CONNECTION_DISCONNECTED;
+}
+
 }  // namespace
 
 struct Subscription::Impl {
@@ -233,9 +246,7 @@ Status Client::flush(Duration timeout) {
   // The library would wait for the next connection.
   if (natsConnection_Status(connection) == NATS_CONN_STATUS_RECONNECTING)
     return fail(ErrorCode::connection_lost, "NATS: the connection to the server is lost");
-  GOAKT_CHECK(check(impl_->ended->destroy_after([&] {
-    return natsConnection_FlushTimeout(connection, std::max<std::int64_t>(timeout / 1ms, 1));
-  })));
+  GOAKT_CHECK(check(impl_->ended->destroy_after([&] { return ping_server(connection, timeout); })));
   const char* text = nullptr;
   if (natsConnection_GetLastError(connection, &text) == NATS_NOT_PERMITTED)
     return fail(ErrorCode::permission_denied, std::string("NATS: ") + text);
