@@ -554,13 +554,12 @@ TEST_CASE("a move with an unknown outcome leaves the record of the actor on its 
 
 TEST_CASE("actors move to a node that has joined after the map had lost its identity") {
   World world;
-  const auto admit = [](const auto&, bool, const auto& done) { done(Status()); };
-  Node a(world, "10.0.0.1:1", false, {}, admit);
+  Node a(world, "10.0.0.1:1", false);
   REQUIRE(a.claim("x", true) == "ok");
   REQUIRE(store_contract::wait<StoreWrite>([&](auto done) {
             world.store.remove("goaktd.store", world.entry("goaktd.store").version, done);
           })->applied);
-  Node b(world, "10.0.0.2:1", false, {}, admit);
+  Node b(world, "10.0.0.2:1", false);
   REQUIRE(b.started == "ok");
   const MovingName moving = *a.registry->begin_move("x");
   ActorRecord arriving = moving.record;

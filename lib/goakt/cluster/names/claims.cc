@@ -51,9 +51,9 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   if (!session_.can_claim()) co_return unexpected(session_.not_ready());
 
   Expected expected(0);
-  // The map can lose its identity alone, so that nodes know it by different ones. It does not use
-  // versions again.
-  const bool is_same_store = is_store_lossy() || former.store == session_.store_identity();
+  // The map, which has no watch, can lose its identity alone, so that nodes know it by different
+  // ones. It does not use versions again.
+  const bool is_same_store = !store_.has_watch || former.store == session_.store_identity();
   if (mode != Mode::spawn && former.version != 0 && is_same_store)
     expected = Expected(former.version, former.encoded);
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
