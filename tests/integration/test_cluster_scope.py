@@ -1,13 +1,16 @@
 """Tests that commands cover all members of a cluster unless --node narrows them."""
+import concurrent.futures
 import contextlib
 import json
 import os
 import re
 import signal
 import subprocess
+import time
 
 from support import build
-from support.cluster import Cluster, rows, three_nodes
+from support.admin import get
+from support.cluster import Cluster, rows, three_nodes, wait_for_members
 from support.network import Network
 from support.waiting import DEADLINE, eventually
 
@@ -108,6 +111,24 @@ def test_health_logs_and_reload_take_several_nodes(folder):
             eventually("the new lines", lambda: followed().count("configuration reloaded") == 3)
             assert followed().count("goaktd ready") == 3, "repeated lines"
         assert sorted(one["loggedBy"] for one in rows(first, "logs", "--nodes", "all", "--grep", "reloaded")[0]) == ids
+
+
+def test_a_silent_member_delays_neither_the_own_part_of_a_request_nor_the_result_of_a_check(folder):
+    cluster = Cluster(folder, 2)
+    with cluster.start(0).ready() as first, cluster.start(1).ready() as second, concurrent.futures.ThreadPoolExecutor() as pool:
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+
+        def own_clock(nodes):
+            own = json.loads(get(first, f"/livez?verbose&nodes={nodes}")[1])["items"][-1]
+            return own["document"]["checks"][0]["sinceMs"]
+
+        second.send(signal.SIGSTOP)
+        before = own_clock("self")
+        own_part = pool.submit(own_clock, f"{cluster.id(1)},self")
+        begin = time.monotonic()
+        check = first.try_ctl("cluster", "check", "--timeout", "2s")
+        assert cluster.id(1) in check.stdout or time.monotonic() - begin >= 6, f"it has given up early: {check.stderr}"
+        assert own_part.result() - before < 5000, "less than the wait for the silent member"
 
 
 def test_a_change_that_other_members_refuse_is_partial(folder):

@@ -78,6 +78,9 @@ Command cluster_check_command() {
         query.add_switch("noDrains", o->no_drains);
         if (o->settled.count() > 0) query.add("settledMs", o->settled.count());
         query.add("maxDeadLettersRate", o->dead_letters);
+        // Each member needs up to four seconds to find out which others do not respond.
+        session.client().set_timeout(
+            std::max(session.settings().duration("timeout"), std::chrono::milliseconds(6'000)));
         int exit = Exit::ok;
         const auto answer = session.get(query.target(), exit);
         if (!answer) return exit;

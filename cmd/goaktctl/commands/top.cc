@@ -42,6 +42,7 @@ std::string_view sort_member(std::string_view by) {
 // A node takes two samples with `window` between them, because rates need both, and then responds.
 std::optional<Top> fetch_top(Session& session, const TopOptions& o,
                              std::chrono::milliseconds window, int& exit) {
+  session.client().set_timeout(std::max(session.settings().duration("timeout"), 2 * window));
   Query query("/v1/top");
   query.add("by", o.by).add("rows", o.rows).add("windowMs", window.count());
   if (o.nodes.empty()) {

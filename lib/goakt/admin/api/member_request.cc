@@ -140,20 +140,21 @@ Response ask_member(const Request& request, const cluster::MemberInfo& member, n
 
 MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
                                  const Router& here, node::Node& node, Duration read_timeout)
-    : request_(without_target(std::move(request))), members_(std::move(members)), here_(here) {
+    : request_(without_target(std::move(request))), members_(std::move(members)) {
   const auto copy = forwarded(
       request_, std::min(kMaxBody, kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
   for (const cluster::MemberInfo& member : members_)
     pending_.push_back(
         member.self ? Pending()
                     : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
+  // While the others are on their way. After the wait for a silent member, it would be too late.
+  if (std::ranges::any_of(members_, &cluster::MemberInfo::self)) own_ = here.dispatch(request_);
 }
 
 Response MemberResponses::next() {
   const cluster::MemberInfo& member = members_.at(next_);
   auto& pending = pending_[next_++];
-  // This node handles its own request while the others are on their way.
-  return member.self ? here_.dispatch(request_) : wait_for(std::move(pending), member, request_);
+  return member.self ? std::move(own_) : wait_for(std::move(pending), member, request_);
 }
 
 }  // namespace goakt::admin

@@ -50,7 +50,7 @@ class MemberResponses {
   static constexpr std::size_t kMaxTotal = std::size_t{64} << 20;
 
   // Sends the request, without the parameters that choose the node, to all `members`. `here`
-  // handles that of this node. `here` and `node` must outlive this object.
+  // handles that of this node, before the constructor returns. `node` must outlive this object.
   MemberResponses(Request request, std::vector<cluster::MemberInfo> members, const Router& here,
                   node::Node& node, Duration read_timeout = kReadTimeout);
 
@@ -62,7 +62,7 @@ class MemberResponses {
  private:
   Request request_;
   const std::vector<cluster::MemberInfo> members_;
-  const Router& here_;
+  Response own_;
   // One for each member. Not valid for this node and those that run GoAkt.
   std::vector<std::future<Result<remoting::AdminResponse>>> pending_;
   std::size_t next_ = 0;
