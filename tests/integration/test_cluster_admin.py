@@ -1,4 +1,5 @@
 """Tests commands that reach all members of a cluster through one endpoint."""
+import concurrent.futures
 import json
 import signal
 import urllib.parse
@@ -106,9 +107,11 @@ def test_one_endpoint_reaches_all_nodes(folder):
             assert missing == f"no response from {ids[2]} in time (node-timeout)"
         third.send(signal.SIGSTOP)
         # The node that waits for the frozen one says so before goaktctl gives up.
-        assert f"no response from {ids[2]} in time" in first.ctl("ls", "--node", ids[2], "--timeout", "5s", code=7), "frozen node"
-        assert f"no response from 127.0.0.1:{cluster.remoting[2]} in time" in \
-            first.ctl("send", "shop", "--int", "1", "--node", ids[2], "--timeout", "5s", code=7), "frozen node"
+        with concurrent.futures.ThreadPoolExecutor() as pool:  # Both must begin before gossip gives the node up.
+            read, change = pool.map(lambda words: first.ctl(*words, "--node", ids[2], "--timeout", "5s", code=7),
+                                    (["ls"], ["send", "shop", "--int", "1"]))
+        assert f"no response from {ids[2]} in time" in read, "frozen node"
+        assert f"no response from 127.0.0.1:{cluster.remoting[2]} in time" in change, "frozen node"
         assert ids[1] in first.ctl("members", "--endpoint", f"unix://{third.folder}/admin.sock", "--endpoint",
                                    f"unix://{first.folder}/admin.sock", "--timeout", "5s"), "frozen endpoint"
         check_says(first, {"responds": ids[2]})

@@ -115,6 +115,7 @@ def test_health_logs_and_reload_take_several_nodes(folder):
 
 def test_a_silent_member_delays_neither_the_own_part_of_a_request_nor_the_result_of_a_check(folder):
     cluster = Cluster(folder, 2)
+    cluster.seeds = cluster.gossip[:1]
     with cluster.start(0).ready() as first, cluster.start(1).ready() as second, concurrent.futures.ThreadPoolExecutor() as pool:
         wait_for_members(first, [cluster.id(0), cluster.id(1)])
 

@@ -1,5 +1,6 @@
 """Tests actors that crash their process: the log, the quarantine, and what operators do about it."""
 import contextlib
+import ctypes
 import json
 import os
 import re
@@ -13,6 +14,7 @@ from support.actors import actors_of, places, wait_until_relocated
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
+from support.etcd import SHORT_LEASE
 from support.node import Node
 from support.sanitizers import OPTIONS
 from support.waiting import eventually
@@ -43,6 +45,11 @@ def crash(node, actor, how):
 
 def quarantined(node):
     return {actor["name"]: actor for actor in rows(node, "quarantine", "list")[0]}
+
+
+def not_started(leader):
+    """Returns the last reason that the leader has logged for each actor that it cannot relocate."""
+    return {line["actor"]: line["reason"] for line in leader.lines("an actor of a node that has left could not be started")}
 
 
 @pytest.mark.parametrize("kind, how, number", [
@@ -77,8 +84,7 @@ def test_a_signal_of_another_process_blames_no_actor(folder):
         node.ctl("send", "stuck", "--json", "{}")
         stacks = eventually("the actor is in its handler", lambda: [
             one for one in node.ctl("debug", "stacks").split("\n\n") if "cli_plugin.so+" in one])
-        # Linux prefers the thread whose id is given.
-        os.kill(int(re.search(r"thread (\d+)", stacks[0])[1]), signal.SIGSEGV)
+        assert ctypes.CDLL(None).tgkill(node.process.pid, int(re.search(r"thread (\d+)", stacks[0])[1]), signal.SIGSEGV) == 0
         node.ends(-signal.SIGSEGV)
         [line] = node.lines("goaktd crashed")
         assert "cli_plugin.so+" in line["stack"] and "actor" not in line
@@ -87,7 +93,7 @@ def test_a_signal_of_another_process_blames_no_actor(folder):
 @pytest.mark.slow
 @pytest.mark.parametrize("store", ["map", "etcd"])
 def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(folder, request, store):
-    flags = (*request.getfixturevalue("etcd").store_flags, "--cluster.etcd.ttl=5s") if store == "etcd" else ("--cluster.replica-count=3",)
+    flags = (*request.getfixturevalue("etcd").store_flags, SHORT_LEASE) if store == "etcd" else ("--cluster.replica-count=3",)
     make_certificate(folder, "nodes")
     cluster = crashing_cluster(folder, 4, *flags, *(tls_flags(folder, "nodes", authority="nodes") if store == "etcd" else ()))
     with contextlib.ExitStack() as stack:
@@ -98,10 +104,13 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
             wait_for_members(node.ready(), [cluster.id(each) for each in range(4)])
             innocent += [f"innocent{number}"]
             node.ctl("spawn", innocent[-1], "--kind", "demo.counter")
-        (folder / "poison.soon").touch()
+        # The first crash comes after the response to the spawn, the second one by itself.
         others[0].ctl("spawn", "poison", "--kind", "ping.crasher", "--role", "work")
+        (folder / "poison.soon").touch()
+        crash(others[0], "poison", "null")
 
-        eventually("the quarantine", lambda: events(leader, "actor.quarantined") == ["poison"], 120)
+        eventually("the quarantine", lambda: set(events(leader, "actor.quarantined")) == {"poison"}, 120)
+        eventually("two nodes have ended", lambda: sum(node.process.poll() is None for node in others) < 2)
         [survivor] = [node for node in others if node.process.poll() is None]
         for node in set(others) - {survivor}:
             node.ends(-signal.SIGSEGV)
@@ -110,8 +119,8 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
         assert quarantined(survivor)["poison"]["cause"].startswith("SIGSEGV while handling ")
         for column in rows(survivor, "schema", "QuarantinedActor", "--table")[0]:
             assert quarantined(survivor)["poison"][column["path"]], column
-        assert metric(leader, "goakt_actors_quarantined") == 1
-        assert "quarantined" in leader.said("an actor of a node that has left could not be started")[0]["reason"]
+        eventually("the metric", lambda: metric(leader, "goakt_actors_quarantined") == 1)
+        eventually("the report", lambda: "quarantined" in not_started(leader).get("poison", ""))
         assert "quarantined" in survivor.ctl("ask", "poison", "--json", "{}", code=4)
         assert "quarantined" in survivor.ctl("spawn", "poison", "--kind", "ping.crasher", code=4)
         assert "quarantined" in survivor.ctl("spawn", "poison", "--kind", "ping.crasher", "--singleton", code=4)
@@ -126,7 +135,7 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
 
 @pytest.mark.slow
 def test_a_quarantine_outlasts_restarts_until_the_actor_is_removed(folder, etcd):
-    cluster = crashing_cluster(folder, 1, *etcd.store_flags, "--cluster.etcd.ttl=3s")
+    cluster = crashing_cluster(folder, 1, *etcd.store_flags, SHORT_LEASE)
     cluster.environment["PING_START"] = "crasher"
     (folder / "hooked.at-start").touch()
     for _ in range(2):
@@ -150,9 +159,11 @@ def test_an_actor_that_waits_for_a_node_with_its_role_can_be_stopped(folder):
         for name in ("kept", "removed"):
             third.ctl("spawn", name, "--kind", "demo.counter", "--role", "db")
         third.stop()
-        first.said("an actor of a node that has left could not be started", 2)
+        eventually("both wait", lambda: set(not_started(first)) == {"kept", "removed"})
         second.ctl("kill", "removed", "-y")
         second.ctl("kill", "removed", "-y", code=3)
-        with cluster.start(2, "--cluster.roles=db"):
-            first.said("relocation finished", 2)
+        with cluster.start(2, "--cluster.roles=db") as again:
+            again.said("goaktd ready", 2)  # The log of the first process continues.
+            eventually("the other actor runs", lambda: "kept" in actors_of(again))
+            eventually("no start is open", lambda: metric(first, "goakt_actors_waiting") == 0)
             assert places(first, ["kept", "removed"]) == [("kept", cluster.id(2))]

@@ -12,7 +12,7 @@ import pytest
 from support.admin import metric, status_of
 from support.cluster import members
 from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, crash, view, wait_for, wait_for_state
-from support.findings import announced, check_says, check_says_healthy
+from support.findings import check_says, check_says_healthy, wait_until_announced
 from support.node import run_goaktd
 from support.waiting import eventually
 
@@ -174,7 +174,7 @@ def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
         assert "not all datacenters were searched" in ask(node, "ghost", code=3), "the first lookup"
         assert "nyc is skipped after a timeout" in ask(node, "ghost", code=3), "the next one"
         check_says(node, {"datacenter-link": "messages cannot reach nyc"}, only=True)
-        assert announced(node, "datacenter-link") == (1, "finding.raised")
+        wait_until_announced(node, "datacenter-link", 1)
         far.send(signal.SIGCONT)
         eventually("it is searched again", lambda: "skipped" not in ask(node, "ghost", code=3))
         ask(node, "remote")

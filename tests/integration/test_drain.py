@@ -3,7 +3,6 @@ import collections
 import concurrent.futures
 import contextlib
 import json
-import os
 import signal
 import threading
 import time
@@ -408,7 +407,6 @@ def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folde
         eventually("the dead letter of an actor that has ended", lambda: "n1" in first.ctl("dead-letters", "--node", "self"))
 
         third.send(signal.SIGSTOP)
-        os.waitpid(third.process.pid, os.WUNTRACED)
         increment_at(cluster.remoting[0], "n0", 1000)
         third.process.kill()
         eventually("the relocation", lambda: actors(second) == {"n0"}, CRASH_DETECTION)

@@ -8,17 +8,15 @@ from support.actors import places
 from support.admin import metric
 from support.cluster import Cluster, start_node, wait_for_members
 from support.etcd import Etcd
-from support.findings import announced, check_says, check_says_healthy, findings
+from support.findings import check_says, check_says_healthy, findings, wait_until_announced
 from support.network import PORTS, closed_port
-from support.waiting import eventually
-
-RAISED, CLEARED = (1, "finding.raised"), (0, "finding.cleared")
+from support.waiting import eventually, until_it_passes
 
 
 def test_a_suspended_singleton_is_announced_without_a_check(folder):
     cluster = Cluster(folder, 2)
-    with cluster.start(0) as first, cluster.start(1) as second:
-        first.ready(), second.ready()
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0).ready() as first, cluster.start(1).ready() as second:
         wait_for_members(second, [cluster.id(0), cluster.id(1)])
         for name, *flags in (("billing", "--singleton"), ("plain",)):
             second.ctl("spawn", name, "--kind", "demo.crasher", "--supervisor",
@@ -26,14 +24,17 @@ def test_a_suspended_singleton_is_announced_without_a_check(folder):
             second.ctl("send", name, "--string", "a fault")
         [(_, place)] = places(second, ["billing"])
         host, other = (first, second) if place == cluster.id(0) else (second, first)
-        eventually("the metric and the event", lambda: announced(host, "singleton") == RAISED)
-        found = check_says(other, {"singleton": f"billing is suspended on {place}: "}, only=True)["singleton"]
-        assert (found["subject"], found["nodes"]) == ("billing", [place])
-        assert other.ctl("cluster", "check", "-o", "table", code=11) == \
-            f"UNHEALTHY\n  singleton: {found['detail']} (seen by {place})\n    remedy: {found['remedy']}\n"
+        wait_until_announced(host, "singleton", 1)
+
+        def check_both_formats():
+            found = check_says(other, {"singleton": f"billing is suspended on {place}: "}, only=True)["singleton"]
+            assert (found["subject"], found["nodes"]) == ("billing", [place])
+            assert other.ctl("cluster", "check", "-o", "table", code=11) == \
+                f"UNHEALTHY\n  singleton: {found['detail']} (seen by {place})\n    remedy: {found['remedy']}\n"
+        until_it_passes(check_both_formats)
         other.ctl("actor", "restart", "billing")
         check_says_healthy(other)
-        assert announced(host, "singleton") == CLEARED
+        wait_until_announced(host, "singleton", 0)
 
 
 def test_a_full_etcd_is_found_while_no_actor_is_spawned(folder):
@@ -45,17 +46,17 @@ def test_a_full_etcd_is_found_while_no_actor_is_spawned(folder):
         assert metric(node, 'goakt_store_request_seconds_sum{operation="write"}') > 0
         assert not etcd.succeeds("put", "large", stdin="x" * 1_200_000)
         check_says(node, {"store": "database space exceeded"}, only=True)
-        assert announced(node, "store") == RAISED
+        wait_until_announced(node, "store", 1)
         assert metric(node, errors) > 0
         assert etcd.succeeds("alarm", "disarm")
         check_says_healthy(node)
-        assert announced(node, "store") == CLEARED
+        wait_until_announced(node, "store", 0)
 
 
 def test_duplicates_are_found_by_comparing_the_running_actors(folder, etcd):
     """Two clusters with different stores merge, so that no registry ends the duplicates."""
     with Etcd(folder, name="other") as other:
-        cluster = Cluster(folder, 2, "--cluster.bootstrap-timeout=1s")
+        cluster = Cluster(folder, 2, "--cluster.bootstrap-timeout=1s", "--cluster.etcd.ttl=1m")  # outlasts the freeze
         cluster.seeds = cluster.gossip[1:]
         ids = sorted(cluster.id(number) for number in range(2))
         with cluster.start(0, *etcd.store_flags) as first:
@@ -88,18 +89,19 @@ def test_each_port_that_one_member_cannot_reach_is_named(folder, network):
         for use, refuses in (("gossip", False), ("remoting", False), ("map", True)):
             check_says_healthy(nodes[0])
             with closed_port(hosts[2], [hosts[1]], PORTS[use], refuses=refuses):
-                found = check_says(nodes[0], {"port": f"{ids[2]} does not respond to {use} on port {PORTS[use]}"})["port"]
-                assert found["nodes"] == [ids[1]]
-                assert announced(nodes[1], "port") == RAISED
+                expected = {"port": f"{ids[2]} does not respond to {use} on port {PORTS[use]}"}
+                eventually("one member sees it", lambda: check_says(nodes[0], expected)["port"]["nodes"] == [ids[1]])
+                wait_until_announced(nodes[1], "port", 1)
         check_says_healthy(nodes[0])
-        assert announced(nodes[1], "port") == CLEARED
+        wait_until_announced(nodes[1], "port", 0)
 
 
 def test_messages_between_nodes_are_counted(folder, etcd):
     """With etcd, the name of an actor outlasts its node."""
     cluster = Cluster(folder, 2, *etcd.store_flags, "--cluster.etcd.ttl=5m")
-    with cluster.start(0) as first, cluster.start(1) as second:
-        first.ready(), second.ready()
+    cluster.seeds = cluster.gossip[:1]
+    # In turn: with this ttl, the founding of the store by two nodes at once is repeated only every 15 s.
+    with cluster.start(0).ready() as first, cluster.start(1).ready() as second:
         wait_for_members(first, [cluster.id(0), cluster.id(1)])
         second.ctl("spawn", "sum", "--kind", "demo.counter")
 

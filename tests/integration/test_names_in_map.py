@@ -11,7 +11,7 @@ from support.admin import metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, Cluster, events, rows, three_nodes, wait_for_members
 from support.findings import check_says_healthy
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, until_it_passes
 
 
 def spawn(node, name, *flags, code=0):
@@ -30,6 +30,15 @@ def settled(node, ids):
     """Returns true if the partitions belong to these members and none is being moved."""
     found = partitions(node)
     return {one["owner"] for one in found} == set(ids) and not any(one["movingFrom"] for one in found)
+
+
+def wait_for_entries(nodes, count):
+    """In addition, the map has the probe of the check, which expires, and the markers, which are written in the background."""
+    def look():
+        check_says_healthy(nodes[-1])
+        assert sum(one["entries"] for one in partitions(nodes[-1])) == count + 1 + 271
+        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == count + 1 + 271
+    until_it_passes(look)
 
 
 def test_actors_are_found_by_name_on_every_node(folder):
@@ -51,17 +60,15 @@ def test_actors_are_found_by_name_on_every_node(folder):
         assert ask(first, "n0") == '"1"', "the new actor"
 
         eventually("the partitions are distributed", lambda: settled(second, ids))
-        check_says_healthy(second)
+        # The names, a session for each node, and the identity of the store.
+        wait_for_entries(nodes, 30 + 3 + 1)
         found = partitions(second)
         assert [one["id"] for one in found] == list(range(271))
-        # The names, a session for each node, the identity of the store, the probe of the check, and a marker in each partition.
-        assert sum(one["entries"] for one in found) == 30 + 3 + 1 + 1 + 271
         assert {len(one["backups"]) for one in found} == {2}
         [place] = partitions(first, "--name", "n1")
         assert place["entries"] > 0, "the partition of a name"
         assert partitions(third, "--name", "n1") == [place], "the same for all members"
         assert "MOVING FROM" in first.ctl("cluster", "partitions")
-        assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == 35 + 271
         assert sum(metric(node, "goakt_map_partitions_owned") for node in nodes) == 271
         assert len({metric(node, "goakt_map_epoch") for node in nodes}) == 1
 
@@ -164,9 +171,8 @@ def test_names_survive_joins_and_leaves(folder):
             assert "already-exists" in spawn(last, name, code=4), "after the leaves"
         for name in ("own-0", "own-1"):
             spawn(last, name)
-        check_says_healthy(last)
-        # The other entries are two actors, the session, the identity of the store, the probe of the check, and the markers.
-        assert sum(one["entries"] for one in partitions(last)) == len(names) + 2 + 1 + 1 + 1 + 271
+        # The other entries are two actors, the session, and the identity of the store.
+        wait_for_entries([last], len(names) + 2 + 1 + 1)
         assert metric(last, "goakt_map_partitions_lost_total") == 0
         assert last.lines("the store of names does not respond; actors wait until it does") == [], "the actors have not paused"
 

@@ -2,6 +2,7 @@
 import collections
 import contextlib
 import json
+import re
 import signal
 
 import pytest
@@ -9,9 +10,9 @@ import pytest
 from support import build
 from support.actors import ask_while_relocated, places, wait_until_relocated
 from support.admin import metric, post
-from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members
 from support.etcd import SHORT_LEASE
-from support.findings import announced, check_says, check_says_healthy
+from support.findings import check_says, check_says_healthy, findings, wait_until_announced
 from support.waiting import eventually
 
 
@@ -81,8 +82,10 @@ def check_relocation_after_crashes(cluster, killed):
         left = [number for number in range(3) if number not in killed]
         eventually("the crashes are noticed",
                    lambda: set(events(nodes[left[0]], "node.failed")) == {ids[number] for number in killed}, CRASH_DETECTION)
+        # Gossip forgets a failed member after 30 s, which the relocation can take on a busy machine.
+        check_says(nodes[left[0]], {"responds": f"{ids[killed[0]]} has failed"})
         wait_until_relocated(nodes[left[0]], names, [ids[number] for number in left])
-        check_says(nodes[left[0]], {"responds": f"{ids[killed[0]]} has failed"}, only=True)
+        eventually("no other finding", lambda: all(one["detail"].endswith(" has failed") for one in findings(nodes[left[0]])))
 
 
 def test_actors_of_a_killed_node_continue_on_others(folder):
@@ -169,13 +172,15 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
         assert first.said("an actor of a node that has left could not be started")[0]["actor"] == "job", "in the log"
         assert "relocation-in-progress" in first.ctl("get", "job", code=4), "a lookup"
         check_says(second, {"waiting": f"1 actor has no node: {text}"}, only=True)
-        assert (metric(first, "goakt_actors_waiting"), announced(first, "waiting")) == (1, (1, "finding.raised"))
+        eventually("the metric", lambda: metric(first, "goakt_actors_waiting") == 1)
+        wait_until_announced(first, "waiting", 1)
         # The name can be used, and a node with the role gets the actor.
         with cluster.start(2, "--cluster.roles=batch") as again:
             again.said("goaktd ready", 2)  # The log of the first process continues.
             eventually("the actor runs again", lambda: places(first, ["job"]) == [("job", ids[2])])
             check_says_healthy(second)
-            assert (metric(first, "goakt_actors_waiting"), announced(first, "waiting")) == (0, (0, "finding.cleared"))
+            assert metric(first, "goakt_actors_waiting") == 0
+            wait_until_announced(first, "waiting", 0)
 
 
 def spawn_many(node, prefix, count, **options):
@@ -192,9 +197,13 @@ def running(node):
     return sorted(one["name"] for one in json.loads(listed or "{}").get("items", []))
 
 
+def texts(node, kind):
+    return [one["reason"] for one in rows(node, "event", "list", "--node", "self", "--type", kind)[0]]
+
+
 @contextlib.contextmanager
 def five_nodes_after_crashes(folder, count):
-    """Kills the oldest node, which runs the singletons, and others with it, such that some partitions had no other holder.
+    """Kills the oldest node, which runs the singletons, and others with it, which had the record of one actor.
     Yields the new leader, the names of the singletons, those of the other actors, and the partitions that had no copy left."""
     cluster = Cluster(folder, 5)
     cluster.seeds = cluster.gossip[:1]
@@ -203,10 +212,13 @@ def five_nodes_after_crashes(folder, count):
         nodes = [started.enter_context(cluster.start(number)).ready() for number in range(5)]
         for node in nodes:
             wait_for_members(node, ids)
+        wait_for_markers(nodes[0])
+        for node in nodes:
             node.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
         singletons, others = spawn_many(nodes[0], "single", 40, singleton=True), spawn_many(nodes[0], "n", 60)
         holders = {one["id"]: [one["owner"], *one["backups"]] for node in nodes for one in rows(node, "cluster", "partitions")[0]}
-        doomed = next(members for members in holders.values() if members[0] == ids[0])[:count]
+        of_actors = (holders[rows(nodes[0], "cluster", "partitions", "--name", name)[0][0]["id"]] for name in others)
+        doomed = sorted(next(members for members in of_actors if ids[0] in members), key=ids.index)[:count]
         for end in (signal.SIGSTOP, signal.SIGKILL):  # None of them copies a partition after the first crash.
             for member in doomed:
                 nodes[ids.index(member)].send(end)
@@ -218,7 +230,9 @@ def five_nodes_after_crashes(folder, count):
 def test_no_actor_is_lost_when_two_of_five_nodes_are_killed(folder):
     with five_nodes_after_crashes(folder, 2) as (leader, singletons, others, _):
         eventually("all actors run", lambda: running(leader) == sorted(singletons + others), CRASH_DETECTION)
-        assert relocation_event(leader, "relocation.finished")[1] == "100 actors relocated, 0 failed"
+        # Records that the map was moving are found later, and starts can fail meanwhile. Both lead to further summaries.
+        eventually("the summaries", lambda: sum(int(text.split()[0]) for text in texts(leader, "relocation.finished")) == 100)
+        assert all(re.fullmatch(r"\d+ actors relocated, \d+ failed", text) for text in texts(leader, "relocation.finished"))
         assert metric(leader, "goakt_map_partitions_lost_total") == 0
 
 
@@ -227,7 +241,9 @@ def test_lost_partitions_are_reported_and_their_singletons_return(folder):
     with five_nodes_after_crashes(folder, 3) as (leader, singletons, others, lost):
         eventually("all singletons run", lambda: set(singletons) <= set(running(leader)), CRASH_DETECTION)
         assert relocation_event(leader, "partitions.lost")[1] == f"{len(lost)} of 271 partitions have lost all copies"
-        assert relocation_event(leader, "relocation.finished")[1].endswith(f"an unknown number lost with {len(lost)} partitions")
+        # Starts fail for a while if sessions were lost, too, which leads to further summaries.
+        eventually("the summary", lambda: any(
+            text.endswith(f"an unknown number lost with {len(lost)} partitions") for text in texts(leader, "relocation.finished")))
         assert metric(leader, "goakt_map_partitions_lost_total") == len(lost)
         leader.said("partitions of the map have lost all copies; actors of failed nodes may not restart")
         check_says(leader, {"partitions": "have lost all copies"})

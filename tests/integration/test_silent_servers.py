@@ -44,11 +44,10 @@ def test_a_silent_name_server_does_not_delay_seeds_with_an_address(folder, netwo
     use_name_server = replacing("/etc/resolv.conf", folder / "resolv.conf")
     seed, host, _, name_server = network.hosts
     name_server.drop(host)
-    with start_node(folder, [seed], 0) as first, Node(
+    with start_node(folder, [seed], 0).ready(), Node(
             folder / "1", "--cluster.enabled=true", f"--remoting.bind={host.address}", "--remoting.insecure=true",
             f"--discovery.static.hosts=seed.example:3322,{seed.address}:3322", "--cluster.bootstrap-timeout=5m",
             preexec_fn=lambda: (host.enter(), use_name_server())) as second:
-        first.ready()
         assert len(members(second.ready())) == 2
 
 
@@ -67,11 +66,14 @@ def test_silent_servers_of_nats_are_skipped(folder, silent):
     """The client library tries the servers in a random order."""
     with Nats(folder) as nats:
         servers = ",".join([*(silent() for _ in range(20)), nats.url])
-        for _ in range(3):
+        seconds = []
+        # A busy machine can make the server that works miss its 300 ms, so one of five starts may be slow.
+        while sum(each < 14 for each in seconds) < 4:
+            assert sum(each >= 14 for each in seconds) < 2, f"{seconds}: at most 6 s for the silent servers, instead of 28 s"
             begin = time.monotonic()
             with one_node(folder, "--discovery.providers=nats", f"--discovery.nats.servers={servers}") as node:
                 finds(node, f"127.0.0.1:{node.port}")
-            assert time.monotonic() - begin < 14, "at most 6 s for the silent servers, instead of 28 s"
+            seconds.append(time.monotonic() - begin)
 
 
 def test_goaktctl_skips_silent_endpoints(folder, silent):

@@ -75,7 +75,8 @@ def test_a_relocated_actor_that_cannot_start_is_reported_and_tried_again(folder,
             reasons = reported(leader, len(names))
             assert sorted(reasons) == names
             assert all("the database is down" in reason for reason in reasons.values()), reasons
-            assert "2 actors have no node: plain" in check_says(third, {"waiting": "the database is down"})["waiting"]["detail"]
+            for text in ("2 actors have no node: plain", "the database is down"):
+                check_says(third, {"waiting": text})
             for node in (second, third):
                 eventually("each node has tried both", lambda: len({line["actor"] for line in node.lines("the database is down")}) == 2)
         wait_until_running(second, ["fine", *names])
@@ -117,12 +118,13 @@ def test_a_start_that_hangs_holds_back_no_other(folder):
             with database(folder, "down", "failing"):
                 third.stop()
                 first.said("the database hangs")
+                # At once, because the finding ends with the timeout of the request.
+                check_says(first, {"waiting": f"{cluster.id(0)} has not confirmed the start yet"})
                 eventually("an actor of the same request", lambda: "beside" in actors_of(first), SOON)
                 eventually("the report", lambda: metric(first, "goakt_relocation_failed_total"), SOON)
                 assert list(reported(first, 1)) == ["failing"]
             second.stop()
             eventually("the other actors", lambda: {"failing", "later"} <= set(actors_of(first)), SOON)
-            check_says(first, {"waiting": f"{cluster.id(0)} has not confirmed the start yet"})
         wait_until_running(first, hanging)
         check_says_healthy(first)
 

@@ -10,6 +10,7 @@ from support import build
 from support.actors import actors_of
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
+from support.cluster import wait_for_markers
 from support.findings import check_says, check_says_healthy
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.node import Node
@@ -39,6 +40,7 @@ def use_each_other(node, go):
 def test_actors_are_found_by_name_if_goaktd_leads(folder):
     with mixed_cluster(folder, "goaktd") as (node, go):
         use_each_other(node, go)
+        check_says_healthy(node)
 
 
 def test_actors_are_found_by_name_if_goakt_leads(folder):
@@ -47,7 +49,7 @@ def test_actors_are_found_by_name_if_goakt_leads(folder):
 
 
 @pytest.mark.slow
-def test_a_go_member_with_tls_is_probed_as_goakt_does_it(folder):
+def test_a_go_member_with_tls_is_probed_as_goakt_does_it_and_by_the_check(folder):
     make_certificate(folder, "nodes")
     with mixed_cluster(folder, "goaktd", *tls_flags(folder, "nodes", authority="nodes"),
                        go_flags=("-tls", f"{folder}/nodes")) as (node, go):
@@ -57,9 +59,7 @@ def test_a_go_member_with_tls_is_probed_as_goakt_does_it(folder):
         assert time.monotonic() - begin > 5, "a probe every 5 s"
         assert metric(node, "goakt_gossip_probes_failed_total") == 0, "the Go member understands the packets"
 
-
-def test_the_ports_of_a_go_member_are_probed(folder):
-    with mixed_cluster(folder, "goaktd") as (node, go):
+        # With these timings, the check ends long before gossip gives up the member, and with it the only copy of its partitions.
         check_says_healthy(node)
         go.process.send_signal(signal.SIGSTOP)
         check_says(node, {"port": f"does not respond to remoting on port {go.place.rpartition(':')[2]}"})
@@ -95,6 +95,7 @@ def test_actors_of_a_go_node_that_leaves_continue(folder):
 def test_actors_of_a_go_node_that_is_killed_continue(folder):
     with mixed_cluster(folder, "goaktd") as (node, go):
         names = names_stored_by(node)
+        wait_for_markers(node)
         for name in names:
             go.asks("spawn", name, event="spawned")
         names &= names_stored_by(node)

@@ -5,7 +5,7 @@ from support import build
 from support.admin import admin_of
 from support.cluster import CRASH_DETECTION, rows
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, until_it_passes
 
 # The keys of these names have the same hash in the distributed map. XXH3 adds up a term for each word of a long input,
 # and the changes of two words cancel out.
@@ -34,8 +34,11 @@ def spawn_with_barrier(node, names, barrier, statuses):
 
 
 def places(node, names):
-    """Returns where the actors of these names run, as a list of (name, node)."""
-    listed, _ = rows(node, "ls", "--sort", "name")
+    """Returns where the actors of these names run, as a list of (name, node).
+
+    Waits until all members respond. One that starts can receive actors before it lists them.
+    """
+    listed, _ = until_it_passes(lambda: rows(node, "ls", "--sort", "name"))
     return [(one["name"], one["node"]) for one in listed if one["name"] in names]
 
 

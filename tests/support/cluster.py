@@ -69,6 +69,11 @@ def wait_for_members(node, ids):
             one["state"] == "active" for one in found.values()) and found)
 
 
+def wait_for_markers(node):
+    """The loss of a partition is only noticed after the leader has written its marker, which it does in the background."""
+    eventually("the markers", lambda: all(one["entries"] for one in rows(node, "cluster", "partitions")[0]))
+
+
 def events(node, kind):
     """Returns the subjects of the events that this node has recorded."""
     return [one["actor"] for one in rows(node, "event", "list", "--node", "self", "--type", kind)[0]]

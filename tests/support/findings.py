@@ -45,3 +45,10 @@ def announced(node, kind):
     [count] = [int(line.removeprefix(prefix)) for line in get(node, "/metrics")[1].splitlines() if line.startswith(prefix)]
     events = json.loads(get(node, "/v1/events?type=finding.raised,finding.cleared")[1])["items"]
     return count, max(((one["id"], one["type"]) for one in events if one["data"]["check"] == kind), default=(0, None))[1]
+
+
+def wait_until_announced(node, kind, count):
+    """Waits for `count` findings of that kind. On a busy machine, a probe of a periodic check can add another for a while."""
+    def look():
+        assert announced(node, kind) == (count, "finding.raised" if count else "finding.cleared")
+    until_it_passes(look)

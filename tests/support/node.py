@@ -63,7 +63,10 @@ class Node:
         return self
 
     def send(self, number):
+        """After SIGSTOP, waits until all threads have stopped. On a busy machine, they could still answer a request."""
         self.process.send_signal(number)
+        if number == signal.SIGSTOP and self.process.returncode is None:
+            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def ends(self, code):
         assert self.process.wait(DEADLINE) == code, "exit code"
