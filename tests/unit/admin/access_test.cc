@@ -139,10 +139,10 @@ TEST_CASE("a listener that is reachable from other machines requires TLS and cre
   REQUIRE(!half);
   CHECK(contains(half.error().message(), "admin.tls.cert"));
   const auto missing = Service::listen(settings_with({{"admin.listen", "127.0.0.1:0"},
-                                                     {"admin.socket", ""},
-                                                     {"admin.tls.cert", "/no/such.pem"},
-                                                     {"admin.tls.key", "/no/such.key"}}),
-                                      running.node());
+                                                      {"admin.socket", ""},
+                                                      {"admin.tls.cert", "/no/such.pem"},
+                                                      {"admin.tls.key", "/no/such.key"}}),
+                                       running.node());
   REQUIRE(!missing);
   CHECK(missing.error().is(ErrorCode::invalid_tls_configuration));
 }
