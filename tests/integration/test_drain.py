@@ -446,9 +446,11 @@ def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folde
 
 def test_a_shutdown_says_how_many_actors_its_drain_has_left(folder):
     cluster, _ = trio(folder, "--shutdown.linger=1ms")
-    with cluster.start(0).ready() as first, cluster.start(1, "--shutdown.drain-timeout=1ms") as second:
+    with cluster.start(0).ready() as first, cluster.start(1, "--shutdown.drain-timeout=1ms", "--cluster.roles=db") as second:
         settle(first, second.ready())
-        spawn(second, "n", 100)
+        spawn(second, "n", 99)
+        # On a busy machine, the others may all have moved before the node notices its timeout.
+        second.ctl("spawn", "stays", "--kind", "demo.counter", "--role", "db")
         second.send(signal.SIGTERM)
         second.ends(81)
         [line] = second.lines("the drain has ended before all actors have moved")
