@@ -67,11 +67,6 @@ static_assert(kExampleTimes.ttl < kExampleTimes.start_timeout());
 inline constexpr int kInDoubtReads = 6;
 inline constexpr Duration kInDoubtInterval = std::chrono::seconds(5);
 
-// The source of a move overwrites a record that no member uses only if it has not changed for so
-// long. An owner that is moving the actor on does not use the name either, but changes the record.
-inline constexpr Duration kUnusedRecordAge = std::chrono::seconds(30);
-static_assert(kUnusedRecordAge >= kInDoubtReads * kInDoubtInterval);
-
 // If the store has no watch, a node reads its records in rounds, which begin at most this often.
 inline constexpr Duration kAuditInterval = std::chrono::seconds(5);
 // The map loses records when its members change. For kUnsettledTime afterwards, a round takes
@@ -115,7 +110,6 @@ static_assert(2 * kActorQueryTimeout < kConfirmationTime);
 // A forwarder searches its actor for this time. Further searches end after their first attempt.
 inline constexpr Duration kActorSearchTimeout = std::chrono::minutes(5);
 inline constexpr Duration kMaxSearchInterval = std::chrono::seconds(1);
-static_assert(kActorSearchTimeout > kUnusedRecordAge);
 
 // -- Spawns
 

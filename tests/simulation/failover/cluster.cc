@@ -178,8 +178,13 @@ void Cluster::lose_majority() {
   const auto sides = choose_sides();
   const Ids& left = sides.first;
   begin_moves();
-  if (!has_moves_)
-    std::ranges::copy_if(kActors, std::inserter(must_return_, must_return_.end()), is_singleton);
+  bool is_reported = true;
+  for (const MachineId id : left)
+    for (const MachineId lost : sides.second)
+      is_reported = is_reported && node(id).runtime().has_report_of(node(lost).runtime());
+  for (const std::string& name : kActors)
+    if (is_singleton(name) && (!has_moves_ || (is_reported && !moves::may_fail_to_start(name))))
+      must_return_.insert(name);
   separate(left, sides.second);
   for (const MachineId id : sides.second) kill(id);
   if (!options_.uses_etcd) {

@@ -40,11 +40,9 @@ namespace sim::failover {
 //   do not share their time, as beside GoAkt (Go) members: sessions then expire early.
 // - An actor may have to be spawned again if a working node has had no member with a copy of its
 //   record in that round (RecordCopies). With etcd, none has to. Nor has a singleton when
-//   machines are lost for good, unless it was moving.
+//   machines are lost for good, even if it is moving, unless its start can fail or the last report
+//   of such a machine (KnownSingletons) has not arrived.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
-//
-// With the map and moves, about one seed in 3,000 fails for a known limitation, which no exception
-// covers: a paused actor resumes while its replacement is moving, which loses its state (1002077).
 class Cluster {
  public:
   Cluster(std::uint64_t seed, bool has_moves);

@@ -200,7 +200,7 @@ void Node::continue_start() {
   if (!has_searched_ && (options_.seeds.empty() || known_.size() > 1)) {
     has_searched_ = true;
     resolver_.start({.on_state = [this](const auto& status) { on_resolver_state(status); },
-                     .use_of = [this](const auto& name) { return registry().use_of(name); }});
+                     .use_of = std::bind_front(&cluster::Registry::use_of, &registry())});
   }
   if (!has_searched_ || is_starting_ || (!options_.uses_etcd && !resolver_.check())) return;
   is_starting_ = true;

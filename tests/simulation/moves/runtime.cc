@@ -244,6 +244,13 @@ bool Runtime::is_idle() const {
   });
 }
 
+bool Runtime::has_report_of(const Runtime& other) const {
+  const auto current = other.singletons_->report();
+  const auto received = reports_.find(other.id_);
+  return current.sequence == 0 ||
+         (received != reports_.end() && received->second == current.encoded);
+}
+
 // -- Messages
 
 // As cluster::ActorQueries and RemoteAccess::has_actor do.
@@ -427,8 +434,9 @@ void Runtime::forget_names(const NodeAddress& node, const std::vector<std::strin
 
 void Runtime::report_singletons(const NodeAddress& node, const std::string& report,
                                 Duration timeout, Callback<void> done) {
-  const auto handler = [report](Runtime& peer, const Callback<void>& respond) {
+  const auto handler = [report, from = id_](Runtime& peer, const Callback<void>& respond) {
     peer.singletons_->receive(report);
+    peer.reports_[from] = report;
     respond({});
   };
   call<void>(machine_at(node.text()), timeout, handler, std::move(done));

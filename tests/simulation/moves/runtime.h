@@ -68,6 +68,9 @@ class Runtime final : public goakt::cluster::Peers {
 
   const std::shared_ptr<goakt::cluster::KnownSingletons>& singletons() const { return singletons_; }
 
+  // Returns true if the current report of that node's singletons has arrived here.
+  bool has_report_of(const Runtime& other) const;
+
   // Starts an actor without state, if the name is free.
   void spawn(
       const std::string& name, Callback<void> done = [](const auto&) {});
@@ -165,6 +168,8 @@ class Runtime final : public goakt::cluster::Peers {
   const Ledger::Sender sender_;
   const std::shared_ptr<goakt::cluster::KnownSingletons> singletons_ =
       std::make_shared<goakt::cluster::KnownSingletons>();
+  // The last report from each machine.
+  std::map<MachineId, std::string> reports_;
   std::shared_ptr<goakt::cluster::Registry> registry_;
   std::shared_ptr<const goakt::cluster::ActorLocator::Environment> locator_environment_;
   bool is_suspended_ = false;

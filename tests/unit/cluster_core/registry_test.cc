@@ -7,8 +7,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace registry_test {
@@ -118,6 +121,9 @@ class Node {
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
     options.on_lost = [this](const std::string& name) { events.push_back("lost " + name); };
+    options.on_singleton = [this](const StoreEntry& record) {
+      reports_singleton = !record.value.empty();
+    };
     registry = Registry::create(link, world.clock, std::move(options));
     registry->start([this](Status result) { started = outcome(result); });
   }
@@ -164,6 +170,7 @@ class Node {
   Link link;
   std::string started = "(starting)";
   std::vector<std::string> events;
+  bool reports_singleton = false;
   std::shared_ptr<Registry> registry;
 
  private:
@@ -182,6 +189,43 @@ void pass(World& world, Duration duration, std::initializer_list<Node*> nodes) {
 }
 
 using Events = std::vector<std::string>;
+
+// Three nodes whose store is like the map. They ask each other as their resolvers would.
+struct MapCluster {
+  decltype(RegistryOptions::admit) admit_on(std::size_t self) {
+    return [this, self](const std::string& name, Version version, bool asks_all,
+                        const Store::Callback<void>& done) {
+      if (!asks_all) return done({});
+      const Node* const nodes[] = {&other, &target, &source};
+      for (const Node* node : nodes) {
+        if (node == nodes[self]) continue;
+        if (node == &source && before_source_answers)
+          std::exchange(before_source_answers, nullptr)();
+        if (node->registry->use_of(name, version) != NameUse::none)
+          return done(fail(ErrorCode::actor_already_exists));
+      }
+      done({});
+    };
+  }
+
+  std::string take_over(const MovingName& moving) {
+    ActorRecord record = moving.record;
+    record.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
+    return Node::outcome(store_contract::wait<void>(
+        [&](auto done) { target.registry->take_over(record, moving, done); }));
+  }
+
+  std::string take_back(const MovingName& moving) {
+    return Node::outcome(
+        store_contract::wait<void>([&](auto done) { source.registry->take_back(moving, done); }));
+  }
+
+  World world;
+  std::function<void()> before_source_answers;
+  Node source{world, "10.0.0.1:1", false, {}, admit_on(2)};
+  Node target{world, "10.0.0.2:1", false, {}, admit_on(1)};
+  Node other{world, "10.0.0.3:1", false, {}, admit_on(0)};
+};
 
 }  // namespace
 
@@ -581,33 +625,70 @@ TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
   CHECK(b.claim("x") == "ok");
 }
 
-TEST_CASE("a moving actor takes its name back from a record that no member uses for 30 seconds") {
-  bool is_used = false;
-  SUBCASE("no member uses it") {}
-  SUBCASE("a member does") {
-    is_used = true;
+TEST_CASE("a paused actor does not resume while its replacement is moving") {
+  MapCluster map;
+  REQUIRE(map.other.claim("x", true) == "ok");
+  map.other.link.state = Link::State::down;
+  pass(map.world, 12s, {&map.source, &map.target, &map.other});
+  REQUIRE(map.source.claim("x", true) == "ok");
+  const MovingName moving = *map.source.registry->begin_move("x");
+  std::string owner = "10.0.0.1:1";
+  SUBCASE("the target has not got the request") {}
+  SUBCASE("the source has failed to take the name back") {
+    REQUIRE(map.take_back(moving) == "actor_already_exists");
   }
-  World world;
-  Node a(world, "10.0.0.1:1", false, {}, [&](const auto&, bool asks_all, const auto& done) {
-    done(asks_all && is_used ? fail(ErrorCode::actor_already_exists) : Status());
-  });
-  Node b(world, "10.0.0.2:1", false);
-  a.claim("x", true);
-  const MovingName moving = *a.registry->begin_move("x");
-  // This leaves a record like one that a merge of the map has brought back.
-  ActorRecord outdated = moving.record;
-  outdated.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
-  b.registry->take_over(outdated, moving, [](const Status& taken) { REQUIRE(taken); });
-  REQUIRE(b.registry->begin_move("x"));
-  const auto take_back = [&] {
-    return Node::outcome(
-        store_contract::wait<void>([&](auto done) { a.registry->take_back(moving, done); }));
-  };
-  CHECK(take_back() == "actor_already_exists");
-  pass(world, 29s, {&a, &b});
-  CHECK(take_back() == "actor_already_exists");
-  pass(world, 1s, {&a, &b});
-  CHECK(take_back() == (is_used ? "actor_already_exists" : "ok"));
+  SUBCASE("the actor moves after the answer of the target, and before that of the source") {
+    owner = "10.0.0.2:1";
+    map.before_source_answers = [&] {
+      CHECK(map.take_over(moving) == "ok");
+      map.source.registry->end_move("x");
+    };
+  }
+  map.other.link.state = Link::State::up;
+  pass(map.world, 2s, {&map.source, &map.target, &map.other});
+  CHECK(map.other.events == Events{"suspended", "lost x", "resumed"});
+  CHECK(map.other.resolve("x") == owner);
+  CHECK((map.take_back(moving) == "ok") == (owner == "10.0.0.1:1"));
+}
+
+TEST_CASE(
+    "an actor that has moved keeps its name against a source that does not know the outcome") {
+  MapCluster map;
+  map.source.claim("x", true);
+  const MovingName moving = *map.source.registry->begin_move("x");
+  REQUIRE(map.take_over(moving) == "ok");
+  // A merge of the map brings the former record back.
+  map.world.store.replace("actors::x", moving.encoded, map.world.entry("actors::x").version,
+                          [](const auto& written) { REQUIRE(written->applied); });
+  pass(map.world, 10s, {&map.source, &map.target, &map.other});
+  CHECK(map.target.events.empty());
+  CHECK(map.other.resolve("x") == "10.0.0.2:1");
+  REQUIRE(map.target.registry->begin_move("x"));
+  CHECK(map.take_back(moving) == "actor_already_exists");
+
+  INFO("a record that no member uses is no obstacle");
+  map.target.registry->end_move("x");
+  CHECK(map.take_back(moving) == "ok");
+}
+
+TEST_CASE("a moving singleton belongs to its source until the outcome is known") {
+  MapCluster map;
+  // The options are an internalpb.Actor with an empty field `singleton`.
+  ActorRecord record{.address = *Address::parse("goakt://sys@10.0.0.1:1/x", Uuid::random()),
+                     .kind = "kind",
+                     .relocatable = true};
+  record.options = std::string("\x1a\0", 2);
+  map.source.registry->claim(record, [](const Status& claimed) { REQUIRE(claimed); });
+  const MovingName moving = *map.source.registry->begin_move("x");
+  map.source.link.state = Link::State::down;
+  REQUIRE(map.take_back(moving) == "unreachable");
+  CHECK(map.source.registry->use_of("x", 0) == NameUse::held);
+  CHECK(map.take_over(moving) == "ok");
+  CHECK(map.source.reports_singleton);
+  map.source.registry->end_move("x");
+  CHECK_FALSE(map.source.reports_singleton);
+  CHECK(map.source.registry->singletons().empty());
+  CHECK(map.target.registry->singletons() == std::vector<std::string>{"x"});
 }
 
 TEST_CASE("a lost response to the transfer to a new session does not lose the name") {

@@ -54,8 +54,8 @@ class Members {
                                       },
                                       [send](const auto& to, const auto& bytes, const auto& on_refused) { send(to.address, bytes, on_refused); }, [](const auto&) {}});
     report({id}, others, Presence::present);
-    resolvers_[id].start({.use_of = [id](const std::string& name) {
-      return name == "on-" + std::to_string(id) ? NameUse::held : NameUse::none;
+    resolvers_[id].start({.use_of = [id](const std::string& name, Version version) {
+      return name == "on-" + std::to_string(id) && version < 7 ? NameUse::held : NameUse::none;
     }});
   }
 
@@ -96,9 +96,10 @@ class Members {
   }
 
   // The result is set when the call has ended.
-  auto admit(std::size_t id, const std::string& name, bool asks_all) {
+  auto admit(std::size_t id, const std::string& name, bool asks_all, Version version = 0) {
     auto result = std::make_shared<std::optional<Status>>();
-    resolvers_[id].admit(name, asks_all, [result](Status status) { *result = std::move(status); });
+    resolvers_[id].admit(name, version, asks_all,
+                         [result](Status status) { *result = std::move(status); });
     return result;
   }
 
@@ -277,10 +278,12 @@ TEST_CASE("a singleton is not admitted while another member has it") {
   Members members(3);
   const auto taken = members.admit(0, "on-2", true);
   const auto unused = members.admit(0, "unused", true);
+  const auto continued = members.admit(1, "on-2", true, 7);
   members.run_for(200ms);
   REQUIRE_FALSE(taken->value().has_value());
   CHECK(taken->value().error().is(ErrorCode::actor_already_exists));
   CHECK(unused->value().has_value());
+  CHECK(continued->value().has_value());
 }
 
 TEST_CASE("heartbeats use connections if the network drops packets") {
@@ -318,6 +321,7 @@ TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no h
                           .fences = {{1, 2}},
                           .silent = {3, 4},
                           .name = "billing",
+                          .name_version = 8,
                           .request_sent = TimePoint(6s),
                           .is_vote = true,
                           .name_use = NameUse::held,
@@ -329,8 +333,8 @@ TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no h
   const auto ignore = [](const auto&...) {};
   resolver.open(Members::process(0), {ignore, ignore, ignore});
   for (std::size_t i = 0; i < bytes.size(); ++i) {
-    // Earlier versions do not send the options, which are the last byte here.
-    CHECK(Heartbeat::decode(bytes.substr(0, i)).has_value() == (i == bytes.size() - 1));
+    // Earlier versions do not send the options and the name's version, which are two bytes here.
+    CHECK(Heartbeat::decode(bytes.substr(0, i)).has_value() == (i >= bytes.size() - 2));
     for (const char byte : {'\0', '\x7f', '\x80', '\xcf', '\xff'})
       resolver.on_message(std::string(bytes).replace(i, 1, 1, byte));
   }

@@ -71,7 +71,7 @@ std::string Heartbeat::encode() const {
   for (const Fence& fence : fences) numbers(fence.process, fence.term);
   numbers(silent.size());
   for (const ProcessKey process : silent) numbers(process);
-  numbers(options);
+  numbers(options, name_version);
   return bytes;
 }
 
@@ -100,6 +100,9 @@ std::optional<Heartbeat> Heartbeat::decode(std::string_view bytes) {
   for (ProcessKey& process : message.silent) process = in.number();
   if (!in.is_valid()) return std::nullopt;
   message.options = in.number();
+  message.name_version = in.number();
+  // An earlier release does not expect the source of a move to use the name.
+  if (!in.is_valid()) message.name_version = UINT64_MAX;
   return message;
 }
 

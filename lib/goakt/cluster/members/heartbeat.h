@@ -76,6 +76,8 @@ struct Heartbeat {
   std::vector<ProcessKey> silent = {};
   // Request: the name of an actor that the sender wants to start, or empty. Response: the same.
   std::string name = {};
+  // Request: the version of the last record of that actor, or 0 if it is a new one.
+  std::uint64_t name_version = 0;
 
   // These are set in responses only.
   TimePoint request_sent{};

@@ -376,10 +376,13 @@ void SplitBrainResolver::send(const MemberProcess& to, const Heartbeat& message)
   });
 }
 
-void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const std::string& name) {
+void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const Admission* question) {
   Heartbeat message = heartbeat_for(voter);
   message.is_reliable = is_reliable;
-  message.name = name;
+  if (question != nullptr) {
+    message.name = question->name;
+    message.name_version = question->version;
+  }
   for (const Voter& other : voters_)
     if (other.is_member() && !other.is_present()) message.silent.push_back(other.key);
   send(voter.process, message);
@@ -435,7 +438,7 @@ void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
   for (const ProcessKey process : message.silent)
     if (process != voters_.self_key() && is_silent(process)) response.silent.push_back(process);
   response.name = message.name;
-  if (!message.name.empty()) response.name_use = actors_.use_of(message.name);
+  if (!message.name.empty()) response.name_use = actors_.use_of(message.name, message.name_version);
   send(voter.process, response);
 }
 
@@ -450,11 +453,11 @@ void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
 
 // --- Admission of names ---
 
-void SplitBrainResolver::admit(const std::string& name, bool asks_all, Done done) {
+void SplitBrainResolver::admit(const std::string& name, Version version, bool asks_all, Done done) {
   if (state_ == ResolverState::off || (is_settled_ && !asks_all)) return done({});
   const StateChange change(mutex_, calls_);
   begin_input();
-  admissions_.push_back({name, asks_all, std::move(done), now_, Voter::kNever});
+  admissions_.push_back({name, version, asks_all, std::move(done), now_, Voter::kNever});
   continue_admissions();
 }
 
@@ -489,7 +492,7 @@ bool SplitBrainResolver::ask_members(Admission& admission) {
     if (!voter.is_member() || admission.confirmed.contains(voter.key)) continue;
     if (!voter.has_resolver && voter.is_present()) continue;
     is_confirmed = false;
-    if (is_due && voter.has_resolver) request(voter, is_repeated, admission.name);
+    if (is_due && voter.has_resolver) request(voter, is_repeated, &admission);
   }
   return is_confirmed;
 }

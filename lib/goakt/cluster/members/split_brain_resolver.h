@@ -80,8 +80,11 @@ class GOAKT_API SplitBrainResolver {
   struct Actors {
     // Called one at a time, in order. Pauses, stops or resumes the actors.
     std::function<void(const SplitBrainStatus&)> on_state = [](const SplitBrainStatus&) {};
-    // Must not call the resolver.
-    std::function<NameUse(const std::string&)> use_of = [](const auto&) { return NameUse::none; };
+    // Gets the name and the version that a member has passed to admit(). Must not call the
+    // resolver.
+    std::function<NameUse(const std::string&, Version)> use_of = [](const auto&, Version) {
+      return NameUse::none;
+    };
   };
 
   // `lease_store` is required for the strategy "lease".
@@ -123,13 +126,15 @@ class GOAKT_API SplitBrainResolver {
 
   // Waits until this node may claim the name, which Actors::use_of must already report. If the
   // store cannot be trusted, or if `asks_all`, that is when all members have confirmed that they do
-  // not use it. Errors: actor_already_exists, cluster_quorum.
-  void admit(const std::string& name, bool asks_all, Done done);
+  // not use it. `version` is that of the actor's last record, or 0 for a new actor. Errors:
+  // actor_already_exists, cluster_quorum.
+  void admit(const std::string& name, Version version, bool asks_all, Done done);
 
  private:
   // A call of admit().
   struct Admission {
     std::string name;
+    Version version = 0;
     bool asks_all = false;
     Done done;
     TimePoint since;
@@ -158,7 +163,7 @@ class GOAKT_API SplitBrainResolver {
 
   Heartbeat heartbeat_for(const Voter& voter) GOAKT_REQUIRES(mutex_);
   void send(const MemberProcess& to, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
-  void request(const Voter& voter, bool is_reliable, const std::string& name = {})
+  void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr)
       GOAKT_REQUIRES(mutex_);
   void send_heartbeats() GOAKT_REQUIRES(mutex_);
   void take_state(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);

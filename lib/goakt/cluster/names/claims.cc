@@ -62,7 +62,8 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   record.crashes = former.record.crashes;
   Name& claim = names_[name];
   claim.value = record.encode();
-  claim.is_singleton = ActorRecord::is_of_singleton(claim.value);
+  claim.last_version = former.version;
+  if (ActorRecord::is_of_singleton(claim.value)) singletons_.insert(name);
   if (mode == Mode::take_over) claim.fallback = expected.value;
   Status written = co_await write_claim(name, claim, mode, std::move(expected));
   if (!written) {
@@ -82,8 +83,8 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   const NodeSession session = session_.id();
   // Two instances of a singleton are never acceptable, so all members are asked. They are also
   // asked after a failed move, because the fault may have given the target another copy of the map.
-  const bool asks_all = mode == Mode::take_back || claim.is_singleton;
-  if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, asks_all));
+  const bool asks_all = mode == Mode::take_back || singletons_.contains(name);
+  if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim, asks_all));
   auto written = co_await store_.put(actor_key(name), claim.value, expected);
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
@@ -138,9 +139,8 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
     co_return co_await invalidate(other);
   }
   // After a split, the map may have an outdated record that would block a moving actor for ever.
-  if (mode == Mode::take_back && is_store_lossy() &&
-      kept_[name].age(other.version, strand_.now()) >= kUnusedRecordAge) {
-    GOAKT_CO_CHECK(co_await admit(name, true));
+  if (mode == Mode::take_back && is_store_lossy()) {
+    GOAKT_CO_CHECK(co_await admit(name, claim, true));
     co_return unchanged(other);
   }
   co_return unexpected(errors::actor_already_exists(name));
@@ -153,8 +153,9 @@ coro::Task<Result<Expected>> Claims::invalidate(const StoreEntry& entry) {
   co_return Expected(0);
 }
 
-coro::Task<Status> Claims::admit(const std::string& name, bool asks_all) {
-  auto admitted = strand_.call<void>(std::bind_front(options_.admit, name, asks_all));
+coro::Task<Status> Claims::admit(const std::string& name, const Name& claim, bool asks_all) {
+  auto admitted =
+      strand_.call<void>(std::bind_front(options_.admit, name, claim.last_version, asks_all));
   co_return co_await admitted;
 }
 
@@ -163,10 +164,11 @@ void Claims::hold(const std::string& name, Name& claim) {
   GOAKT_ASSERT(claim.version != 0);
   claim.state = State::held;
   claim.is_disputed = false;
+  claim.last_version = claim.version;
   session_.note_version(claim.version);
   if (claim.release)
     strand_.start(give_up(name, claim));
-  else if (claim.is_singleton)
+  else if (singletons_.contains(name))
     options_.on_singleton({actor_key(name), claim.value, claim.version});
 }
 
@@ -176,7 +178,7 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
   const auto found = names_.find(name);
   if (found == names_.end()) co_return Status();
   Name& claim = found->second;
-  if (reason == Reason::stopped && claim.is_singleton)
+  if (reason == Reason::stopped && singletons_.contains(name))
     options_.on_singleton({actor_key(name), {}, 0});
   if (reason == Reason::node_stopping && claim.state == State::held &&
       ActorRecord::decode(claim.value)->relocatable) {
@@ -224,8 +226,12 @@ void Claims::erase(const std::string& name) {
   auto erased = names_.extract(name);
   GOAKT_ASSERT(!erased.empty());
   options_.on_change(name);
-  if (erased.mapped().is_singleton) options_.on_singleton({actor_key(name), {}, 0});
+  if (moving_version(name) == 0) forget_singleton(name);
   erased.mapped().released.finish(strand_.executor(), Status());
+}
+
+void Claims::forget_singleton(const std::string& name) {
+  if (singletons_.erase(name) != 0) options_.on_singleton({actor_key(name), {}, 0});
 }
 
 coro::Task<> Claims::release_all() {
@@ -282,7 +288,7 @@ Result<MovingName> Claims::find_movable(const std::string& name) const {
 
 Result<MovingName> Claims::begin_move(const std::string& name) {
   GOAKT_TRY(MovingName moving, find_movable(name));
-  kept_.try_emplace(name);
+  kept_[name] = moving.version;
   erase(name);
   return moving;
 }
@@ -290,11 +296,19 @@ Result<MovingName> Claims::begin_move(const std::string& name) {
 void Claims::end_move(const std::string& name) {
   kept_.erase(name);
   options_.on_change(name);
+  if (!contains(name)) forget_singleton(name);
+}
+
+Version Claims::moving_version(const std::string& name) const {
+  const auto kept = kept_.find(name);
+  return kept == kept_.end() ? 0 : kept->second;
 }
 
 // -- Queries
 
-NameUse Claims::use_of(const std::string& name) const {
+NameUse Claims::use_of(const std::string& name, Version version) const {
+  // A source that does not know the outcome of its move must not displace the actor that has moved.
+  if (moving_version(name) > version) return NameUse::held;
   const auto found = names_.find(name);
   if (found == names_.end() || found->second.release) return NameUse::none;
   return found->second.state == State::acquiring ? NameUse::claiming : NameUse::held;

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -49,7 +50,8 @@ class Claims {
 
   struct Options {
     // See RegistryOptions::admit.
-    std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit;
+    std::function<void(const std::string& name, Version, bool asks_all, Store::Callback<void>)>
+        admit;
     // This node has acquired or given up the name, or is about to.
     std::function<void(const std::string& name)> on_change;
     std::function<void(const std::string& name)> on_lost;
@@ -72,13 +74,18 @@ class Claims {
   std::optional<std::string> prepare_offer(const std::string& name);
 
   [[nodiscard]] Result<MovingName> find_movable(const std::string& name) const;
-  // Gives up the name but leaves its record, until end_move() or a successful take_back.
+  // Gives up the claim, but leaves its record and uses the name until end_move() or a successful
+  // take_back.
   [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
   void end_move(const std::string& name);
 
   bool is_stopping() const { return is_stopping_; }
 
-  NameUse use_of(const std::string& name) const;
+  // See Registry::use_of() and Registry::singletons().
+  NameUse use_of(const std::string& name, Version version) const;
+
+  std::vector<std::string> singletons() const { return {singletons_.begin(), singletons_.end()}; }
+
   // Returns the address of the actor if it runs here and is not stopping for an offer.
   std::optional<Address> address_of(const std::string& name) const;
 
@@ -111,26 +118,16 @@ class Claims {
     // Set by release(). It takes effect as soon as the name is held.
     std::optional<Reason> release = {};
     bool is_leaving = false;
-    bool is_singleton = false;
     // The session has expired since the record was written, so another node may own the name.
     bool is_disputed = false;
     // The encoded record, and its version in the current store; 0 if that is another store.
     std::string value = {};
     Version version = 0;
+    // The version of the actor's last record in any store, also on the source of its move.
+    Version last_version = 0;
     // The record to restore if the actor does not start; empty if there is none.
     std::string fallback = {};
     coro::Waiters<void> released = {};
-  };
-
-  // A record of another node that keeps a take_back from succeeding, and since when.
-  struct Obstacle {
-    Version version = 0;
-    TimePoint since{};
-
-    Duration age(Version current, TimePoint now) {
-      if (current != version) *this = {current, now};
-      return now - since;
-    }
   };
 
   // A name for which the store may have, or still get, a record of this node without an actor.
@@ -149,10 +146,13 @@ class Claims {
                                         const StoreEntry& other);
   // Returns the condition for overwriting a record that other nodes may have cached.
   coro::Task<Result<Expected>> invalidate(const StoreEntry& entry);
-  coro::Task<Status> admit(const std::string& name, bool asks_all);
+  coro::Task<Status> admit(const std::string& name, const Name& claim, bool asks_all);
   void hold(const std::string& name, Name& claim);
   coro::Task<> give_up(std::string name, Name& claim);
   void erase(const std::string& name);
+  void forget_singleton(const std::string& name);
+  // Returns the version of the record if the actor is moving from this node, else 0.
+  Version moving_version(const std::string& name) const;
 
   // Returns true if the store may lose records or return outdated ones.
   bool is_store_lossy() const { return options_.admit != nullptr; }
@@ -183,8 +183,12 @@ class Claims {
   const Options options_;
 
   std::unordered_map<std::string, Name> names_;
-  // Names whose records remain without an actor here, because it is moving or the node is stopping.
-  std::unordered_map<std::string, Obstacle> kept_;
+  // Names whose records remain without a claim: with their version if the actor is moving, or with
+  // 0 if the node is stopping. A move outlasts the claims with which it tries to take the name
+  // back.
+  std::unordered_map<std::string, Version> kept_;
+  // Those of the claimed and the moving names that belong to singletons.
+  std::set<std::string> singletons_;
   std::unordered_map<std::string, InDoubt> in_doubt_;
   bool is_stopping_ = false;
 

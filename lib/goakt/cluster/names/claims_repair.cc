@@ -212,7 +212,8 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
   // GoAkt nodes write unconditionally, and cannot be asked.
   if (record && !record->owner.is_goaktd()) co_return std::nullopt;
   if (is_store_lossy()) {
-    Status admitted = co_await admit(name, true);
+    // A move may pass between two answers, but it changes the record, so that the write fails.
+    Status admitted = co_await admit(name, claim, true);
     if (admitted) co_return unchanged(other);
     if (admitted.error().is(ErrorCode::actor_already_exists)) co_return std::nullopt;
     co_return unexpected(std::move(admitted).error());

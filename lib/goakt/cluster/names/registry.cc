@@ -230,11 +230,15 @@ Result<MovingName> Registry::begin_move(const std::string& name) {
 }
 
 void Registry::end_move(const std::string& name) {
-  parts_->strand->access([&] { parts_->claims.end_move(name); });
+  parts_->strand->run([&] { parts_->claims.end_move(name); });
 }
 
-NameUse Registry::use_of(const std::string& name) {
-  return parts_->strand->access([&] { return parts_->claims.use_of(name); });
+NameUse Registry::use_of(const std::string& name, Version version) {
+  return parts_->strand->access([&] { return parts_->claims.use_of(name, version); });
+}
+
+std::vector<std::string> Registry::singletons() {
+  return parts_->strand->access([&] { return parts_->claims.singletons(); });
 }
 
 // -- Lookups

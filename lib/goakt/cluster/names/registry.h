@@ -32,7 +32,8 @@ struct RegistryOptions {
   std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
-  std::function<void(const std::string& name, bool asks_all, Store::Callback<void>)> admit = {};
+  std::function<void(const std::string& name, Version, bool asks_all, Store::Callback<void>)>
+      admit = {};
 
   // These are called one at a time, in order, on any thread, and must not block.
 
@@ -43,7 +44,8 @@ struct RegistryOptions {
   std::function<void()> on_resumed = [] {};
   // Another node has taken over the name. Stop the actor.
   std::function<void(const std::string& name)> on_lost = [](const std::string&) {};
-  // This node has written the record of a singleton or, if the value is empty, no longer runs it.
+  // This node has written the record of a singleton or, if the value is empty, no longer has it.
+  // It has a moving one until end_move().
   std::function<void(const StoreEntry& record)> on_singleton = [](const StoreEntry&) {};
 };
 
@@ -122,8 +124,8 @@ class GOAKT_API Registry {
   // Checks that the name could move now. Errors: actor_not_found, invalid_argument (the actor is
   // not relocatable), cluster_quorum.
   [[nodiscard]] Status check_move(const std::string& name);
-  // Gives up the name of an actor that handles no more messages here. Its record remains until
-  // take_over() or take_back() succeeds. Errors: as above.
+  // Lets another node take over the name of an actor that handles no more messages here. Its record
+  // remains until take_over() or take_back() succeeds. Errors: as above.
   [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
   // As claim(), on the target of a move, with the new record. Fails if the old one has changed.
   void take_over(ActorRecord record, const MovingName& name, Callback<void> done);
@@ -136,8 +138,12 @@ class GOAKT_API Registry {
   // On the source of a move: the actor runs on another node.
   void end_move(const std::string& name);
 
-  // Returns whether this node has an actor of that name.
-  NameUse use_of(const std::string& name);
+  // Tells a member whether this node has an actor of that name. `version` is that of the last
+  // record of the member's actor, or 0 for a new one. The source of a move uses the name until the
+  // outcome is known, unless the member continues the moving actor: its version is then no older.
+  NameUse use_of(const std::string& name, Version version);
+  // Returns the names of the singletons that start or run on this node, or are moving from it.
+  std::vector<std::string> singletons();
 
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start

@@ -232,9 +232,11 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
   names->registry_ = Registry::create(*names->store_, runtime.clock(), std::move(options));
   if (shared.resolver) {
     shared.resolver->start({.on_state = obey_resolver(system, names->pause_, events, log),
-                            .use_of = [weak = std::weak_ptr(names->registry_)](const auto& name) {
+                            .use_of = [weak = std::weak_ptr(names->registry_)](
+                                          const auto& name, cluster::Version version) {
                               const auto registry = weak.lock();
-                              return registry ? registry->use_of(name) : cluster::NameUse::none;
+                              return registry ? registry->use_of(name, version)
+                                              : cluster::NameUse::none;
                             }});
     GOAKT_CHECK(wait_until_accepted(shared, log, keep_waiting));
   }
