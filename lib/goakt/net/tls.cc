@@ -20,7 +20,6 @@ namespace internal {
 namespace {
 
 constexpr std::size_t kMaxSessions = 32;  // like GoAkt's client
-constexpr long kMaxServerSessions = 1024;
 
 }  // namespace
 
@@ -53,6 +52,8 @@ namespace {
 using internal::TlsPtr;
 using internal::TlsState;
 using Source = TlsProblem::Source;
+
+constexpr long kMaxServerSessions = 1024;
 
 // Stores the session of a client connection. The context refers to its TlsState, and the connection
 // to the name of its peer.

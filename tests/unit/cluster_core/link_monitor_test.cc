@@ -207,8 +207,8 @@ TEST_CASE("whatever links break, the remaining members are fully connected") {
       network.close(network.nodes[from].self.id, network.nodes[to].self.id,
                     {static_cast<std::uint16_t>(1 + random.below(3))});
     }
+    if (seed == 16) for (int i = 0; i < 40; ++i) MESSAGE(i, network.muted_after(1s)); //DBG
     const std::string muted = network.muted_after(kIsolationTime);
-    if (seed == 16) { std::string t = muted; for (auto [f, g, p] : network.closed) t += std::string(" ") + f + g + std::to_string(p); MESSAGE(t); } //DBG
     CHECK(muted.size() <= 3);
     for (const auto& [from, to, port] : network.closed)
       CHECK((network[from].is_muted || network[to].is_muted));

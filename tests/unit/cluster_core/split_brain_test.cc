@@ -49,10 +49,14 @@ class Members {
       in_flight_.push_back([this, to, bytes] { resolvers_[to].on_message(bytes); });
     };
     resolvers_.emplace_back(clock_, SplitBrainOptions{.strategy = strategy}, etcd_);
-    resolvers_[id].open(process(id), {[this, send](const auto& to, const auto& bytes) {
-                                        if (!drops_packets) send(to, bytes, [] {});
-                                      },
-                                      [send](const auto& to, const auto& bytes, const auto& on_refused) { send(to.address, bytes, on_refused); }, [](const auto&) {}});
+    resolvers_[id].open(process(id),
+                        {[this, send](const auto& to, const auto& bytes) {
+                           if (!drops_packets) send(to, bytes, [] {});
+                         },
+                         [send](const auto& to, const auto& bytes, const auto& on_refused) {
+                           send(to.address, bytes, on_refused);
+                         },
+                         [](const auto&) {}});
     report({id}, others, Presence::present);
     resolvers_[id].start({.use_of = [id](const std::string& name, Version version) {
       return name == "on-" + std::to_string(id) && version < 7 ? NameUse::held : NameUse::none;

@@ -9,7 +9,10 @@ namespace goakt::cluster {
 
 Lookup::Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
                std::size_t cache_size)
-    : strand_(strand), store_(store), session_(session), claims_(claims), cache_(cache_size) {}
+    : strand_(strand), store_(store), session_(session), claims_(claims) {
+  constexpr std::size_t kShards = 32;
+  while (shards_.size() < kShards) shards_.push_back(std::make_unique<Shard>(cache_size / kShards));
+}
 
 coro::Task<Result<Address>> Lookup::resolve(std::string name) {
   if (auto own = claims_.address_of(name)) co_return *std::move(own);
@@ -28,8 +31,9 @@ coro::Task<> Lookup::serve(std::string name, Request& request) {
     bool is_current = !request.is_outdated;
     if (found) {
       result = found->address;
-      MutexLock lock(cache_mutex_);
-      if (is_current) cache_.insert(name, *std::move(found));
+      Shard& shard = shard_of(name);
+      MutexLock lock(shard.mutex);
+      if (is_current) shard.cache.insert(name, *std::move(found));
     } else {
       // The actor may have started since the request was sent. Other errors end all calls.
       is_current = !found.error().is(ErrorCode::actor_not_found);
@@ -87,9 +91,14 @@ bool Lookup::is_fresh(TimePoint read_at) const {
   return strand_.now() - read_at < (store_.has_watch ? kWatchedCacheTime : kCacheTime);
 }
 
+Lookup::Shard& Lookup::shard_of(const std::string& name) {
+  return *shards_[std::hash<std::string>()(name) % shards_.size()];
+}
+
 std::optional<Address> Lookup::cached(const std::string& name) {
-  MutexLock lock(cache_mutex_);
-  const NameCache::Entry* const found = cache_.find(name);
+  Shard& shard = shard_of(name);
+  MutexLock lock(shard.mutex);
+  const NameCache::Entry* const found = shard.cache.find(name);
   if (found == nullptr || !is_fresh(found->resolved_at)) return std::nullopt;
   return found->address;
 }
@@ -103,29 +112,35 @@ void Lookup::forget(const Address& address) {
 void Lookup::forget_name(const std::string& name) {
   if (const auto request = requests_.find(name); request != requests_.end())
     request->second.is_outdated = true;
-  MutexLock lock(cache_mutex_);
-  cache_.erase(name);
+  Shard& shard = shard_of(name);
+  MutexLock lock(shard.mutex);
+  shard.cache.erase(name);
 }
 
 void Lookup::forget_node(const NodeAddress& node) {
   const std::string prefix = node.text() + "/";
   std::erase_if(live_, [&](const auto& session) { return session.first.starts_with(prefix); });
-  MutexLock lock(cache_mutex_);
-  cache_.erase_if([&](const auto& entry) { return entry.address.host_port() == node.text(); });
+  forget_if([&](const auto& entry) { return entry.address.host_port() == node.text(); });
 }
 
 void Lookup::forget_session(const std::string& session) {
   outdate_requests();
   live_.erase(session);
-  MutexLock lock(cache_mutex_);
-  cache_.erase_if([&](const auto& entry) { return entry.owner == session; });
+  forget_if([&](const auto& entry) { return entry.owner == session; });
 }
 
 void Lookup::forget_all() {
   outdate_requests();
   live_.clear();
-  MutexLock lock(cache_mutex_);
-  cache_.clear();
+  forget_if([](const auto&) { return true; });
+}
+
+void Lookup::forget_if(const std::function<bool(const NameCache::Entry&)>& predicate) {
+  for (const auto& owned : shards_) {
+    Shard& shard = *owned;
+    MutexLock lock(shard.mutex);
+    shard.cache.erase_if(predicate);
+  }
 }
 
 void Lookup::outdate_requests() {

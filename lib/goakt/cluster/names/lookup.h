@@ -10,10 +10,13 @@
 #include "goakt/cluster/store/store_client.h"
 
 #include <cstddef>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -47,6 +50,14 @@ class Lookup {
     bool is_outdated = false;
   };
 
+  // A part of the cache. Senders to different names rarely share a lock.
+  struct alignas(64) Shard {
+    explicit Shard(std::size_t capacity) : cache(capacity) {}
+
+    Mutex mutex;
+    NameCache cache GOAKT_GUARDED_BY(mutex);
+  };
+
   // Reads the name until no call waits for it.
   coro::Task<> serve(std::string name, Request& request);
   coro::Task<Result<NameCache::Entry>> find(const std::string& name, Request& request);
@@ -55,6 +66,8 @@ class Lookup {
                                                            Request& request);
   bool is_fresh(TimePoint read_at) const;
   void outdate_requests();
+  Shard& shard_of(const std::string& name);
+  void forget_if(const std::function<bool(const NameCache::Entry&)>& predicate);
 
   coro::Strand& strand_;
   StoreClient& store_;
@@ -65,8 +78,8 @@ class Lookup {
   // Sessions, as text, and when they were last seen to last.
   std::unordered_map<std::string, TimePoint> live_;
 
-  Mutex cache_mutex_;
-  NameCache cache_ GOAKT_GUARDED_BY(cache_mutex_);
+  // Constant after the constructor.
+  std::vector<std::unique_ptr<Shard>> shards_;
 };
 
 }  // namespace goakt::cluster

@@ -57,11 +57,6 @@ class NameCache {
     std::erase_if(older_, matches);
   }
 
-  void clear() {
-    recent_.clear();
-    older_.clear();
-  }
-
   std::size_t size() const { return recent_.size() + older_.size(); }
 
  private:

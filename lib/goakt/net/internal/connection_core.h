@@ -16,7 +16,8 @@
 
 namespace goakt::net::internal {
 
-// The error of a connection that the peer has closed without a complaint, as a probe of the port does.
+// The error of a connection that the peer has closed without a complaint, as a probe of the port
+// does.
 inline constexpr std::string_view kClosedInHandshake = "closed during the TLS handshake";
 
 // The implementation of a Connection: a state machine that only turn() advances. turn() runs when

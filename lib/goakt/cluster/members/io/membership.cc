@@ -268,7 +268,8 @@ Status Membership::Impl::start_service() {
   };
   if (options_.resolver) {
     resolver_link_.emplace(options_.resolver,
-                           MemberProcess{birthdate_, id_, service.bind.to_string()}, service.packets_over_tcp);
+                           MemberProcess{birthdate_, id_, service.bind.to_string()},
+                           service.packets_over_tcp);
     service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
   }
   // An isolated node relies on the resolver to stop its actors.

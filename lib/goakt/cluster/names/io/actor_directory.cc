@@ -15,7 +15,6 @@
 #include "goakt/remoting/peer.h"
 
 #include <chrono>
-#include <set>
 #include <utility>
 
 namespace goakt::cluster {
@@ -76,19 +75,6 @@ class ActorDirectory::Names {
     if (const auto offered = take_offer(name)) offered(std::nullopt);
   }
 
-  void set_singleton(std::string_view name, bool is_singleton) {
-    MutexLock lock(mutex_);
-    if (is_singleton)
-      singletons_.emplace(name);
-    else if (const auto found = singletons_.find(name); found != singletons_.end())
-      singletons_.erase(found);
-  }
-
-  std::vector<std::string> singleton_names() {
-    MutexLock lock(mutex_);
-    return {singletons_.begin(), singletons_.end()};
-  }
-
   // Converts a callback for a handle into one for the resolver.
   NameResolver::Found with_handle(std::function<void(Result<Pid>)> done) const {
     return [resolver = resolver_, done = std::move(done)](Result<Receiver> actor) {
@@ -129,8 +115,6 @@ class ActorDirectory::Names {
   const std::shared_ptr<Routes> routes_ = std::make_shared<Routes>(resolver_);
   Mutex mutex_;
   std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
-  // May also have singletons that have moved away, or whose claim has failed.
-  std::set<std::string, std::less<>> singletons_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // Creates the entry of a run, and tries it again while the store does not respond.
@@ -190,20 +174,25 @@ void ActorDirectory::set_other_clusters(std::shared_ptr<OtherClusters> others) {
 
 void ActorDirectory::open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
                           std::shared_ptr<Registry> registry, Options options) {
-  auto names = std::make_shared<Names>(system, std::move(client), std::move(registry), others_,
-                                       std::move(options));
-  MutexLock lock(mutex_);
-  names_ = std::move(names);
+  set_names(std::make_shared<Names>(system, std::move(client), std::move(registry), others_,
+                                    std::move(options)));
 }
 
 void ActorDirectory::close() {
-  MutexLock lock(mutex_);
-  names_.reset();
+  set_names(nullptr);
+}
+
+void ActorDirectory::set_names(const std::shared_ptr<Names>& names) {
+  for (Shard& shard : shards_) {
+    MutexLock lock(shard.mutex);
+    shard.names = names;
+  }
 }
 
 std::shared_ptr<ActorDirectory::Names> ActorDirectory::names() const {
-  MutexLock lock(mutex_);
-  return names_;
+  const Shard& shard = shards_.front();
+  MutexLock lock(shard.mutex);
+  return shard.names;
 }
 
 std::shared_ptr<Store> ActorDirectory::store() const {
@@ -223,7 +212,6 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
   if (!address) return done(unexpected(std::move(address).error()));
   ActorRecord record =
       record_of(actor, *std::move(address), names->options.is_relocatable(actor.kind()));
-  if (actor.is_singleton()) names->set_singleton(actor.name(), true);
   auto on_claimed = [done = std::move(done)](Status claimed) {
     if (claimed) return done({});
     done(unexpected(explain_store_error(std::move(claimed).error())));
@@ -241,7 +229,6 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
 void ActorDirectory::release(std::string_view name) {
   const auto names = this->names();
   if (!names) return;
-  names->set_singleton(name, false);
   const NameResolver& resolver = names->resolver();
   if (resolver.runtime().find_starting(name))
     resolver.registry().give_back(std::string(name));
@@ -277,9 +264,11 @@ Result<Pid> ActorDirectory::handle_of(std::string_view name) {
 }
 
 Status ActorDirectory::tell(std::string_view name, Message& message) {
-  const auto names = this->names();
-  if (!names) return unexpected(not_joined());
-  GOAKT_TRY(const auto route, names->routes().route_of(std::string(name)));
+  const Shard& shard = shards_[std::hash<std::string_view>()(name) % shards_.size()];
+  MutexLock lock(shard.mutex);
+  if (!shard.names) return unexpected(not_joined());
+  GOAKT_TRY(const auto route, shard.names->routes().route_of(std::string(name)));
+  lock.unlock();  // a full mailbox may block
   return route->send(message, false);
 }
 
@@ -295,7 +284,7 @@ std::vector<Pid> ActorDirectory::singletons() const {
   const auto names = this->names();
   if (!names) return {};
   std::vector<Pid> actors;
-  for (const std::string& name : names->singleton_names())
+  for (const std::string& name : names->resolver().registry().singletons())
     if (const Pid actor = names->resolver().runtime().find({}, name); actor.is_singleton())
       actors.push_back(actor);
   return actors;

@@ -8,6 +8,7 @@
 #include "goakt/cluster/names/io/other_clusters.h"
 #include "goakt/cluster/names/registry.h"
 
+#include <array>
 #include <functional>
 #include <map>
 #include <memory>
@@ -94,11 +95,18 @@ class GOAKT_API ActorDirectory final : public Directory {
   class Names;
   class RunClaimer;
 
+  // All shards have the same pointer, so that senders to different names share neither a mutex nor
+  // a reference count.
+  struct alignas(64) Shard {
+    mutable Mutex mutex;
+    std::shared_ptr<Names> names GOAKT_GUARDED_BY(mutex);
+  };
+
+  void set_names(const std::shared_ptr<Names>& names);
   std::shared_ptr<Names> names() const;
 
   std::shared_ptr<OtherClusters> others_;  // constant after open()
-  mutable Mutex mutex_;
-  std::shared_ptr<Names> names_ GOAKT_GUARDED_BY(mutex_);
+  std::array<Shard, 32> shards_;
 };
 
 }  // namespace goakt::cluster

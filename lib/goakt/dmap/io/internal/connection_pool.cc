@@ -87,9 +87,9 @@ ClientConnection* ConnectionPool::select(Peer& peer, Group group, const std::str
     if (best == nullptr || connection->unanswered() < best->unanswered()) best = connection.get();
   }
   // Further handshakes would only delay one that is in progress.
-  const bool may_grow = usable < kMaxConnections && std::ranges::none_of(connections, &ClientConnection::is_connecting);
-  if (best != nullptr && (best->unanswered() < preferred_calls || !may_grow))
-    return best;
+  const bool may_grow = usable < kMaxConnections &&
+                        std::ranges::none_of(connections, &ClientConnection::is_connecting);
+  if (best != nullptr && (best->unanswered() < preferred_calls || !may_grow)) return best;
   const auto endpoint = net::Endpoint::parse(address);
   if (!endpoint) return nullptr;
   connections.push_back(ClientConnection::open(loop_, *endpoint, options_));

@@ -12,7 +12,8 @@
 
 namespace goakt::cluster {
 
-ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self, bool has_tls)
+ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self,
+                           bool has_tls)
     : resolver_(std::move(resolver)), id_(self.id) {
   SplitBrainResolver::Transport transport;
   transport.send_packet = [this](const std::string& address, std::string bytes) {
@@ -21,7 +22,7 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
     });
   };
   transport.send_reliably = [this, has_tls](const MemberProcess& member, std::string bytes,
-                                   std::function<void()> on_refused) {
+                                            std::function<void()> on_refused) {
     // A firewall may reject one port, so that of the map, which is the id, must refuse as well.
     const auto confirm = [this, id = member.id, on_refused] { probe(id, on_refused); };
     // Packets use a connection then, which is kept. Another one would cost a handshake.
