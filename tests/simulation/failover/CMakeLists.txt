@@ -30,6 +30,8 @@ goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc
   "mode == Mode::spawn" "false")
 goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
   "preferred.front()" "preferred.back()")
+goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
+  "result.error().is(ErrorCode::actor_already_exists)" "false")
 goakt_planted_fault(role-ignored cluster/placement/host.cc
   "has_role(roles, role)" "true")
 goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc

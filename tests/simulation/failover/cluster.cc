@@ -251,6 +251,9 @@ void Cluster::recover() {
     const std::string problem = check();
     return problem.empty() ? check_lookups() : problem;
   });
+  // A spawn that lasted into the next round could hide a loss there.
+  for (const MachineId id : running())
+    wait_until("spawn", kRecoveryTime, [&] { return node(id).is_spawning() ? "it lasts" : ""; });
 }
 
 // -- faults
@@ -323,8 +326,12 @@ std::pair<Cluster::Ids, Cluster::Ids> Cluster::choose_sides() {
 void Cluster::run_for(Duration how_long) {
   for (const TimePoint end = world.now() + how_long; world.now() < end;) {
     const MachineId id = any(running());
+    // The placer chooses the oldest member, so alone it would rarely let two nodes race for a name.
     if (spawns_singletons_ && !frozen_.contains(id))
-      world.call(id, [&](TimePoint) { node(id).spawn(kActors[world.random().below(2)]); });
+      world.call(id, [&](TimePoint) {
+        node(id).spawn_here(kActors[world.random().below(2)]);
+        if (world.random().chance(0.3)) node(id).spawn(kActors[world.random().below(2)]);
+      });
     world.run_until(std::min(end, world.now() + world.up_to(1s)));
   }
 }

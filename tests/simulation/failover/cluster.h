@@ -26,6 +26,7 @@ namespace sim::failover {
 //   its lease has expired), and the resolver pauses no other node.
 // - placement: such a singleton runs on the oldest member that has its role, unless sessions expire
 //   early: a member refuses actors while it has none.
+// - spawn: each spawn ends, and that of a singleton does not fail because the singleton exists.
 // - split: the side that the strategy names continues, and all others stop their actors.
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find
 //   each actor on the one node that runs it. Only a forwarder may have to correct a cached name.

@@ -1,9 +1,11 @@
 #include "tests/simulation/failover/node.h"
 
+#include "goakt/cluster/placement/spawn.h"
 #include "tests/simulation/moves/actor_names.h"
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 namespace sim::failover {
@@ -45,11 +47,14 @@ Node::Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options o
       store_(options_.uses_etcd ? static_cast<cluster::Store&>(*etcd_) : map_),
       runtime_(workload, id, store_, clock_, registry_options(),
                {.present = [this] { return present_nodes(); },
-                .are_complete = [this] { return options_.uses_etcd || resolver_.is_settled(); }}) {
+                .are_complete = [this] { return options_.uses_etcd || resolver_.is_settled(); }}),
+      spawns_(std::make_shared<goakt::coro::Strand>(
+          clock_, std::bind_front(&moves::Runtime::after, &runtime_))) {
   if (!options_.uses_etcd) open_resolver();
 }
 
 Node::~Node() {
+  spawns_->close();
   relocator_.reset();
   runtime_.close();
   resolver_.close();
@@ -97,6 +102,48 @@ void Node::call_map(std::string request, Duration timeout, ReplyCallback done) {
 // -- actors
 
 void Node::spawn(const std::string& name) {
+  if (!has_started_) return;
+  using Done = cluster::Peers::Callback<void>;
+  goakt::Rng& random = workload_.world.random();
+  constexpr cluster::Strategy kPlacements[] = {
+      cluster::Strategy::round_robin, cluster::Strategy::random, cluster::Strategy::least_load};
+  cluster::NewActor actor;
+  actor.name = name;
+  actor.kind = "kind";
+  actor.role = moves::needs_role(name) ? "role" : "";
+  actor.is_singleton = moves::is_singleton(name);
+  actor.placement = kPlacements[random.below(std::size(kPlacements))];
+  // The defaults of goakt::Singleton.
+  actor.retry = {500ms, 30s};
+  actor.max_retries = 5;
+  const auto start = [this, name](const cluster::KnownMember& member, Done done) {
+    runtime_.spawn_on(machine_at(member.address().text()), name, std::move(done));
+  };
+  const auto wait = [this](Duration delay, const Done& done) {
+    runtime_.after(delay, [done] { done({}); });
+  };
+  const cluster::SpawnEnvironment environment{
+      .store = &store_,
+      .peers = runtime_,
+      .random = random,
+      .members = [this] { return view().members; },
+      .rules = [] { return std::make_shared<const cluster::PlacementRules>(); },
+      .count_here = [this](const std::string& counter) { return ++own_counters_[counter]; },
+      .start = start,
+      .use_existing = [](const goakt::Address&) { return Status(); },
+      .wait = wait};
+  const auto finish = [this, name](const Status& spawned) {
+    --open_spawns_;
+    if (!spawned && spawned.error().is(goakt::ErrorCode::actor_already_exists) &&
+        moves::is_singleton(name))
+      posted_.push_back(
+          [name] { throw Violation("spawn", name + " is refused because it exists"); });
+  };
+  ++open_spawns_;
+  spawns_->serve<void>(finish, [&] { return spawn_actor(*spawns_, environment, actor); });
+}
+
+void Node::spawn_here(const std::string& name) {
   if (has_started_) runtime_.spawn(name);
 }
 

@@ -30,8 +30,8 @@ inline constexpr MachineId kEtcd = 0;
 // The time of a session in etcd.
 inline constexpr std::chrono::seconds kEtcdLease{10};
 
-// A node with the real cores of gossip, the map, the split-brain resolver, the registry, the mover
-// and the relocator. It connects them as node::Node and node::ActorNames do.
+// A node with the real cores of gossip, the map, the split-brain resolver, the registry, the
+// placer, the mover and the relocator. It connects them as node::Node and node::ActorNames do.
 class Node final : public Machine {
  public:
   struct Options {
@@ -45,7 +45,10 @@ class Node final : public Machine {
   Node(moves::Workload& workload, MachineId id, names::Disk& disk, Options options);
   ~Node() override;
 
+  // As ActorPlacer does. Throws a Violation later if a singleton is refused because it exists.
   void spawn(const std::string& name);
+  // As if another member, whatever its view of the cluster, had chosen this one.
+  void spawn_here(const std::string& name);
   void leave();
   void connection_lost(MachineId other);
 
@@ -58,6 +61,8 @@ class Node final : public Machine {
   map::Node& map_member() { return member_; }
 
   bool has_left() const { return member_.has_left(); }
+
+  bool is_spawning() const { return open_spawns_ != 0; }
 
   // Returns true if its actors handle messages.
   bool is_working() const { return has_started_ && !runtime_.is_paused(); }
@@ -120,11 +125,14 @@ class Node final : public Machine {
   cluster::Store& store_;
   moves::Runtime runtime_;
   std::optional<cluster::Relocator> relocator_;
+  const std::shared_ptr<goakt::coro::Strand> spawns_;
 
   std::map<MachineId, cluster::KnownNode> known_;
   std::vector<std::function<void()>> posted_;
   std::map<std::uint64_t, MapCall> map_calls_;
   std::uint64_t last_map_call_ = 0;
+  std::map<std::string, std::uint64_t> own_counters_;
+  int open_spawns_ = 0;
   TimePoint next_tick_{};
   TimePoint next_registry_tick_{};
   bool has_searched_ = false;

@@ -1,6 +1,7 @@
 #include "tests/simulation/moves/runtime.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/cluster/timing.h"
 #include "tests/simulation/addresses.h"
 #include "tests/simulation/moves/actor_names.h"
 #include "tests/simulation/moves/workload.h"
@@ -184,6 +185,14 @@ void Runtime::spawn(const std::string& name, Callback<void> done) {
     }
     done(std::move(claimed));
   });
+}
+
+void Runtime::spawn_on(MachineId node, const std::string& name, Callback<void> done) {
+  if (node == id_) return spawn(name, std::move(done));
+  const auto handler = [name](Runtime& peer, const Callback<void>& respond) {
+    peer.spawn(name, respond);
+  };
+  call<void>(node, goakt::cluster::kRemoteSpawnTimeout, handler, std::move(done));
 }
 
 void Runtime::run(const std::string& name) {

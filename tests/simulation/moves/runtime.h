@@ -74,6 +74,8 @@ class Runtime final : public goakt::cluster::Peers {
   // Starts an actor without state, if the name is free.
   void spawn(
       const std::string& name, Callback<void> done = [](const auto&) {});
+  // The same on that node, as a request.
+  void spawn_on(MachineId node, const std::string& name, Callback<void> done);
   void tell(const std::string& name);
   // Runs a drain, a rebalance or a move, unless one is running.
   void operate(Planner planner);

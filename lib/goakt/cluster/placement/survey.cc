@@ -26,7 +26,7 @@ coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& 
                                                    Duration timeout) {
   std::vector<coro::Pending<Result<Host>>> answers;
   for (const KnownMember& member : members)
-    if (member.is_present && member.shares_store && member.host.is_active())
+    if (member.is_present && member.store == StoreUse::same && member.host.is_active())
       answers.push_back(strand.executor().spawn(survey_host(strand, peers, member.host, timeout)));
   std::vector<Host> hosts;
   for (auto& answer : answers)

@@ -5,9 +5,14 @@
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/placement/peers.h"
 
+#include <cstdint>
 #include <vector>
 
 namespace goakt::cluster {
+
+// Where a member registers names: in the store of this node, in another one, or nowhere at the
+// moment.
+enum class StoreUse : std::uint8_t { same, another, none };
 
 // What this node knows about a member without asking it. Plain value.
 struct KnownMember {
@@ -17,8 +22,7 @@ struct KnownMember {
   // False if it has left or was declared dead.
   bool is_present = true;
   bool is_self = false;
-  // False if it registers names in another store than this node, or in none at the moment.
-  bool shares_store = true;
+  StoreUse store = StoreUse::same;
 
   const NodeAddress& address() const { return host.status.remoting; }
 };

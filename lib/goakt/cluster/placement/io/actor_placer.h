@@ -28,7 +28,7 @@ class Membership;
 class SharedRules;
 class Store;
 
-// Chooses the members that run new actors, and spawns them there. Thread-safe.
+// Runs spawn_actor() on the thread of the caller, with remoting and the runtime. Thread-safe.
 class GOAKT_API ActorPlacer final : public Placer {
  public:
   // Spawns a top-level actor on this node. Error: actor_already_exists if the name is taken.
@@ -60,16 +60,9 @@ class GOAKT_API ActorPlacer final : public Placer {
 
  private:
   std::shared_ptr<const Cluster> cluster();
-  Result<Pid> spawn_singleton(const Cluster& cluster, const std::string& name,
-                              const std::string& kind, const SpawnOnOptions& options);
-  // Tries the members one after the other while they cannot run the actor.
-  Result<Pid> spawn_on_first(const Cluster& cluster, std::string_view name, std::string_view kind,
-                             const SpawnOnOptions& options);
-  // Increments a round-robin counter. If `store` fails, it is set to null, so that one spawn waits
-  // for it only once. Without a store, this node counts for itself.
-  std::uint64_t next_turn(Store*& store, const std::string& counter);
-  // Returns false if the placer was closed meanwhile.
-  bool wait(Duration duration);
+  std::uint64_t count_here(const std::string& counter);
+  // Fails if the placer was closed meanwhile.
+  Status wait(Duration duration);
 
   const SpawnHere spawn_here_;
   Mutex mutex_;

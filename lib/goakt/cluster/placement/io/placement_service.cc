@@ -135,7 +135,7 @@ std::vector<Host> PlacementService::survey() const {
   const auto cluster = this->cluster();
   if (!cluster) return {};
   return RemotePeers(cluster->client)
-      .survey(known_members(cluster->membership, *states_), kSurveyTimeout);
+      .survey(known_members(cluster->membership, states_.get()), kSurveyTimeout);
 }
 
 Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {

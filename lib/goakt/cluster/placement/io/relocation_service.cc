@@ -49,7 +49,7 @@ RelocatorOptions RelocationService::relocator_options() {
   options.view = [this] {
     const Membership& membership = *cluster_.membership;
     const SplitBrainResolver* const resolver = membership.resolver();
-    return ClusterView{known_members(membership, *cluster_.states), membership.has_quorum(),
+    return ClusterView{known_members(membership, cluster_.states.get()), membership.has_quorum(),
                        resolver == nullptr || resolver->is_settled()};
   };
   options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
@@ -116,7 +116,7 @@ void RelocationService::hand_over_singletons() {
                 [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
   const std::vector<Host> hosts = peers_.survey(
-      known_members(*cluster_.membership, *cluster_.states), kRelocationSurveyTimeout);
+      known_members(*cluster_.membership, cluster_.states.get()), kRelocationSurveyTimeout);
   // At the same time, so that a slow start delays no other. If the process cannot have another
   // thread, a call is deferred.
   std::vector<std::future<void>> transfers;

@@ -12,14 +12,10 @@
 
 namespace goakt::cluster {
 
-namespace {
-
 remoting::Peer peer_at(remoting::Client& client, const NodeAddress& node, Duration timeout) {
   const HostPort address = parse_host_port(node.text()).value_or(HostPort());
   return remoting::Peer(client, address.host, address.port, timeout);
 }
-
-}  // namespace
 
 void RemotePeers::load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) {
   peer_at(client_, node, timeout).load([done = std::move(done)](Result<std::uint64_t> actors) {
@@ -78,20 +74,21 @@ std::vector<Host> RemotePeers::survey(std::vector<KnownMember> members, Duration
   });
 }
 
-std::vector<KnownMember> known_members(const Membership& membership, const MemberStates& states) {
+std::vector<KnownMember> known_members(const Membership& membership, const MemberStates* states) {
   const std::vector<MemberInfo> members = membership.members();
   const StoreUsers users = find_store_users(members);
   std::vector<KnownMember> known;
   for (const MemberInfo& member : members) {
     if (!member.node) continue;
-    known.push_back({.host = {.status = states.of(member),
+    const MemberStatus unreported{.id = member.id, .remoting = member.node->remoting_address()};
+    known.push_back({.host = {.status = states != nullptr ? states->of(member) : unreported,
                               .roles = member.node->roles,
                               .is_goaktd = member.node->goaktd.has_value()},
                      .birthdate = member.birthdate,
                      .is_present = member.is_present(),
-                     .is_self = member.self,
-                     .shares_store = std::ranges::count(users.another, member.id) == 0 &&
-                                     std::ranges::count(users.none, member.id) == 0});
+                     .is_self = member.self});
+    if (std::ranges::count(users.another, member.id) != 0) known.back().store = StoreUse::another;
+    if (std::ranges::count(users.none, member.id) != 0) known.back().store = StoreUse::none;
   }
   return known;
 }

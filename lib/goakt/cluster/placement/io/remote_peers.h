@@ -9,7 +9,8 @@
 
 namespace goakt::remoting {
 class Client;
-}
+class Peer;
+}  // namespace goakt::remoting
 
 namespace goakt::cluster {
 
@@ -44,8 +45,10 @@ class RemotePeers final : public Peers {
   remoting::Client& client_;
 };
 
+remoting::Peer peer_at(remoting::Client& client, const NodeAddress& node, Duration timeout);
+
 // Returns the members with valid metadata, the oldest first. Blocks until the gossip thread
-// responds.
-std::vector<KnownMember> known_members(const Membership& membership, const MemberStates& states);
+// responds. If `states` is null, all members are active.
+std::vector<KnownMember> known_members(const Membership& membership, const MemberStates* states);
 
 }  // namespace goakt::cluster

@@ -1,0 +1,222 @@
+#include "goakt/cluster/placement/spawn.h"
+
+#include "goakt/base/assert.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/hash.h"
+#include "goakt/base/type_names.h"
+#include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/placement/singleton.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/timing.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <limits>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::string_view kCounterPrefix = "goaktd.round-robin::";
+
+bool is_wanted_for(const NewActor& actor, const KnownMember& member) {
+  if (!has_role(member.host.roles, actor.role)) return false;
+  if (actor.is_singleton) return true;
+  if (actor.target.empty()) return actor.placement != Strategy::local || member.is_self;
+  return actor.target == member.address().text() || actor.target == member.host.id();
+}
+
+Error no_candidate(const NewActor& actor) {
+  const std::string with_role = actor.role.empty() ? std::string() : " with role " + actor.role;
+  if (!actor.target.empty())
+    return Error(ErrorCode::peer_not_found,
+                 "no node " + actor.target + with_role + " found in the cluster");
+  if (actor.placement == Strategy::local)
+    return Error(ErrorCode::peer_not_found, "this node does not have the role " + actor.role)
+        .with_hint("use another placement, which chooses among the nodes that have it");
+  return Error(ErrorCode::peer_not_found, "no nodes" + with_role + " found in the cluster");
+}
+
+// Returns true if the member has certainly not started the actor, and another one might.
+// `remote_send_failure` is the answer of a member that cannot register names at the moment.
+bool may_try_next(const Error& error, const NewActor& actor) {
+  if (error.is(ErrorCode::type_not_registered)) return true;
+  // A singleton waits for the oldest member that knows its kind.
+  return !actor.is_singleton &&
+         (error.is(ErrorCode::unreachable) || error.is(ErrorCode::cluster_quorum) ||
+          error.is(ErrorCode::remote_send_failure));
+}
+
+class Spawn {
+ public:
+  Spawn(coro::Strand& strand, const SpawnEnvironment& environment, const NewActor& actor)
+      : strand_(strand), environment_(environment), actor_(actor) {}
+
+  coro::Task<Status> run() {
+    if (!actor_.is_singleton) co_return co_await start_on_first();
+    const TimePoint deadline = strand_.now() + actor_.retry.max;
+    for (int attempt = 1;; ++attempt) {
+      Status result = co_await start_on_first();
+      if (!result && result.error().is(ErrorCode::actor_already_exists))
+        result = co_await find_singleton();
+      if (result || !is_worth_retrying(result.error()) || attempt > actor_.max_retries)
+        co_return std::move(result);
+      const auto delay = actor_.retry.after(static_cast<unsigned>(attempt), environment_.random);
+      if (strand_.now() + delay > deadline) co_return std::move(result);
+      auto waiting = strand_.call<void>(std::bind_front(environment_.wait, delay));
+      const Status has_waited = co_await waiting;
+      if (!has_waited) co_return std::move(result);
+    }
+  }
+
+ private:
+  // The members that may run the actor, in the order in which they should be tried.
+  struct Choice {
+    std::vector<KnownMember> members;
+    // The number of members at the front whose order is left to the round-robin counter.
+    std::size_t rotating = 0;
+  };
+
+  coro::Task<Status> start_on_first() {
+    GOAKT_CO_TRY(const Choice choice, co_await choose());
+    std::vector<bool> was_tried(choice.members.size());
+    for (std::size_t attempt = 0;; ++attempt) {
+      std::size_t index = attempt;
+      if (attempt < choice.rotating) {
+        // Each attempt takes a turn, so the successor of a refusing member gets no double share.
+        const std::uint64_t turn = co_await next_turn();
+        index = turn % choice.rotating;
+        // Concurrent spawns may have taken the turns of all others.
+        while (was_tried[index]) index = environment_.random() % choice.rotating;
+      }
+      was_tried[index] = true;
+      auto start = strand_.call<void>(std::bind_front(environment_.start, choice.members[index]));
+      Status started = co_await start;
+      if (started || !may_try_next(started.error(), actor_) || attempt + 1 == was_tried.size())
+        co_return std::move(started);
+    }
+  }
+
+  coro::Task<Result<Choice>> choose() {
+    GOAKT_CO_TRY(auto candidates, find_candidates(environment_.members(), actor_));
+    Choice choice;
+    if (!actor_.is_singleton && (!actor_.target.empty() || actor_.placement == Strategy::local)) {
+      choice.members = std::move(candidates);
+      co_return std::move(choice);
+    }
+
+    const auto rules = environment_.rules();
+    std::vector<Host> hosts;
+    // Members are not asked for their kinds: one without the kind refuses, and the next is tried.
+    for (const KnownMember& member : candidates)
+      hosts.emplace_back(member.host).kinds.assign(1, actor_.kind);
+    const NodeChoice nodes = choose_node(actor_, hosts, *rules);
+    if (nodes.eligible.empty())
+      co_return unexpected(Error(ErrorCode::no_eligible_node,
+                                 "all active nodes have the weight 0, or the policy excludes them")
+                               .with_hint("goaktctl placement get"));
+    for (const std::size_t i : nodes.eligible) choice.members.push_back(std::move(candidates[i]));
+    if (actor_.is_singleton || nodes.preferred == 1) co_return std::move(choice);
+
+    Strategy strategy = actor_.placement;
+    const PlacementPolicy* const policy = rules->policy_of(actor_.kind);
+    if (strategy == Strategy::round_robin && policy != nullptr) strategy = policy->strategy;
+    if (strategy == Strategy::round_robin) {
+      choice.rotating = nodes.preferred;
+    } else {
+      const std::span best(choice.members.data(), nodes.preferred);
+      const std::size_t first = co_await apply(strategy, best);
+      std::ranges::rotate(best, best.subspan(first).begin());
+    }
+    co_return std::move(choice);
+  }
+
+  // Returns an index of `members`.
+  coro::Task<std::size_t> apply(Strategy strategy, std::span<KnownMember> members) {
+    if (strategy == Strategy::random) co_return environment_.random() % members.size();
+    for (std::size_t i = 0; i < members.size(); ++i)
+      if (strategy == Strategy::local && members[i].is_self) co_return i;
+    std::vector<coro::Pending<Result<std::uint64_t>>> loads;
+    for (const KnownMember& member : members)
+      loads.push_back(strand_.call<std::uint64_t>(
+          std::bind_front(&Peers::load, &environment_.peers, member.address(), kLoadTimeout)));
+    std::vector<double> ranks;
+    for (auto& load : loads) {
+      const auto actors = co_await load;
+      if (!actors)
+        ranks.push_back(std::numeric_limits<double>::infinity());
+      else if (strategy == Strategy::weighted)
+        ranks.push_back(members[ranks.size()].host.load_with(*actors + 1));
+      else
+        ranks.push_back(static_cast<double>(*actors));
+    }
+    co_return static_cast<std::size_t>(std::ranges::min_element(ranks) - ranks.begin());
+  }
+
+  // Each kind and role has its own round-robin counter. With a single one, as in GoAkt, spawns that
+  // alternate between two of them would get every other number, and thus skip half of the members.
+  coro::Task<std::uint64_t> next_turn() {
+    const std::string counter =
+        std::string(kCounterPrefix) + names::normalize_type(actor_.kind) + "/" + actor_.role;
+    // Otherwise the first actor of each kind would run on the oldest member.
+    const auto first = static_cast<std::uint32_t>(stable_hash(counter));
+    if (can_count_in_store_) {
+      auto increment = strand_.call<std::uint64_t>(
+          std::bind_front(&Store::increment, environment_.store, counter));
+      const auto counted = co_await increment;
+      if (counted) co_return first + *counted;
+      can_count_in_store_ = false;  // One spawn waits for a failing store only once.
+    }
+    co_return first + environment_.count_here(counter);
+  }
+
+  // Error: actor_already_exists if another actor than the wanted singleton has the name.
+  coro::Task<Status> find_singleton() {
+    auto read = StoreClient(strand_, *environment_.store).get(actor_key(actor_.name));
+    GOAKT_CO_TRY(const auto entry, co_await read);
+    std::optional<ActorRecord> record;
+    if (entry) record = ActorRecord::decode(entry->value);
+    if (!record) co_return unexpected(errors::actor_not_found(actor_.name));  // It has stopped.
+    GOAKT_CO_TRY(const Address address, accept_singleton(*record, actor_.kind, actor_.role));
+    co_return environment_.use_existing(address);
+  }
+
+  coro::Strand& strand_;
+  const SpawnEnvironment& environment_;
+  const NewActor& actor_;
+  bool can_count_in_store_ = environment_.store != nullptr;
+};
+
+}  // namespace
+
+coro::Task<Status> spawn_actor(coro::Strand& strand, SpawnEnvironment environment, NewActor actor) {
+  GOAKT_ASSERT(environment.store != nullptr || !actor.is_singleton);
+  Spawn spawn(strand, environment, actor);
+  co_return co_await spawn.run();
+}
+
+Result<std::vector<KnownMember>> find_candidates(std::vector<KnownMember> members,
+                                                 const NewActor& actor) {
+  std::erase_if(members, [&](const KnownMember& member) {
+    return !member.is_present || member.store == StoreUse::another || !is_wanted_for(actor, member);
+  });
+  if (members.empty()) return unexpected(no_candidate(actor));
+  // These would refuse, because they cannot register names now.
+  const auto has_no_store = [](const KnownMember& one) { return one.store == StoreUse::none; };
+  if (!std::ranges::all_of(members, has_no_store)) std::erase_if(members, has_no_store);
+  // All members, also those of GoAkt, must choose the same node for a singleton.
+  if (actor.is_singleton) return members;
+  const MemberStatus first = members.front().host.status;
+  std::erase_if(members, [](const KnownMember& member) { return !member.host.is_active(); });
+  if (!members.empty()) return members;
+  const std::string example = first.id + " is " + std::string(to_string(first.state));
+  return unexpected(Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + example)
+                        .with_hint("goaktctl members"));
+}
+
+}  // namespace goakt::cluster

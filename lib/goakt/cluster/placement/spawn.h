@@ -1,0 +1,60 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/random.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/peers.h"
+#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/store/store.h"
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// An actor to be spawned, and where it should run; see SpawnOnOptions. Plain value.
+struct NewActor : PlacedActor {
+  // A policy replaces only `round_robin`. With `local`, no other node is chosen.
+  Strategy placement = Strategy::round_robin;
+  // The remoting address or the id of a member. `placement` has no effect then.
+  std::string target = {};
+  // For a singleton: the delays between attempts. None begins later than `retry.max` from now.
+  RetryBackoff retry = {};
+  int max_retries = 0;
+};
+
+// What one spawn uses. The functions with a callback run outside the strand, and may block.
+struct SpawnEnvironment {
+  // Has the round-robin counters. May be null unless the actor is a singleton.
+  Store* store;
+  Peers& peers;
+  Rng& random;
+  // The oldest first.
+  std::function<std::vector<KnownMember>()> members;
+  std::function<std::shared_ptr<const PlacementRules>()> rules;
+  // Increments a counter of this node, which replaces that of a store that fails.
+  std::function<std::uint64_t(const std::string& counter)> count_here;
+  // Starts the actor on the member. Error: actor_already_exists if the name is taken.
+  std::function<void(const KnownMember&, Peers::Callback<void>)> start;
+  // Makes a running singleton the result of the spawn. Error: actor_not_found.
+  std::function<Status(const Address&)> use_existing;
+  // Fails if the node stops meanwhile.
+  std::function<void(Duration, Peers::Callback<void>)> wait;
+};
+
+// Chooses the members that may run the actor, and tries one after the other while they certainly
+// have not started it. A singleton waits for the oldest member instead. Errors: peer_not_found,
+// no_eligible_node, and that of the last attempt.
+coro::Task<Status> spawn_actor(coro::Strand& strand, SpawnEnvironment environment, NewActor actor);
+
+// Returns those of `members` that the actor's options allow and that are in service. Errors:
+// peer_not_found, no_eligible_node.
+[[nodiscard]] Result<std::vector<KnownMember>> find_candidates(std::vector<KnownMember> members,
+                                                               const NewActor& actor);
+
+}  // namespace goakt::cluster
