@@ -79,7 +79,7 @@ class EtcdProvider final : public Provider, etcd::WatchListener {
 
   // Destroyed first, because their threads use the other members.
   etcd::Client client_;
-  std::optional<etcd::Watch> watch_;
+  etcd::Watch watch_;
 };
 
 Status EtcdProvider::publish(Duration timeout) {

@@ -6,6 +6,13 @@ goakt_compile(goakt_simulation)
 target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
 target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_members)
 
+# The logic above the connections to etcd, which names/store.h replaces.
+set(etcd_logic cluster/store/io/etcd_store.cc backend/etcd/watch_cursor.cc)
+list(TRANSFORM etcd_logic PREPEND ${PROJECT_SOURCE_DIR}/lib/goakt/ OUTPUT_VARIABLE sources)
+add_library(goakt_simulation_etcd STATIC ${sources})
+goakt_compile(goakt_simulation_etcd)
+target_link_libraries(goakt_simulation_etcd PRIVATE goakt_cluster_store)
+
 # A test that runs the simulation for a number of seeds, with further options. Under sanitizers it is
 # about fifteen times slower, so it takes a tenth of the seeds. The long test TEST.fresh takes other
 # seeds in each run.
@@ -53,14 +60,14 @@ macro(goakt_planted_fault name source from to)
   set(options_of_${name} ${ARGN})
 endmacro()
 
-# The library faulty_NAME: the sources of FOLDERS, with the faults of all simulations, and LINK.
+# The library faulty_NAME: SOURCES and those of FOLDERS, with the faults of all simulations, and LINK.
 function(goakt_faulty_core name)
-  cmake_parse_arguments(arg "" "" "FOLDERS;LINK" ${ARGN})
+  cmake_parse_arguments(arg "" "" "FOLDERS;SOURCES;LINK" ${ARGN})
   set(lib ${PROJECT_SOURCE_DIR}/lib/goakt)
   list(TRANSFORM arg_FOLDERS REPLACE ".+" "${lib}/\\0/*.cc")
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${lib} ${arg_FOLDERS})
   add_library(faulty_${name} OBJECT EXCLUDE_FROM_ALL)
-  foreach(source IN LISTS sources)
+  foreach(source IN LISTS sources arg_SOURCES)
     set(file ${lib}/${source})
     get_property(text GLOBAL PROPERTY GOAKT_FAULTY_${source})
     if(text)
@@ -99,7 +106,7 @@ add_subdirectory(moves)
 add_subdirectory(names)
 
 goakt_faulty_core(cluster FOLDERS cluster/store cluster/members cluster/names cluster/go cluster/placement
-                  LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
+                  SOURCES ${etcd_logic} LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
 goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goakt_wire)
 goakt_faulty_core(dmap FOLDERS dmap dmap/internal
                   LINK goakt_gossip ${GOAKT_RE2})

@@ -1,8 +1,8 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_moves --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../names/store.cc ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(moves LINK gossip cluster/placement base SWEEP 60)
+list(APPEND sources ../names/store.cc ../names/etcd_model.cc)
+goakt_simulation(moves LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 60)
 
 goakt_planted_fault(record-not-given-back cluster/names/claims.cc
   "claim.release == Reason::start_failed" "false")

@@ -1,8 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../../unit/cluster_core/memory_store.cc)
-goakt_simulation(names LINK gossip cluster/placement base SWEEP 100)
+goakt_simulation(names LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 100)
 goakt_sweep(sim.names.relocation names 60 --relocation)
 
 goakt_planted_fault(never-paused cluster/names/lease.cc
@@ -27,6 +26,10 @@ goakt_planted_fault(cached-for-ever cluster/names/lookup.cc
   "!is_fresh(found->resolved_at)" "false")
 goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc
   "was_open && held == session" "true")
+goakt_planted_fault(renewal-ignores-key cluster/store/io/etcd_store.cc
+  "renewal->lease_of_key == lease" "true")
+goakt_planted_fault(watch-continues-after-restore backend/etcd/watch_cursor.cc
+  "next_ > response.revision + 1" "false")
 goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
   "sessions.contains(owner)" "true" --relocation)
 

@@ -34,8 +34,7 @@ Cluster::Cluster(std::uint64_t seed, bool has_relocation)
   can_watch_ = random.chance(0.7);
   world.cuts_refuse = seed % 3 == 0;
   const Duration ttl = random.chance(0.5) ? 10s : 4s;
-  records_watch_ = disk_.store.watch({}, WatchedChanges::all,
-                                     [this](const StoreChange& change) { on_record(change); });
+  disk_.store.on_event = [this](const etcd::Event& change) { on_record(change); };
   world.on_step = [this](MachineId id, std::string_view) { stepped(id); };
   world.add([this](MachineId id) { return std::make_unique<StoreServer>(world, id, disk_); });
   const auto count = 2 + random.below(3);
@@ -157,7 +156,7 @@ void Cluster::cause_fault() {
 
 void Cluster::lose_data() {
   if (world.is_up(kStore)) world.crash(kStore);
-  disk_.lose_data();
+  disk_.store.clear();
   forget_records();
   world.after(world.up_to(10s), [this] {
     if (!world.is_up(kStore)) start(kStore);
@@ -181,12 +180,11 @@ void Cluster::damage_store() {
   if (random.chance(0.5)) {
     restore(backup);
   } else {
-    disk_.store.list(std::string(random.chance(0.5) ? kActorPrefix : kSessionPrefix),
-                     [&](const auto& entries) {
-                       if (entries->empty()) return;
-                       const StoreEntry& entry = (*entries)[random.below(entries->size())];
-                       disk_.store.remove(entry.key, entry.version, [](const auto&) {});
-                     });
+    const auto entries = disk_.store.list(random.chance(0.5) ? kActorPrefix : kSessionPrefix);
+    if (!entries.empty()) {
+      const etcd::Write deletion{entries[random.below(entries.size())].key};
+      static_cast<void>(disk_.store.commit({{}, {deletion}}));
+    }
   }
   const bool is_used = has_relocation_ || random.chance(0.5);
   is_used ? run_for(kRepairTime, Mode::calm) : world.run_for(kRepairTime);
@@ -200,12 +198,9 @@ void Cluster::restore(const std::function<void()>& backup) {
   world.crash(kStore);
   world.run_for(world.up_to(10s));
   backup();
-  disk_.lose_history();
   forget_records();
   for (const std::string_view prefix : {kSessionPrefix, kActorPrefix})
-    disk_.store.list(std::string(prefix), [this](const auto& entries) {
-      for (const StoreEntry& entry : *entries) on_record({StoreChange::Kind::written, entry});
-    });
+    for (const etcd::KeyValue& entry : disk_.store.list(prefix)) on_record({false, entry});
   start(kStore);
 }
 
@@ -246,7 +241,7 @@ void Cluster::relocate(Mode mode) {
 
 void Cluster::start(MachineId id) {
   // etcd deletes old history, and watches begin anew.
-  if (id == kStore && world.random().chance(0.5)) disk_.first_removal = disk_.removals.size();
+  if (id == kStore && world.random().chance(0.5)) disk_.store.compact();
   world.start(id);
 }
 
@@ -295,12 +290,12 @@ void Cluster::stepped(MachineId id) {
   if (violation_) throw Violation(*violation_);
 }
 
-void Cluster::on_record(const StoreChange& change) {
+void Cluster::on_record(const etcd::Event& change) {
   const std::string_view key = change.entry.key;
   const TimePoint now = world.now();
   if (key.starts_with(kSessionPrefix)) {
     const std::string session(key.substr(kSessionPrefix.size()));
-    if (change.kind == StoreChange::Kind::written) {
+    if (!change.deleted) {
       sessions_.insert(session);
       return;
     }
@@ -311,7 +306,7 @@ void Cluster::on_record(const StoreChange& change) {
     const std::string name(key.substr(kActorPrefix.size()));
     const auto old = records_.extract(name);
     if (old) gone_.emplace(old.mapped().address.incarnation(), now);
-    if (change.kind == StoreChange::Kind::removed) return;
+    if (change.deleted) return;
     const auto record = ActorRecord::decode(change.entry.value);
     const auto owner = record->owner.to_string();
     if (is_damaged_ && old && old.mapped().address.text() == record->address.text() &&

@@ -75,7 +75,7 @@ class Cluster {
   std::string any_name();
 
   void stepped(MachineId id);
-  void on_record(const StoreChange& change);
+  void on_record(const etcd::Event& change);
   void look_up(MachineId id, const std::string& name);
   // `begun`: when the lookup began.
   void check_lookup(MachineId id, const std::string& name, TimePoint begun,
@@ -96,7 +96,6 @@ class Cluster {
   void report(const std::string& invariant, const std::string& what);
 
   Disk disk_;
-  std::unique_ptr<StoreWatch> records_watch_;
   bool can_watch_ = true;
   const bool has_relocation_;
   std::vector<MachineId> nodes_;

@@ -1,6 +1,7 @@
 #include "tests/simulation/names/store.h"
 
 #include <algorithm>
+#include <chrono>
 
 namespace sim::names {
 
@@ -11,29 +12,15 @@ namespace {
 constexpr Duration kCallTimeout = 5s;
 constexpr Duration kExpiryInterval = 500ms;
 
-// Every engine does this: a write that is repeated after a lost connection counts as applied if it
-// finds its own value.
-std::function<void(Result<StoreWrite>)> repeated(bool is_repeated, std::string value,
-                                                 std::function<void(Result<StoreWrite>)> respond) {
-  if (!is_repeated) return respond;
-  return [value = std::move(value), respond = std::move(respond)](Result<StoreWrite> written) {
-    if (written && written->entry.version != 0 && written->entry.value == value)
-      written->applied = true;
-    respond(std::move(written));
-  };
-}
-
 }  // namespace
 
 // -- the server
 
 StoreServer::StoreServer(World& world, MachineId id, Disk& disk)
     : world_(world), id_(id), disk_(disk) {
-  watch_ = disk.store.watch({}, WatchedChanges::removals, [this](const StoreChange& change) {
-    if (change.kind != StoreChange::Kind::removed) return;
-    disk_.removals.push_back(change);
-    publish();
-  });
+  disk.store.on_revision = [this, alive = std::weak_ptr(alive_)] {
+    if (alive.lock()) publish();
+  };
 }
 
 void StoreServer::run_now_or_later(std::function<void()> step) {
@@ -50,18 +37,23 @@ void StoreServer::respond(StreamId stream, std::function<void(StoreClient&)> res
     world_.write_stream(id_, stream, disk_.responses.add(std::move(response)));
 }
 
-void StoreServer::subscribe(StreamId stream, std::size_t next) {
-  clients_[stream].next_removal = next;
+void StoreServer::subscribe(StreamId stream, Subscription watch) {
+  const etcd::WatchResponse created{.revision = store().revision(), .created = true};
+  respond(stream, [created](StoreClient& client) { client.on_watch_response(created); });
+  if (watch.next == 0) watch.next = created.revision + 1;
+  clients_[stream].watch = std::move(watch);
   publish();
 }
 
 void StoreServer::publish() {
   for (auto& [stream, client] : clients_) {
-    if (!client.next_removal) continue;
-    for (auto& next = *client.next_removal; next < disk_.removals.size(); ++next)
-      respond(stream, [index = next, change = disk_.removals[next]](StoreClient& to) {
-        to.on_removal(index, change);
-      });
+    auto& watch = client.watch;
+    if (!watch) continue;
+    const auto response = store().changes(watch->next, watch->prefix, watch->only_deletions);
+    watch->next = std::max(watch->next, store().revision() + 1);
+    if (response.canceled) watch.reset();
+    if (response.canceled || !response.events.empty())
+      respond(stream, [response](StoreClient& to) { to.on_watch_response(response); });
   }
 }
 
@@ -87,8 +79,61 @@ void StoreServer::advance(TimePoint now) {
 
 // -- the client
 
+class StoreClient::Requests final : public etcd::Api {
+ public:
+  explicit Requests(StoreClient& client) : client_(client) {}
+
+  void get(std::string key, Callback<std::optional<etcd::KeyValue>> done) override {
+    client_.call(std::move(done), [key](EtcdModel& store, bool) { return store.get(key); });
+  }
+
+  void list(std::string prefix, Callback<std::vector<etcd::KeyValue>> done) override {
+    client_.call(std::move(done), [prefix](EtcdModel& store, bool) { return store.list(prefix); });
+  }
+
+  void commit(etcd::Transaction transaction, Callback<etcd::TransactionResult> done) override {
+    client_.call(std::move(done), [transaction](EtcdModel& store, bool is_repeated) {
+      auto result = store.commit(transaction);
+      if (result) result->is_repeated = is_repeated;
+      return result;
+    });
+  }
+
+  void grant(std::chrono::seconds ttl, Callback<etcd::LeaseId> done) override {
+    client_.call(std::move(done), [ttl](EtcdModel& store, bool) { return store.grant(ttl); });
+  }
+
+  void keep_key_alive(std::string key, etcd::LeaseId lease, Callback<etcd::Renewal> done) override {
+    client_.call(std::move(done), [key, lease](EtcdModel& store, bool) {
+      return etcd::Renewal{store.keep_alive(lease),
+                           store.get(key).value_or(etcd::KeyValue()).lease};
+    });
+  }
+
+  void revoke(etcd::LeaseId lease, Callback<void> done) override {
+    client_.call(std::move(done), [lease](EtcdModel& store, bool) { return store.revoke(lease); });
+  }
+
+  etcd::Watch watch(std::string prefix, bool only_deletions,
+                    etcd::WatchListener& listener) override {
+    client_.close_watch();
+    const auto watcher = std::make_shared<Watcher>(
+        Watcher{std::move(prefix), only_deletions, etcd::WatchCursor(listener)});
+    client_.watcher_ = watcher;
+    return watcher;
+  }
+
+ private:
+  StoreClient& client_;
+};
+
 StoreClient::StoreClient(World& world, MachineId self, MachineId server, Disk& disk, bool can_watch)
-    : world_(world), self_(self), server_(server), disk_(disk), can_watch_(can_watch) {}
+    : EtcdStore(std::make_unique<Requests>(*this), ""),
+      world_(world),
+      self_(self),
+      server_(server),
+      disk_(disk),
+      can_watch_(can_watch) {}
 
 void StoreClient::connect(Connection& connection) {
   if (connection.stream != 0) return;
@@ -100,9 +145,13 @@ void StoreClient::opened(StreamId stream) {
   if (stream == calls_connection_.stream) {
     calls_connection_.is_open = true;
     for (const auto& [number, call] : calls_) call.send();
-  } else if (stream == watch_connection_.stream) {
-    watch_connection_.is_open = true;
-    subscribe();
+  } else if (const auto watcher = watcher_.lock(); watcher && stream == watch_connection_.stream) {
+    const StoreServer::Subscription watch{watcher->prefix, watcher->only_deletions,
+                                          watcher->cursor.next()};
+    const auto request = [watch](StoreServer& server, StreamId from) {
+      server.subscribe(from, watch);
+    };
+    world_.write_stream(self_, stream, disk_.requests.add(request));
   }
 }
 
@@ -115,17 +164,20 @@ void StoreClient::received(StreamId stream, std::string_view bytes) {
 }
 
 void StoreClient::closed(StreamId stream) {
+  if (const auto watcher = watcher_.lock(); watcher && stream == watch_connection_.stream)
+    watcher->cursor.interrupt();
   for (Connection* connection : {&calls_connection_, &watch_connection_})
     if (connection->stream == stream) *connection = {};
 }
 
 void StoreClient::tick() {
   connect(calls_connection_);
-  if (on_change_) connect(watch_connection_);
+  if (!watcher_.expired()) connect(watch_connection_);
   end_calls(world_.local_now(self_));
 }
 
 void StoreClient::close() {
+  calls_connection_ = {};  // The callbacks may make further calls.
   end_calls(TimePoint::max());
 }
 
@@ -147,11 +199,10 @@ void StoreClient::call(Callback<T> done, Request request) {
     if (client.calls_.erase(number) != 0) (*reply)(std::move(result));
   };
   const auto serve = [request, finish](StoreServer& server, StreamId stream, bool is_repeated) {
-    request(server.store(), is_repeated, [=, &server](Result<T> result) {
-      const auto shared = std::make_shared<Result<T>>(std::move(result));
-      server.run_now_or_later([=, &server] {
-        server.respond(stream, [=](StoreClient& client) { finish(client, *shared); });
-      });
+    server.store().expire();
+    const auto result = std::make_shared<Result<T>>(request(server.store(), is_repeated));
+    server.run_now_or_later([=, &server] {
+      server.respond(stream, [=](StoreClient& client) { finish(client, *result); });
     });
   };
   Call& call = calls_[number];
@@ -167,10 +218,6 @@ void StoreClient::call(Callback<T> done, Request request) {
   if (calls_connection_.is_open) call.send();
 }
 
-void StoreClient::get(std::string key, Callback<std::optional<StoreEntry>> done) {
-  call(std::move(done), [=](MemoryStore& store, bool, auto respond) { store.get(key, respond); });
-}
-
 void StoreClient::create(std::string key, std::string value, Duration ttl,
                          Callback<StoreWrite> done) {
   if (ttl != Duration::zero())
@@ -178,21 +225,7 @@ void StoreClient::create(std::string key, std::string value, Duration ttl,
       if (written && written->applied) last_renewal_ = now;
       done(std::move(written));
     };
-  call(std::move(done), [=](MemoryStore& store, bool is_repeated, auto respond) {
-    store.create(key, value, ttl, repeated(is_repeated, value, respond));
-  });
-}
-
-void StoreClient::replace(std::string key, std::string value, Expected expected,
-                          Callback<StoreWrite> done) {
-  call(std::move(done), [=](MemoryStore& store, bool is_repeated, auto respond) {
-    store.replace(key, value, expected, repeated(is_repeated, value, respond));
-  });
-}
-
-void StoreClient::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
-  call(std::move(done),
-       [=](MemoryStore& store, bool, auto respond) { store.remove(key, expected, respond); });
+  EtcdStore::create(std::move(key), std::move(value), ttl, std::move(done));
 }
 
 void StoreClient::renew(std::string key, Callback<bool> done) {
@@ -200,43 +233,25 @@ void StoreClient::renew(std::string key, Callback<bool> done) {
     if (exists && *exists) last_renewal_ = now;
     done(std::move(exists));
   };
-  call(std::move(done), [=](MemoryStore& store, bool, auto respond) { store.renew(key, respond); });
+  EtcdStore::renew(std::move(key), std::move(done));
 }
 
-void StoreClient::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
-  call(std::move(done),
-       [=](MemoryStore& store, bool, auto respond) { store.list(prefix, respond); });
-}
-
-void StoreClient::increment(std::string key, Callback<std::uint64_t> done) {
-  call(std::move(done),
-       [=](MemoryStore& store, bool, auto respond) { store.increment(key, respond); });
-}
-
-std::unique_ptr<StoreWatch> StoreClient::watch(std::string, WatchedChanges,
+std::unique_ptr<StoreWatch> StoreClient::watch(std::string prefix, WatchedChanges changes,
                                                std::function<void(const StoreChange&)> on_change) {
   if (!can_watch_) return nullptr;
-  on_change_ = std::move(on_change);
-  return std::make_unique<StoreWatch>();
+  return EtcdStore::watch(std::move(prefix), changes, std::move(on_change));
 }
 
-void StoreClient::subscribe() {
-  world_.write_stream(self_, watch_connection_.stream,
-                      disk_.requests.add([disk = &disk_, next = next_removal_](StoreServer& server,
-                                                                               StreamId stream) {
-                        const bool continues = next && *next >= disk->first_removal;
-                        const std::size_t from = continues ? *next : disk->removals.size();
-                        server.respond(stream, [from](StoreClient& client) {
-                          client.next_removal_ = from;
-                          client.on_change_({});
-                        });
-                        server.subscribe(stream, from);
-                      }));
+void StoreClient::on_watch_response(const etcd::WatchResponse& response) {
+  const auto watcher = watcher_.lock();
+  if (!watcher || watcher->cursor.handle(response)) return;
+  close_watch();
+  connect(watch_connection_);
 }
 
-void StoreClient::on_removal(std::size_t index, const StoreChange& change) {
-  next_removal_ = index + 1;
-  on_change_(change);
+void StoreClient::close_watch() {
+  world_.close_stream(self_, watch_connection_.stream);
+  closed(watch_connection_.stream);
 }
 
 }  // namespace sim::names

@@ -1,8 +1,9 @@
 #pragma once
 
+#include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/simulation/machine_clock.h"
+#include "tests/simulation/names/etcd_model.h"
 #include "tests/simulation/world.h"
-#include "tests/unit/cluster_core/memory_store.h"
 
 #include <cstdint>
 #include <cstring>
@@ -19,13 +20,9 @@ namespace sim::names {
 
 using goakt::ErrorCode;
 using goakt::Result;
-using goakt::cluster::Expected;
-using goakt::cluster::MemoryStore;
 using goakt::cluster::StoreChange;
-using goakt::cluster::StoreEntry;
 using goakt::cluster::StoreWatch;
 using goakt::cluster::StoreWrite;
-using goakt::cluster::Version;
 using goakt::cluster::WatchedChanges;
 
 // Functions that travel through the streams of the simulation. A stream carries only their numbers,
@@ -63,23 +60,8 @@ class StoreClient;
 struct Disk {
   Disk(const World& world, MachineId server) : clock(world, server), store(clock) {}
 
-  // Call it while the server is down.
-  void lose_data() {
-    store.clear();
-    lose_history();
-  }
-
-  void lose_history() {
-    removals.emplace_back();
-    first_removal = removals.size();
-  }
-
   MachineClock clock;
-  MemoryStore store;
-  // All entries that were removed or have expired.
-  std::vector<StoreChange> removals;
-  // Older removals are not available any more.
-  std::size_t first_removal = 0;
+  EtcdModel store;
   // The probability that a request is delayed, and that its response is.
   double slow = 0;
 
@@ -87,20 +69,25 @@ struct Disk {
   Mail<StoreClient&> responses;
 };
 
-// The store that all nodes share, as etcd does it: linearizable, with expiring entries, and with
-// watches that continue after a lost connection.
+// Serves the requests and watches of the nodes from the data on its disk.
 class StoreServer final : public Machine {
  public:
+  struct Subscription {
+    std::string prefix;
+    bool only_deletions = false;
+    // The first revision to report. In a request, 0 means that the watch begins now.
+    etcd::Revision next = 0;
+  };
+
   StoreServer(World& world, MachineId id, Disk& disk);
 
-  MemoryStore& store() { return disk_.store; }
+  EtcdModel& store() { return disk_.store; }
 
   // Runs a step of a request: at once, or after up to 20 s if the store is slow. The request is
   // lost if the server crashes before.
   void run_now_or_later(std::function<void()> step);
   void respond(StreamId stream, std::function<void(StoreClient&)> response);
-  // Reports removals from this one on.
-  void subscribe(StreamId stream, std::size_t next);
+  void subscribe(StreamId stream, Subscription watch);
 
   void start(TimePoint now) override { next_expiry_ = now; }
 
@@ -121,7 +108,7 @@ class StoreServer final : public Machine {
   struct Client {
     std::string received;
     // Set if the stream is a watch.
-    std::optional<std::size_t> next_removal;
+    std::optional<Subscription> watch;
   };
 
   void publish();
@@ -129,7 +116,6 @@ class StoreServer final : public Machine {
   World& world_;
   const MachineId id_;
   Disk& disk_;
-  std::unique_ptr<StoreWatch> watch_;
   std::map<StreamId, Client> clients_;
   StreamId last_stream_ = 0;
   TimePoint next_expiry_;
@@ -137,8 +123,9 @@ class StoreServer final : public Machine {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
-// A node's connections to the server: one for requests, one for the watch.
-class StoreClient final : public goakt::cluster::Store {
+// The EtcdStore of a node, with connections to the server in place of those of etcd::Client: one
+// for requests, one for the watch.
+class StoreClient final : public goakt::cluster::EtcdStore {
  public:
   StoreClient(World& world, MachineId self, MachineId server, Disk& disk, bool can_watch);
 
@@ -156,22 +143,24 @@ class StoreClient final : public goakt::cluster::Store {
   // When the last renewal was sent that has succeeded.
   TimePoint last_renewal() const { return last_renewal_; }
 
-  // Called by the response to a watch.
-  void on_removal(std::size_t index, const StoreChange& change);
+  // Called by the server's messages on the stream of a watch.
+  void on_watch_response(const etcd::WatchResponse& response);
 
-  void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
-  void replace(std::string key, std::string value, Expected expected,
-               Callback<StoreWrite> done) override;
-  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
-  void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
-  void increment(std::string key, Callback<std::uint64_t> done) override;
   std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
                                     std::function<void(const StoreChange&)> on_change) override;
 
  private:
+  class Requests;
+
   static constexpr StreamId kFirstStream = StreamId{1} << 40;
+
+  struct Watcher {
+    std::string prefix;
+    bool only_deletions = false;
+    etcd::WatchCursor cursor;
+  };
 
   struct Connection {
     StreamId stream = 0;
@@ -185,13 +174,14 @@ class StoreClient final : public goakt::cluster::Store {
     std::function<void()> time_out;
   };
 
-  // `request(store, is_repeated, respond)` runs on the server.
+  // `request(store, is_repeated)` runs on the server, and returns the response.
   template <class T, class Request>
   void call(Callback<T> done, Request request);
   // Lets the calls fail that have taken too long.
   void end_calls(TimePoint now);
   void connect(Connection& connection);
-  void subscribe();
+  // Also drops the responses that have arrived but are not handled yet.
+  void close_watch();
 
   World& world_;
   const MachineId self_;
@@ -204,8 +194,7 @@ class StoreClient final : public goakt::cluster::Store {
   std::map<std::uint64_t, Call> calls_;
   std::uint64_t last_call_ = 0;
   TimePoint last_renewal_{};
-  std::function<void(const StoreChange&)> on_change_;
-  std::optional<std::size_t> next_removal_;
+  std::weak_ptr<Watcher> watcher_;
 };
 
 }  // namespace sim::names

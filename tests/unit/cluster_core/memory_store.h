@@ -16,7 +16,7 @@
 
 namespace goakt::cluster {
 
-// A Store in the memory of this process, for tests and simulations: the model that the engines are
+// A Store in the memory of this process, for tests: the model that the engines are
 // compared with. It completes every call before it returns, on the caller's thread; a call by one
 // of the `done` functions is completed after that function has returned.
 //

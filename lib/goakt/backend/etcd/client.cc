@@ -207,19 +207,18 @@ Result<std::vector<KeyValue>> read_all(Gateway& gateway, const std::string& pref
   }
 }
 
-Result<bool> renew_key(Gateway& gateway, const std::string& key, LeaseId lease, TimePoint limit) {
+Result<Renewal> renew_key(Gateway& gateway, const std::string& key, LeaseId lease,
+                          TimePoint limit) {
   GOAKT_TRY(const std::string renewed,
             gateway.post("/v3/lease/keepalive", encode_lease(lease), limit));
   GOAKT_TRY(const bool is_alive, decode_keep_alive(renewed));
-  if (!is_alive) return false;
+  if (!is_alive) return Renewal();
   GOAKT_TRY(const std::string read, gateway.post("/v3/kv/txn", encode_gets({&key, 1}), limit));
   GOAKT_TRY(const auto entries, decode_gets(read, 1));
-  return entries.front() && entries.front()->lease == lease;
+  return Renewal{true, entries.front() ? entries.front()->lease : 0};
 }
 
 }  // namespace
-
-WatchListener::~WatchListener() = default;
 
 class Client::Impl {
  public:
@@ -292,7 +291,7 @@ void Client::keep_alive(LeaseId lease, Callback<bool> done) {
                     [](const std::string& body) { return decode_keep_alive(body); });
 }
 
-void Client::keep_key_alive(std::string key, LeaseId lease, Callback<bool> done) {
+void Client::keep_key_alive(std::string key, LeaseId lease, Callback<Renewal> done) {
   const TimePoint limit = impl_->limit();
   // The read uses this lane too, so that a backlog of other reads cannot delay a renewal.
   impl_->leases.add({limit, [=](Result<Gateway*> gateway) {
@@ -307,14 +306,8 @@ void Client::revoke(LeaseId lease, Callback<void> done) {
 }
 
 Watch Client::watch(std::string prefix, bool only_deletions, WatchListener& listener) {
-  return Watch(std::make_unique<Watch::Impl>(impl_->options, impl_->shared, std::move(prefix),
-                                             only_deletions, listener));
+  return std::make_shared<Watcher>(impl_->options, impl_->shared, std::move(prefix), only_deletions,
+                                   listener);
 }
-
-Watch::Watch(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-
-Watch::~Watch() = default;
-Watch::Watch(Watch&&) noexcept = default;
-Watch& Watch::operator=(Watch&&) noexcept = default;
 
 }  // namespace goakt::etcd

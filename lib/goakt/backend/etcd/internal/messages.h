@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/backend/etcd/types.h"
+#include "goakt/backend/etcd/watch_cursor.h"
 #include "goakt/base/result.h"
 
 #include <cstddef>
@@ -52,22 +53,6 @@ std::string encode_credentials(const Credentials& credentials);
 
 // Begins at `start`, or now if that is 0.
 std::string encode_watch(const std::string& prefix, bool only_deletions, Revision start);
-
-struct Event {
-  bool deleted = false;
-  // Only the key and the revision if it was deleted.
-  KeyValue entry;
-};
-
-struct WatchResponse {
-  Revision revision = 0;
-  // The response to the request itself.
-  bool created = false;
-  // The watch has ended. The revisions up to `compacted` do not exist any more, if that is not 0.
-  bool canceled = false;
-  Revision compacted = 0;
-  std::vector<Event> events = {};
-};
 
 // Parses one line of the response.
 [[nodiscard]] Result<WatchResponse> decode_watch(std::string_view line);

@@ -45,8 +45,8 @@ class EtcdStore::Watch final : public StoreWatch, private etcd::WatchListener {
   etcd::Watch watch_;
 };
 
-EtcdStore::EtcdStore(etcd::Options options, std::string prefix)
-    : prefix_(std::move(prefix)), client_(std::move(options)) {}
+EtcdStore::EtcdStore(std::unique_ptr<etcd::Api> client, std::string prefix)
+    : prefix_(std::move(prefix)), client_(*client), owned_client_(std::move(client)) {}
 
 EtcdStore::~EtcdStore() = default;
 
@@ -122,9 +122,11 @@ void EtcdStore::renew(std::string key, Callback<bool> done) {
   const etcd::LeaseId lease = lease_of(key);
   if (lease == 0) return done(false);
   client_.keep_key_alive(prefix_ + key, lease,
-                         [this, key, lease, done = std::move(done)](auto exists) {
-                           if (exists && !*exists) forget_lease(key, lease);
-                           done(std::move(exists));
+                         [this, key, lease, done = std::move(done)](auto renewal) {
+                           if (!renewal) return done(unexpected(std::move(renewal).error()));
+                           const bool exists = renewal->is_alive && renewal->lease_of_key == lease;
+                           if (!exists) forget_lease(key, lease);
+                           done(exists);
                          });
 }
 

@@ -11,17 +11,21 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace goakt::cluster {
 
 // A Store in etcd. Reads are linearizable, also while the network is partitioned. A ttl is a lease
 // of etcd.
-class GOAKT_API EtcdStore final : public Store {
+class GOAKT_API EtcdStore : public Store {
  public:
   // All keys begin with `prefix`, which separates the clusters that share an etcd. Does not connect
   // before the first call.
-  EtcdStore(etcd::Options options, std::string prefix);
+  EtcdStore(etcd::Options options, std::string prefix)
+      : EtcdStore(std::make_unique<etcd::Client>(std::move(options)), std::move(prefix)) {}
+
+  EtcdStore(std::unique_ptr<etcd::Api> client, std::string prefix);
   ~EtcdStore() override;
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
@@ -63,8 +67,10 @@ class GOAKT_API EtcdStore final : public Store {
   // The leases of the keys that were created with a ttl.
   std::unordered_map<std::string, etcd::LeaseId> leases_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<std::string, Counter> counters_ GOAKT_GUARDED_BY(mutex_);
+  // A reference, because callbacks use the client while it is being destroyed.
+  etcd::Api& client_;
   // Destroyed first: its threads use the other members.
-  etcd::Client client_;
+  const std::unique_ptr<etcd::Api> owned_client_;
 };
 
 }  // namespace goakt::cluster
