@@ -197,7 +197,7 @@ TEST_CASE("the younger end of a broken link isolates itself, and the others know
 }
 
 TEST_CASE("whatever links break, the remaining members are fully connected") {
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
     Rng random(seed);
     Network network(7);
@@ -207,7 +207,6 @@ TEST_CASE("whatever links break, the remaining members are fully connected") {
       network.close(network.nodes[from].self.id, network.nodes[to].self.id,
                     {static_cast<std::uint16_t>(1 + random.below(3))});
     }
-    if (seed == 16) for (int i = 0; i < 40; ++i) MESSAGE(i, network.muted_after(1s)); //DBG
     const std::string muted = network.muted_after(kIsolationTime);
     CHECK(muted.size() <= 3);
     for (const auto& [from, to, port] : network.closed)

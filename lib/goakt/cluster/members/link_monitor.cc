@@ -17,6 +17,8 @@ constexpr std::size_t kMaxHeardNodes = 4096;
 constexpr std::size_t kMaxContacts = 64;
 constexpr std::size_t kMaxOpenChecks = 256;
 
+constexpr std::ptrdiff_t kPortsOfNode = 3;
+
 bool has_id(const std::vector<LinkNode>& nodes, const std::string& id) {
   return std::ranges::count(nodes, id, &LinkNode::id) != 0;
 }
@@ -63,7 +65,7 @@ coro::Task<> LinkMonitor::run() {
 
     const BrokenLinks reasons = reasons_to_isolate();
     rounds_chosen_ = reasons.empty() ? 0 : rounds_chosen_ + 1;
-    if (rounds_chosen_ == kRoundsToIsolate) isolate(reasons, peers());
+    if (rounds_chosen_ >= kRoundsToIsolate) isolate(reasons, peers());
     if (isolation_.empty()) continue;
 
     if (const LinkView view = options_.view(); view.is_active && view.members.empty()) {
@@ -128,11 +130,12 @@ coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::str
     response.broken = std::move(probed.broken);
     response.has_started = view.has_started;
     response.has_go_members = view.has_go_members;
-    // A member that this node cannot reach either has probably failed.
-    for (LinkNode& member : view.members)
-      if (std::ranges::none_of(broken_,
-                               [&](const BrokenLink& link) { return link.to == member.id; }))
-        response.members.push_back(std::move(member));
+    response.members = std::move(view.members);
+    // A member of which no port can be reached has probably failed, and must not hold up the
+    // caller.
+    std::erase_if(response.members, [this](const LinkNode& member) {
+      return std::ranges::count(broken_, member.id, &BrokenLink::to) == kPortsOfNode;
+    });
   }
   strand_->output([respond, bytes = response.encode()] { respond(bytes); });
 }
