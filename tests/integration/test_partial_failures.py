@@ -74,18 +74,19 @@ class Members(contextlib.ExitStack):
         eventually("the partitions are distributed", lambda: all(map(has_its_partitions, self.nodes)))
         check_says_healthy(*self.nodes)
 
+    def assert_each_answers_once(self, nodes):
+        assert sorted(name for node in nodes for name in actors_of(node)) == sorted(self.names), "the actors of the nodes"
+        for name in self.names:
+            replies = {identify(node, name)[1] for node in nodes}
+            assert len(replies) == 1 and None not in replies, f"the replies of {name}: {replies}"
+
     def wait_until_all_work_on(self, nodes):
         """Each actor runs on one of these nodes and answers through all of them, and all of them can spawn."""
-        def look():
-            assert sorted(name for node in nodes for name in actors_of(node)) == sorted(self.names), "the actors of the nodes"
-            for name in self.names:
-                replies = {identify(node, name)[1] for node in nodes}
-                assert len(replies) == 1 and None not in replies, f"the replies of {name}: {replies}"
-        until_it_passes(look)
+        until_it_passes(lambda: self.assert_each_answers_once(nodes))
         for node in nodes:
             name = f"actor-{next(self.numbers)}"
             until_it_passes(lambda node=node, name=name: self.spawn(node, name, placement="rr", ifAbsent=True))
-        until_it_passes(look)
+        until_it_passes(lambda: self.assert_each_answers_once(nodes))
         self.assert_no_duplicates()
 
     def assert_no_duplicates(self):
@@ -172,3 +173,18 @@ def test_a_port_that_rejects_connections_is_not_taken_for_a_crash_with_tls(folde
     make_certificate(folder, "nodes")
     with Members(folder, network.hosts, *tls_flags(folder, "nodes", authority="nodes")) as members:
         members.assert_isolation(closed_port(leader, others, PORTS["gossip"], refuses=True), 0, links(others, [leader], ["gossip"]))
+
+
+def test_a_firewall_that_rejects_all_ports_leaves_no_duplicates_after_the_heal(folder, network):
+    *others, rejected, _ = network.hosts
+    with Members(folder, network.hosts) as members:
+        rejected.reject(*others)
+        for other in others:
+            other.reject(rejected)
+        eventually("both sides run all actors, which is a known limitation",
+                   lambda: all(sorted(name for node in side for name in actors_of(node)) == sorted(members.names)
+                               for side in (members.nodes[:2], members.nodes[2:])))
+        for host in (rejected, *others):
+            host.heal()
+        members.wait_until_whole()
+        until_it_passes(lambda: members.assert_each_answers_once(members.nodes))

@@ -59,7 +59,7 @@ TEST_CASE("a seed that does not respond is contacted for ever, less and less oft
   REQUIRE(times.size() > 100);
   for (std::size_t i = 1; i < times.size(); ++i) {
     const auto delay = times[i] - times[i - 1];
-    const Duration base = i < 10 ? 1s : i < 14 ? 1s * (1 << (i - 9)) : 30s;
+    const Duration base = i < 10 ? 1s : i < 13 ? 1s * (1 << (i - 9)) : 12s;
     CHECK(delay >= base * 3 / 4);
     CHECK(delay <= base * 5 / 4);
   }

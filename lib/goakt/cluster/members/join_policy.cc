@@ -12,7 +12,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-constexpr ExponentialBackoff kBackoff{.initial = 1s, .max = 30s};
+// If both sides of a split have continued, their duplicates must end within 30 seconds of the heal.
+constexpr ExponentialBackoff kBackoff{.initial = 1s, .max = 12s};
 
 // Same as Serf, which also reconnects to members that have failed.
 constexpr auto kForgetAfter = 24h;

@@ -16,7 +16,7 @@ namespace goakt::cluster {
 // Decides which addresses a member contacts to join others, and when.
 //
 // It contacts each seed at which no member is present: kQuickAttempts times at intervals of a
-// second, as Olric does, then less and less often up to every 30 seconds, but for ever. The number
+// second, as Olric does, then less and less often up to every 12 seconds, but for ever. The number
 // of members that are present does not matter. So a seed that starts last is joined, and the halves
 // of a cluster merge after a partition of any length. Members that have failed are contacted in the
 // same way for a day, because the other half may contain no seed. If nothing is absent, there is
