@@ -114,7 +114,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
       Connection connection(core);
       if (opened)
         self->accept_(std::move(connection), target);
-      else if (opened.error().message() != kClosedInHandshake)
+      else if (!std::string_view(opened.error().message()).ends_with(kClosedInHandshake))
         self->report(opened.error());
     });
   }
