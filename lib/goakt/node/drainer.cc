@@ -183,12 +183,15 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   } else {
     const char* const why =
         operation.is_cancelled() ? "it has timed out or was cancelled" : "moves have failed";
-    log_.warn("the drain has ended before all actors have moved",
-              {{"moved", status.done},
-               {"remaining", count_movable_actors()},
-               {"reason", ended ? why : ended.error().message()}});
+    warn_of_remaining_actors(status, ended ? why : ended.error().message());
   }
   return ended;
+}
+
+void Drainer::warn_of_remaining_actors(const OperationStatus& status,
+                                       const std::string& reason) const {
+  log_.warn("the drain has ended before all actors have moved",
+            {{"moved", status.done}, {"remaining", count_movable_actors()}, {"reason", reason}});
 }
 
 Status Drainer::run(Operation& operation, const DrainRequest& request) {
@@ -259,7 +262,9 @@ bool Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
   }
   (*operation)->wait(limits.deadline);
   node_.operations().abort(**operation);
-  return (*operation)->status().state == OperationState::succeeded;
+  const OperationStatus status = (*operation)->status();
+  if (!status.started) warn_of_remaining_actors(status, "it has timed out before it began");
+  return status.state == OperationState::succeeded;
 }
 
 void Drainer::shut_down() {

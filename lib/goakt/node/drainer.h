@@ -90,6 +90,7 @@ class GOAKT_API Drainer {
   std::vector<cluster::PlacedActor> local_actors() const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
+  void warn_of_remaining_actors(const OperationStatus& status, const std::string& reason) const;
   cluster::MovePlan plan_for(const std::vector<cluster::PlacedActor>& actors,
                              const DrainRequest& request) const;
   Result<OperationPtr> start_locked(DrainRequest request) GOAKT_REQUIRES(mutex_);
