@@ -11,7 +11,7 @@
 namespace goakt::coro {
 
 // Runs the coroutine that begin(strand) returns, and the calls that it makes, on this thread until
-// it has ended. The strand is its own, so it may block.
+// it has ended. No other coroutine uses the strand, so this one may block.
 template <class T, class Begin>
 Result<T> run_blocking(const Begin& begin) {
   const auto tasks = std::make_shared<TaskQueue>();

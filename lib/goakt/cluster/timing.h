@@ -20,6 +20,10 @@ inline constexpr Duration kSeedGrace = std::chrono::seconds(1);
 inline constexpr Duration kLinkInterval = std::chrono::seconds(2);
 inline constexpr Duration kLinkProbeTimeout = std::chrono::milliseconds(1500);
 static_assert(kLinkProbeTimeout < kLinkInterval);
+// For a request to probe the ports of its sender, and for the other requests.
+inline constexpr Duration kLinkCheckTimeout = std::chrono::seconds(4);
+inline constexpr Duration kLinkRequestTimeout = std::chrono::seconds(10);
+static_assert(2 * kLinkProbeTimeout < kLinkCheckTimeout);
 // A member counts as alive for this time after its report, which may take a round to be passed on,
 // and another one to be used.
 inline constexpr Duration kLinkReportTime = 3 * kLinkInterval;

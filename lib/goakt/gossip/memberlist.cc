@@ -265,16 +265,18 @@ void Memberlist::send_best_effort_to(TimePoint now, const Endpoint& to, std::str
     packets_.send_raw(to, std::string(1, static_cast<char>(Kind::user)).append(bytes), true);
 }
 
-CallId Memberlist::ask(TimePoint now, const Endpoint& to, std::string_view bytes) {
+CallId Memberlist::ask(TimePoint now, const Endpoint& to, std::string_view bytes,
+                       Duration timeout) {
   set_time(now);
   const auto call = context_.next_id();
   if (!running_) {
     context_.emit(CallDone{call, 0, "stopped"});
     return call;
   }
-  streams_.ask(to, bytes, [this, call](const std::string& error, std::string response) {
-    context_.emit(CallDone{call, 0, error, std::move(response)});
-  });
+  streams_.ask(to, bytes, context_.now + timeout,
+               [this, call](const std::string& error, std::string response) {
+                 context_.emit(CallDone{call, 0, error, std::move(response)});
+               });
   return call;
 }
 

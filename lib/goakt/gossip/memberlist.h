@@ -86,8 +86,8 @@ class GOAKT_API Memberlist {
   void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
 
   // Sends application data to an address, where it is a UserRequest, and waits for the response.
-  // memberlist takes it for an ordinary message, so the error is kClosedByPeer then.
-  CallId ask(TimePoint now, const Endpoint& to, std::string_view bytes);
+  // HashiCorp's memberlist takes it for an ordinary message, so the error is kClosedByPeer then.
+  CallId ask(TimePoint now, const Endpoint& to, std::string_view bytes, Duration timeout);
   // Does nothing if the stream has ended.
   void respond(TimePoint now, StreamId stream, std::string bytes);
 

@@ -46,14 +46,16 @@ void StreamSessions::send_user(const Endpoint& to, std::string bytes, Done done)
   open(to, encode(UserMessage{std::move(bytes)}), std::nullopt, std::move(done));
 }
 
-void StreamSessions::ask(const Endpoint& to, std::string_view bytes,
+void StreamSessions::ask(const Endpoint& to, std::string_view bytes, TimePoint deadline,
                          std::function<void(const std::string&, std::string)> done) {
   const auto answer = std::make_shared<std::string>();
-  open(to, encode(UserMessage{std::string(kRequestTag).append(bytes)}), Kind::user,
-       [answer, done = std::move(done)](const std::string& error) {
-         done(error, std::move(*answer));
-       })
-      .answer = answer;
+  auto& session = open(to, encode(UserMessage{std::string(kRequestTag).append(bytes)}), Kind::user,
+                       [answer, done = std::move(done)](const std::string& error) {
+                         done(error, std::move(*answer));
+                       });
+  session.answer = answer;
+  session.fixed_deadline = deadline;
+  arm(session);
 }
 
 void StreamSessions::respond(StreamId id, std::string bytes) {
@@ -163,9 +165,9 @@ void StreamSessions::received(StreamId id, std::string_view bytes) {
 void StreamSessions::closed(StreamId id, const std::string& why) {
   const auto found = sessions_.find(id);
   if (found == sessions_.end()) return;
-  // However a node without requests ends the connection, it has been reached.
-  const bool is_ignored = found->second->answer && found->second->is_connected;
-  finish(id, why.empty() || is_ignored ? std::string(kClosedByPeer) : why);
+  // A peer that does not know requests may also end the connection with a reset.
+  const bool is_unanswered = found->second->answer && found->second->is_connected;
+  finish(id, why.empty() || is_unanswered ? std::string(kClosedByPeer) : why);
 }
 
 void StreamSessions::serve(Session& session, StreamMessage message) {

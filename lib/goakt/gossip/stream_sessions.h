@@ -37,7 +37,7 @@ class StreamSessions {
   void ping(const Endpoint& target, std::string name, std::uint32_t seq, TimePoint deadline,
             Done done);
   void send_user(const Endpoint& to, std::string bytes, Done done);
-  void ask(const Endpoint& to, std::string_view bytes,
+  void ask(const Endpoint& to, std::string_view bytes, TimePoint deadline,
            std::function<void(const std::string& error, std::string response)> done);
   void respond(StreamId id, std::string bytes);
 
@@ -68,7 +68,7 @@ class StreamSessions {
     std::optional<Kind> response;
     // Sequence number of a ping.
     std::uint32_t seq = 0;
-    // Set for pings. Other sessions get a new deadline once they are connected.
+    // Set for pings and ask(). Other sessions get a new deadline once they are connected.
     std::optional<TimePoint> fixed_deadline;
     // Set for ask(): receives the response.
     std::shared_ptr<std::string> answer;

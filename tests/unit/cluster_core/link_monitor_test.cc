@@ -42,11 +42,11 @@ class Network {
       network.post(timeout, [done] { done(fail(ErrorCode::request_timeout)); });
     }
 
-    void ask(const std::string& address, std::string bytes,
+    void ask(const std::string& address, std::string bytes, Duration timeout,
              std::function<void(Result<LinkMonitor::Response>)> done) override {
       ++network.requests;
       if (!network.reaches(name(), address[0], kGossip))
-        return network.post(10s, [done] { done(fail(ErrorCode::unreachable, "i/o timeout")); });
+        return network.post(timeout, [done] { done(fail(ErrorCode::unreachable, "i/o timeout")); });
       Node& other = network[address[0]];
       if (other.is_go) return done(std::nullopt);
       other.monitor->on_request(std::move(bytes), [done](std::string text) { done(text); });
@@ -60,19 +60,20 @@ class Network {
 
     void mute(bool muted) override { is_muted = muted; }
 
-    void on_isolation(const std::string& reason) override {
-      isolation = reason;
-      if (!reason.empty()) was_isolated = true;
+    void on_status(const LinkStatus& changed) override {
+      status = changed;
+      if (!status.isolation.empty()) was_isolated = true;
     }
 
     LinkView view() const {
-      LinkView result{.has_started = is_member, .is_active = is_member && !is_muted};
+      LinkView result{.has_started = is_member};
       for (const Node& other : network.nodes) {
-        if (&other == this || !is_member || !other.is_member || other.is_muted) continue;
+        if (&other == this || !is_member || !other.is_member) continue;
         result.has_go_members |= other.is_go;
-        if (!other.is_go) result.members.push_back(other.self);
-        result.has_silent_members |= !network.reaches(name(), other.name(), kGossip) ||
-                                     !network.reaches(other.name(), name(), kGossip);
+        if (!other.is_go && !other.is_muted && !is_muted) result.members.push_back(other.self);
+        if (is_muted || (!other.is_muted && (!network.reaches(name(), other.name(), kGossip) ||
+                                             !network.reaches(other.name(), name(), kGossip))))
+          result.silent.push_back(other.self.id);
       }
       return result;
     }
@@ -82,7 +83,7 @@ class Network {
     Network& network;
     const LinkNode self;
     bool is_member = true, is_go = false, is_muted = false, was_isolated = false;
-    std::string isolation;
+    LinkStatus status;
     std::optional<LinkMonitor> monitor;
   };
 
@@ -148,7 +149,7 @@ class Network {
     (*this)[name].monitor->join((*this)[seed].self.gossip_address(), [outcome](const Status& s) {
       *outcome = s ? std::string() : s.error().message();
     });
-    run_for(3 * kProbeTimeout);
+    run_for(kLinkRequestTimeout);
     return *outcome;
   }
 
@@ -181,7 +182,7 @@ TEST_CASE("only the member with a closed port isolates itself, and it returns af
       CHECK(network.muted_after(5min) == "a");
       network.closed.clear();
       CHECK(network.muted_after(15s) == "");
-      CHECK(network['a'].isolation == "");
+      CHECK(network['a'].status.isolation == "");
       CHECK(network.which(&Network::Node::was_isolated) == "a");
     }
   }
@@ -277,6 +278,33 @@ TEST_CASE("a member that has just failed keeps no new node from joining") {
   CHECK(network.join('d', 'a') == "");
 }
 
+TEST_CASE("a new node is not blamed for a member that the others cannot reach either") {
+  Network network(4, {}, 3);
+  network['d'].is_member = false;
+  network.close("abd", "c", {kRemoting});
+  CHECK(network.muted_after(1min) == "");
+  CHECK(network.join('d', 'a') == "");
+}
+
+TEST_CASE("a new node that finds only an isolated member begins no cluster") {
+  Network network(4);
+  network['d'].is_member = false;
+  network.cut("b", "c");
+  REQUIRE(network.muted_after(kIsolationTime) == "c");
+  CHECK(network.join('d', 'c').starts_with("the node has isolated itself: "));
+  CHECK(network['d'].status.awaited.starts_with("c has isolated itself: "));
+  CHECK(network.join('d', 'a') == "");
+  CHECK(network['d'].status == LinkStatus());
+}
+
+TEST_CASE("isolated nodes recover when all other members have ended") {
+  Network network(5);
+  network.close("abc", "de", {kMap});
+  REQUIRE(network.muted_after(kIsolationTime) == "de");
+  for (const char name : {'a', 'b', 'c'}) network[name].is_member = false;
+  CHECK(network.muted_after(10s) == "");
+}
+
 TEST_CASE("a Go node is joined without a check") {
   Network network(2);
   network['a'].is_go = true;
@@ -287,13 +315,14 @@ TEST_CASE("a Go node is joined without a check") {
 
 TEST_CASE("invalid messages of link monitors are rejected") {
   const std::string valid =
-      LinkMessage{.sender = {"a"}, .reports = {{{"b"}, {{"b", "a", "map", 2}}, 7}}}.encode();
+      LinkMessage{.sender = {"a"}, .reports = {{{"b"}, 3, {{"b", "a", "map", 2}}, 7}}}.encode();
   const auto decoded = LinkMessage::decode(valid);
   REQUIRE(decoded);
   CHECK(decoded->encode() == valid);
   for (std::size_t size = 0; size < valid.size(); ++size)
     CHECK_FALSE(LinkMessage::decode(valid.substr(0, size)));
   for (const std::string& text : {std::string("[]"), std::string(R"({"sender":1})"),
+                                  std::string(valid).replace(valid.find('7'), 1, "1e300"),
                                   std::string(50'000, '[') + std::string(50'000, ']')})
     CHECK_FALSE(LinkMessage::decode(text));
 }

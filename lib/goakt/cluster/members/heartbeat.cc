@@ -101,8 +101,6 @@ std::optional<Heartbeat> Heartbeat::decode(std::string_view bytes) {
   if (!in.is_valid()) return std::nullopt;
   message.options = in.number();
   message.name_version = in.number();
-  // An earlier release does not expect the source of a move to use the name.
-  if (!in.is_valid()) message.name_version = UINT64_MAX;
   return message;
 }
 

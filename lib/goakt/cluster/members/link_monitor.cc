@@ -15,9 +15,8 @@ namespace {
 // These limit the memory and the connections that peers can occupy.
 constexpr std::size_t kMaxHeardNodes = 4096;
 constexpr std::size_t kMaxContacts = 64;
-constexpr std::size_t kMaxOpenChecks = 256;
-
-constexpr std::ptrdiff_t kPortsOfNode = 3;
+constexpr std::size_t kMaxServedChecks = 256;
+constexpr std::size_t kMaxLinksOfReport = 384;
 
 bool has_id(const std::vector<LinkNode>& nodes, const std::string& id) {
   return std::ranges::count(nodes, id, &LinkNode::id) != 0;
@@ -58,24 +57,36 @@ std::map<std::string, std::string> LinkMonitor::isolated_nodes() const {
 
 coro::Task<> LinkMonitor::run() {
   for (;;) {
-    auto round = strand_->executor().spawn(watch());
+    strand_->start(probe_members());
     co_await strand_->sleep(kLinkInterval);
-    static_cast<void>(co_await round);
     std::erase_if(heard_, [this](const auto& item) { return !is_recent(item.second); });
 
     const BrokenLinks reasons = reasons_to_isolate();
     rounds_chosen_ = reasons.empty() ? 0 : rounds_chosen_ + 1;
     if (rounds_chosen_ >= kRoundsToIsolate) isolate(reasons, peers());
-    if (isolation_.empty()) continue;
-
-    if (const LinkView view = options_.view(); view.is_active && view.members.empty()) {
-      // The other members have ended, or an operator has said so. This node is the cluster now.
-      strand_->output([this] { transport_.mute(false); });
-      set_isolation({});
-    }
+    end_isolation_if_last();
     for (const std::string& address : contacts_)
       if (rejoining_.insert(address).second) strand_->start(rejoin(address));
   }
+}
+
+void LinkMonitor::end_isolation_if_last() {
+  if (isolation_.empty()) return;
+  const LinkView view = options_.view();
+  const auto is_isolated = [this](const std::string& id) {
+    const auto found = heard_.find(id);
+    return found != heard_.end() && !found->second.isolation.empty();
+  };
+  // A member that has ended, or that an operator has declared down, is neither present nor silent.
+  if (view.has_started && view.members.empty() && std::ranges::all_of(view.silent, is_isolated))
+    end_isolation();
+}
+
+void LinkMonitor::publish() {
+  LinkStatus status{.isolation = isolation_};
+  if (!running_seeds_.empty()) status.awaited = running_seeds_.begin()->second;
+  if (std::exchange(published_, status) != status)
+    strand_->output([this, status] { transport_.on_status(status); });
 }
 
 // -- Probes and messages
@@ -101,9 +112,11 @@ coro::Task<LinkMonitor::Probe> LinkMonitor::probe(LinkNode node, Duration timeou
 }
 
 coro::Task<Result<std::optional<LinkMessage>>> LinkMonitor::ask(std::string address,
-                                                                bool is_check) {
+                                                                LinkMessage::Kind kind) {
+  const Duration timeout =
+      kind == LinkMessage::Kind::check ? kLinkCheckTimeout : kLinkRequestTimeout;
   auto call = strand_->call<Response>(
-      std::bind_front(&Transport::ask, &transport_, address, message(is_check).encode()));
+      std::bind_front(&Transport::ask, &transport_, address, message(kind).encode(), timeout));
   GOAKT_CO_TRY(const Response bytes, co_await call);
   std::optional<LinkMessage> response = LinkMessage::decode(bytes.value_or(""));
   if (response) remember(*response);
@@ -113,54 +126,64 @@ coro::Task<Result<std::optional<LinkMessage>>> LinkMonitor::ask(std::string addr
 void LinkMonitor::on_request(std::string bytes, std::function<void(std::string)> respond) {
   strand_->after(Duration::zero(), [this, bytes = std::move(bytes), respond = std::move(respond)] {
     auto request = LinkMessage::decode(bytes);
-    if (request && open_requests_ < kMaxOpenChecks)
+    if (request && served_checks_ < kMaxServedChecks)
       strand_->start(serve(*std::move(request), respond));
   });
 }
 
 coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::string)> respond) {
   remember(request);
-  LinkMessage response = message(request.is_check);
-  if (request.is_check) {
+  LinkMessage response = message(request.kind);
+  if (request.kind == LinkMessage::Kind::members) {
     if (!isolation_.empty()) add_contact(request.sender);
-    ++open_requests_;
-    Probe probed = co_await probe(request.sender, kProbeTimeout);
-    --open_requests_;
     LinkView view = options_.view();
-    response.broken = std::move(probed.broken);
-    response.has_started = view.has_started;
-    response.has_go_members = view.has_go_members;
+    response.broken = known_broken();
     response.members = std::move(view.members);
-    // A member of which no port can be reached has probably failed, and must not hold up the
-    // caller.
-    std::erase_if(response.members, [this](const LinkNode& member) {
-      return std::ranges::count(broken_, member.id, &BrokenLink::to) == kPortsOfNode;
-    });
+    response.has_go_members = view.has_go_members;
+    response.has_started = view.has_started;
+  } else if (request.kind == LinkMessage::Kind::check) {
+    ++served_checks_;
+    Probe probed = co_await probe(request.sender, kLinkProbeTimeout);
+    --served_checks_;
+    response.broken = std::move(probed.broken);
   }
   strand_->output([respond, bytes = response.encode()] { respond(bytes); });
 }
 
-LinkMessage LinkMonitor::message(bool is_check) const {
-  LinkMessage result{.sender = options_.self, .isolation = isolation_, .is_check = is_check};
-  if (is_check || !isolation_.empty()) return result;
-  result.reports.push_back({options_.self, broken_});
+LinkMessage LinkMonitor::message(LinkMessage::Kind kind) const {
+  LinkMessage result{
+      .kind = kind, .sender = options_.self, .round = round_, .isolation = isolation_};
+  if (kind != LinkMessage::Kind::reports || !isolation_.empty()) return result;
+  result.reports.push_back({options_.self, round_, broken_});
   for (const auto& [id, heard] : heard_) {
     const auto age = (strand_->now() - heard.at) / std::chrono::milliseconds(1);
     if (heard.isolation.empty() && is_recent(heard))
-      result.reports.push_back({heard.node, heard.broken, static_cast<std::uint32_t>(age)});
+      result.reports.push_back(
+          {heard.node, heard.round, heard.broken, static_cast<std::uint32_t>(age)});
   }
   return result;
 }
 
 void LinkMonitor::remember(const LinkMessage& message) {
-  const auto keep = [this](Heard heard) {
-    if (heard.node.id == options_.self.id || heard_.size() >= kMaxHeardNodes) return;
-    const auto [known, is_new] = heard_.try_emplace(heard.node.id, heard);
-    if (!is_new && known->second.at <= heard.at) known->second = std::move(heard);
+  const auto order = [](const Heard& heard) {
+    return std::tuple(heard.node.birthdate, heard.round, !heard.isolation.empty());
   };
-  if (!message.isolation.empty()) keep({strand_->now(), message.sender, {}, message.isolation});
-  for (const LinkReport& report : message.reports)
-    keep({strand_->now() - std::chrono::milliseconds(report.age_ms), report.node, report.broken});
+  const auto keep = [&](Heard heard) {
+    const auto known = heard_.find(heard.node.id);
+    if (known == heard_.end() ? heard_.size() < kMaxHeardNodes
+                              : order(known->second) < order(heard))
+      heard_[heard.node.id] = heard;
+  };
+  if (!message.isolation.empty() && message.sender.id != options_.self.id)
+    keep({strand_->now(), message.sender, message.round, {}, message.isolation});
+  const LinkView view = options_.view();
+  for (const LinkReport& report : message.reports) {
+    const std::string& id = report.node.id;
+    const bool is_member = has_id(view.members, id) || std::ranges::count(view.silent, id) != 0;
+    if (is_member && report.broken.size() <= kMaxLinksOfReport)
+      keep({strand_->now() - std::chrono::milliseconds(report.age_ms), report.node, report.round,
+            report.broken});
+  }
 }
 
 bool LinkMonitor::is_recent(const Heard& heard) const {
@@ -169,7 +192,7 @@ bool LinkMonitor::is_recent(const Heard& heard) const {
 
 // -- As a member
 
-coro::Task<Status> LinkMonitor::watch() {
+coro::Task<> LinkMonitor::probe_members() {
   std::vector<LinkNode> nodes;
   if (isolation_.empty() && !options_.view().has_go_members) nodes = peers();
   std::vector<coro::Pending<Probe>> probes;
@@ -184,15 +207,15 @@ coro::Task<Status> LinkMonitor::watch() {
     append(broken, probed.broken);
     if (probed.is_reached) reached.push_back(nodes[i].gossip_address());
   }
+  ++round_;
   broken_ = std::move(broken);
   // A member that nobody can reach notices only that its heartbeats get no responses.
-  if (!known_broken().empty() || options_.view().has_silent_members)
+  if (!known_broken().empty() || !options_.view().silent.empty())
     for (std::string& address : reached) strand_->start(exchange_reports(std::move(address)));
-  co_return Status();
 }
 
 coro::Task<> LinkMonitor::exchange_reports(std::string address) {
-  static_cast<void>(co_await ask(address, /*is_check=*/false));
+  static_cast<void>(co_await ask(address, LinkMessage::Kind::reports));
 }
 
 std::vector<LinkNode> LinkMonitor::reporters() const {
@@ -241,14 +264,15 @@ BrokenLinks LinkMonitor::reasons_to_isolate() const {
 void LinkMonitor::isolate(const BrokenLinks& reasons, const std::vector<LinkNode>& contacts) {
   for (const LinkNode& node : contacts) add_contact(node);
   strand_->output([this] { transport_.mute(true); });
-  set_isolation(describe(reasons));
+  isolation_ = describe(reasons);
+  publish();
 }
 
-void LinkMonitor::set_isolation(std::string reason) {
-  if (reason.empty()) contacts_.clear();
-  if (reason == isolation_) return;
-  isolation_ = reason;
-  strand_->output([this, reason = std::move(reason)] { transport_.on_isolation(reason); });
+void LinkMonitor::end_isolation() {
+  contacts_.clear();
+  isolation_.clear();
+  strand_->output([this] { transport_.mute(false); });
+  publish();
 }
 
 // -- Joining
@@ -260,72 +284,91 @@ void LinkMonitor::join(std::string address, Done done) {
 }
 
 coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
-  GOAKT_CO_TRY(const std::optional<LinkMessage> other, co_await ask(address, /*is_check=*/true));
-  if (!other || other->has_go_members || options_.view().has_go_members)
-    co_return co_await join_checked(address);
-  if (other->sender.id == options_.self.id) co_return Status();
-  if (!other->isolation.empty())
+  auto response = co_await ask(address, LinkMessage::Kind::members);
+  running_seeds_.erase(address);
+  const std::optional<LinkMessage> other = response.value_or(std::nullopt);
+  const bool is_running = other && (other->has_started || !other->isolation.empty());
+  if (is_running && !options_.view().has_started)
+    running_seeds_[address] =
+        other->isolation.empty()
+            ? "the check of the links to " + other->sender.id + " and its members has not ended"
+            : other->sender.id + " has isolated itself: " + other->isolation;
+  publish();
+
+  if (!response) co_return unexpected(std::move(response).error());
+  if (other && other->sender.id == options_.self.id) co_return Status();
+  if (other && !other->isolation.empty())
     co_return fail(ErrorCode::unreachable, "the node has isolated itself: " + other->isolation);
-  if (!isolation_.empty() && !other->has_started)
-    co_return fail(ErrorCode::unreachable, "the node is starting");
+  if (!isolation_.empty() && !is_running)
+    co_return fail(ErrorCode::unreachable, "the node is no running member");
 
-  const bool has_found_cluster = other->has_started && isolation_.empty();
-  if (has_found_cluster) ++running_clusters_;
-  Status joined = co_await join_if_linked(address, *other);
-  if (has_found_cluster) --running_clusters_;
-  co_return std::move(joined);
-}
-
-coro::Task<Status> LinkMonitor::join_if_linked(std::string address, LinkMessage other) {
-  const std::vector<LinkNode> present = options_.view().members;
-  std::vector<coro::Pending<Result<BrokenLinks>>> checks;
-  for (const LinkNode& member : other.members)
-    if (member.id != options_.self.id && (!isolation_.empty() || !has_id(present, member.id)))
-      checks.push_back(strand_->executor().spawn(check_member(member)));
-  Probe probed = co_await probe(other.sender, kProbeTimeout);
-  BrokenLinks broken = other.broken;
-  append(broken, probed.broken);
-  for (auto& check : checks) {
-    GOAKT_CO_TRY(const BrokenLinks more, co_await check);
-    append(broken, more);
+  BrokenLinks broken;
+  if (other && !other->has_go_members && !options_.view().has_go_members) {
+    std::vector<coro::Pending<Result<BrokenLinks>>> checks;
+    for (const LinkNode& node : nodes_to_check(*other))
+      checks.push_back(strand_->executor().spawn(check(node)));
+    for (auto& pending : checks) {
+      GOAKT_CO_TRY(const BrokenLinks more, co_await pending);
+      append(broken, more);
+    }
   }
-  if (broken.empty()) co_return co_await join_checked(address);
-
-  // Otherwise a starting node would begin a cluster of its own, or let a single member join it.
-  // Between two starting nodes, there is no telling which one is at fault.
-  const LinkView view = options_.view();
-  if (other.has_started && (!isolation_.empty() || (!view.has_started && view.members.empty()))) {
-    add_contact(other.sender);
-    isolate(broken, other.members);
+  if (broken.empty()) {
+    GOAKT_CO_CHECK(co_await exchange_members(address));
+    if (is_running) running_seeds_.clear();
+    publish();
+    co_return Status();
+  }
+  // A starting node must not let a single member of that cluster join it. Between two starting
+  // nodes, there is no telling which one is at fault.
+  if (!isolation_.empty() || (running_seeds_.contains(address) && !options_.view().has_started)) {
+    add_contact(other->sender);
+    isolate(broken, other->members);
   }
   co_return fail(ErrorCode::unreachable, describe(broken));
 }
 
-coro::Task<Result<BrokenLinks>> LinkMonitor::check_member(LinkNode node) {
+std::vector<LinkNode> LinkMonitor::nodes_to_check(const LinkMessage& response) const {
+  const LinkView view = options_.view();
+  std::vector<LinkNode> nodes{response.sender};
+  for (const LinkNode& member : response.members) {
+    const bool is_joined = isolation_.empty() && has_id(view.members, member.id);
+    // A starting node is not to blame for a member that others cannot reach either.
+    const bool is_faulty =
+        !view.has_started && std::ranges::any_of(response.broken, [&](const BrokenLink& link) {
+          return link.from == member.id || link.to == member.id;
+        });
+    if (member.id != options_.self.id && !is_joined && !is_faulty) nodes.push_back(member);
+  }
+  return nodes;
+}
+
+coro::Task<Result<BrokenLinks>> LinkMonitor::check(LinkNode node) {
   const bool is_running = !checks_[node.id].empty();
   auto outcome = checks_[node.id].add();
   if (!is_running) {
-    Probe probed = co_await probe(node, kProbeTimeout);
+    Probe probed = co_await probe(node, kLinkProbeTimeout);
     // Its process has just ended, and gossip has not spread that yet.
     if (probed.is_refused) probed.broken.clear();
     if (probed.is_reached) {
       // A member that accepts connections but does not respond is frozen. Its links may be fine.
-      const auto response = co_await ask(node.gossip_address(), /*is_check=*/true);
+      const auto response = co_await ask(node.gossip_address(), LinkMessage::Kind::check);
       if (response && *response) append(probed.broken, (*response)->broken);
+      if (response && *response && !(*response)->isolation.empty()) probed.broken.clear();
     }
     checks_.extract(node.id).mapped().finish(strand_->executor(), probed.broken);
   }
   co_return co_await outcome;
 }
 
-coro::Task<Status> LinkMonitor::join_checked(std::string address) {
+coro::Task<Status> LinkMonitor::exchange_members(std::string address) {
   const bool was_isolated = !isolation_.empty();
   if (was_isolated) strand_->output([this] { transport_.mute(false); });
   auto call = strand_->call<void>(std::bind_front(&Transport::join, &transport_, address));
   Status joined = co_await call;
-  if (was_isolated && joined) set_isolation({});
-  // Other attempts may have ended meanwhile.
-  strand_->output([this, is_muted = !isolation_.empty()] { transport_.mute(is_muted); });
+  if (was_isolated && joined)
+    end_isolation();
+  else if (!isolation_.empty())
+    strand_->output([this] { transport_.mute(true); });
   co_return std::move(joined);
 }
 

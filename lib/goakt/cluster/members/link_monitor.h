@@ -8,7 +8,6 @@
 #include "goakt/cluster/members/links.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -28,10 +27,18 @@ struct LinkView {
   bool has_go_members = false;
   // The first search for other members has ended.
   bool has_started = false;
-  // The split-brain resolver lets this node run actors.
-  bool is_active = false;
-  // Some members do not respond to its heartbeats.
-  bool has_silent_members = false;
+  // The ids of the members that do not respond to the heartbeats of the split-brain resolver.
+  std::vector<std::string> silent = {};
+};
+
+struct LinkStatus {
+  // The broken links for which this node has isolated itself, or empty.
+  std::string isolation = {};
+  // While this is set, a starting node has found a running cluster that it has not joined, and must
+  // not begin another one. It says what the node waits for.
+  std::string awaited = {};
+
+  bool operator==(const LinkStatus&) const = default;
 };
 
 struct LinkMonitorOptions {
@@ -68,14 +75,13 @@ class GOAKT_API LinkMonitor {
     virtual void probe(const std::string& host, std::uint16_t port, Duration timeout,
                        Done done) = 0;
     // Passes the bytes to on_request() of the monitor at the address.
-    virtual void ask(const std::string& address, std::string bytes,
+    virtual void ask(const std::string& address, std::string bytes, Duration timeout,
                      std::function<void(Result<Response>)> done) = 0;
     // Exchanges the lists of members.
     virtual void join(const std::string& address, Done done) = 0;
     // While gossip is muted, only the requests of link monitors pass.
     virtual void mute(bool is_muted) = 0;
-    // Reports why this node has isolated itself, or an empty text when it has joined again.
-    virtual void on_isolation(const std::string& reason) = 0;
+    virtual void on_status(const LinkStatus& status) = 0;
   };
 
   LinkMonitor(Clock& clock, PostTask post, Transport& transport, LinkMonitorOptions options);
@@ -85,10 +91,6 @@ class GOAKT_API LinkMonitor {
   // starting node isolates itself if they do not.
   void join(std::string address, Done done);
   void on_request(std::string bytes, std::function<void(std::string)> respond);
-
-  // Returns true while join() checks the links to a node that has started. The caller must not
-  // begin a cluster of its own meanwhile.
-  bool has_found_cluster() const { return running_clusters_ > 0; }
 
   // Returns the reasons of the other nodes that have isolated themselves and keep calling this one,
   // by their ids.
@@ -101,6 +103,7 @@ class GOAKT_API LinkMonitor {
   struct Heard {
     TimePoint at;
     LinkNode node;
+    std::uint64_t round = 0;
     BrokenLinks broken = {};
     std::string isolation = {};
   };
@@ -113,16 +116,20 @@ class GOAKT_API LinkMonitor {
   };
 
   coro::Task<> run();
+  // Ends the isolation if there is no cluster left to return to.
+  void end_isolation_if_last();
+  void publish();
 
+  // -- Probes and messages.
   coro::Task<Probe> probe(LinkNode node, Duration timeout);
-  coro::Task<Result<std::optional<LinkMessage>>> ask(std::string address, bool is_check);
+  coro::Task<Result<std::optional<LinkMessage>>> ask(std::string address, LinkMessage::Kind kind);
   coro::Task<> serve(LinkMessage request, std::function<void(std::string)> respond);
-  LinkMessage message(bool is_check) const;
+  LinkMessage message(LinkMessage::Kind kind) const;
   void remember(const LinkMessage& message);
   bool is_recent(const Heard& heard) const;
 
   // -- As a member.
-  coro::Task<Status> watch();
+  coro::Task<> probe_members();
   coro::Task<> exchange_reports(std::string address);
   // Returns this node and those that have reported recently, and therefore are alive.
   std::vector<LinkNode> reporters() const;
@@ -132,14 +139,15 @@ class GOAKT_API LinkMonitor {
   // Returns the broken links of this node if it is one of those that should isolate themselves.
   BrokenLinks reasons_to_isolate() const;
   void isolate(const BrokenLinks& reasons, const std::vector<LinkNode>& contacts);
-  void set_isolation(std::string reason);
+  void end_isolation();
 
   // -- Joining.
   coro::Task<Status> check_and_join(std::string address);
-  coro::Task<Status> join_if_linked(std::string address, LinkMessage other);
+  // Returns the node that has sent this response, and those of its members that need a check.
+  std::vector<LinkNode> nodes_to_check(const LinkMessage& response) const;
   // Returns the broken links between this node and another one, in both directions.
-  coro::Task<Result<BrokenLinks>> check_member(LinkNode node);
-  coro::Task<Status> join_checked(std::string address);
+  coro::Task<Result<BrokenLinks>> check(LinkNode node);
+  coro::Task<Status> exchange_members(std::string address);
   coro::Task<> rejoin(std::string address);
   void add_contact(const LinkNode& node);
 
@@ -147,6 +155,8 @@ class GOAKT_API LinkMonitor {
   const std::shared_ptr<coro::Strand> strand_;
   Transport& transport_;
   const LinkMonitorOptions options_;
+  // The latest round of probes.
+  std::uint64_t round_ = 0;
   BrokenLinks broken_;
   std::map<std::string, Heard> heard_;  // by id
   int rounds_chosen_ = 0;
@@ -157,8 +167,10 @@ class GOAKT_API LinkMonitor {
   std::set<std::string> rejoining_;
   // The running checks, by id. The attempts to join several seeds share them.
   std::map<std::string, coro::Waiters<BrokenLinks>> checks_;
-  std::size_t open_requests_ = 0;
-  std::atomic<int> running_clusters_ = 0;
+  std::size_t served_checks_ = 0;
+  // While this node starts: the seeds that belong to a running cluster, with what it waits for.
+  std::map<std::string, std::string> running_seeds_;
+  LinkStatus published_;
 };
 
 }  // namespace goakt::cluster

@@ -15,8 +15,8 @@ namespace goakt::cluster {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkNode, id, birthdate, host, gossip_port, map_port,
                                    remoting_port)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BrokenLink, from, to, service, port)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkReport, node, broken, age_ms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkMessage, sender, isolation, reports, is_check, broken,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkReport, node, round, broken, age_ms)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkMessage, kind, sender, round, isolation, reports, broken,
                                    has_started, has_go_members, members)
 
 namespace {
@@ -70,8 +70,12 @@ std::string LinkMessage::encode() const {
 
 std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
   if (bytes.size() > kMaxLinkMessage) return std::nullopt;
+  // The conversion of a huge fraction to an integer would be undefined.
+  const auto is_no_fraction = [](int, auto, const nlohmann::json& value) {
+    return !value.is_number_float();
+  };
   try {
-    return nlohmann::json::parse(bytes).get<LinkMessage>();
+    return nlohmann::json::parse(bytes, is_no_fraction).get<LinkMessage>();
   } catch (const nlohmann::json::exception&) {
     return std::nullopt;
   }

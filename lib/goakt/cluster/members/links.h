@@ -1,6 +1,5 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 
 #include <cstdint>
@@ -49,27 +48,36 @@ GOAKT_API std::vector<std::string> choose_isolated(const std::vector<LinkNode>& 
 // What a member has found in its latest round of probes.
 struct LinkReport {
   LinkNode node = {};
+  // Counts the rounds of that process.
+  std::uint64_t round = 0;
   BrokenLinks broken = {};
   // How long ago that member sent the report, which others may have passed on.
   std::uint32_t age_ms = 0;
 };
 
-// A request, or its response. Either members exchange their reports, or a node that wants to join
-// asks for a check of its ports.
+// A request, or its response.
 struct LinkMessage {
+  enum class Kind : std::uint8_t {
+    // Members exchange their `reports`.
+    reports,
+    // A node that wants to join asks for the `members`, and for the `broken` links among them.
+    members,
+    // It then asks each of them to probe its ports. `broken` has those that cannot be reached.
+    check
+  };
+
+  Kind kind = Kind::reports;
   LinkNode sender = {};
+  std::uint64_t round = 0;
   // Why the sender has isolated itself; empty if it has not.
   std::string isolation = {};
   std::vector<LinkReport> reports = {};
-  bool is_check = false;
-
-  // These are set in the response to a check.
-  // The ports of the caller that the sender cannot reach.
   BrokenLinks broken = {};
-  // The sender has ended its first search for other members.
-  bool has_started = false;
-  bool has_go_members = false;
+
+  // These are set in the response to Kind::members; see LinkView.
   std::vector<LinkNode> members = {};
+  bool has_go_members = false;
+  bool has_started = false;
 
   GOAKT_API std::string encode() const;
   // Returns nothing if the bytes are invalid. Ignores unknown fields.

@@ -51,8 +51,8 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   if (!session_.can_claim()) co_return unexpected(session_.not_ready());
 
   Expected expected(0);
-  // The map, which has no watch, can lose its identity alone, so that nodes know it by different
-  // ones. It does not use versions again.
+  // The map, which has no watch, can lose the key with its identity but keep other keys, so nodes
+  // may disagree about its identity. It never uses a version twice.
   const bool is_same_store = !store_.has_watch || former.store == session_.store_identity();
   if (mode != Mode::spawn && former.version != 0 && is_same_store)
     expected = Expected(former.version, former.encoded);
@@ -164,7 +164,7 @@ void Claims::hold(const std::string& name, Name& claim) {
   GOAKT_ASSERT(claim.version != 0);
   claim.state = State::held;
   claim.is_disputed = false;
-  claim.last_version = claim.version;
+  claim.last_version = std::max(claim.last_version, claim.version);
   session_.note_version(claim.version);
   if (claim.release)
     strand_.start(give_up(name, claim));

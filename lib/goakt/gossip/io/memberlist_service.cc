@@ -353,10 +353,11 @@ void MemberlistService::send_best_effort_to(const net::Endpoint& to, std::string
       {});
 }
 
-void MemberlistService::ask(const net::Endpoint& to, std::string bytes, Done done) {
+void MemberlistService::ask(const net::Endpoint& to, std::string bytes, Duration timeout,
+                            Done done) {
   impl_->call(
-      [to, bytes = std::move(bytes)](Memberlist& memberlist) {
-        return memberlist.ask(NetTransport::now(), from_net(to), bytes);
+      [to, timeout, bytes = std::move(bytes)](Memberlist& memberlist) {
+        return memberlist.ask(NetTransport::now(), from_net(to), bytes, timeout);
       },
       std::move(done));
 }

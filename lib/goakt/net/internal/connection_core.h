@@ -13,6 +13,7 @@
 #include <array>
 #include <memory>
 #include <optional>
+#include <string_view>
 
 namespace goakt::net::internal {
 

@@ -81,8 +81,8 @@ class TlsStream final : public SocketStream {
     is_established_ = result == 1;
     if (is_established_) return {};
     IoResult failure = outcome(result, "TLS handshake");
-    const bool is_unused = peer_.empty() && BIO_number_read(SSL_get_rbio(ssl_.get())) == 0;
-    if (failure.state == IoState::failed && is_unused) return {.state = IoState::end};
+    const bool has_sent_nothing = peer_.empty() && BIO_number_read(SSL_get_rbio(ssl_.get())) == 0;
+    if (failure.state == IoState::failed && has_sent_nothing) return {.state = IoState::end};
     return failure;
   }
 

@@ -169,7 +169,7 @@ class Membership::Impl {
 
   std::string isolation() const {
     MutexLock lock(mutex_);
-    return isolation_;
+    return link_status_.isolation;
   }
 
   std::map<std::string, std::string> isolated_nodes() const {
@@ -181,9 +181,11 @@ class Membership::Impl {
   void start_link_monitor();
   LinkView link_view() const;
 
-  bool is_checking_links() const { return links_ && links_->monitor().has_found_cluster(); }
-
-  void on_isolation(const std::string& reason);
+  void on_link_status(const LinkStatus& status);
+  // Returns why this node can neither join the cluster that it has found nor begin one, or an empty
+  // text.
+  std::string find_obstacle() const GOAKT_REQUIRES(mutex_);
+  bool has_running_peer() const GOAKT_REQUIRES(mutex_);
   void on_request(const gossip::UserRequest& request);
 
   // Called on the gossip thread.
@@ -216,8 +218,7 @@ class Membership::Impl {
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
-  // Set before join_thread_ starts, while the mutex is held. Null if partial failures are only
-  // reported.
+  // Constant after open(). Null if partial failures are only reported.
   std::unique_ptr<LinkService> links_;
   std::thread join_thread_;
 
@@ -227,8 +228,7 @@ class Membership::Impl {
   std::string store_ GOAKT_GUARDED_BY(mutex_);
   // The members that are present. No value if the metadata is invalid.
   std::map<std::string, std::optional<Present>> present_ GOAKT_GUARDED_BY(mutex_);
-  // Why this node has isolated itself, or empty.
-  std::string isolation_ GOAKT_GUARDED_BY(mutex_);
+  LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
   JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
   // Until the first call of set_seeds().
@@ -273,13 +273,13 @@ Status Membership::Impl::start_service() {
     service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
   }
   // An isolated node relies on the resolver to stop its actors.
-  const bool has_links =
+  const bool monitors_links =
       options_.map && options_.resolver && node.goaktd && node.remoting_port != 0 &&
       options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
-  if (has_links) service.on_request = [this](const auto& request) { on_request(request); };
+  if (monitors_links) service.on_request = [this](const auto& request) { on_request(request); };
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
   if (resolver_link_) resolver_link_->start(*service_);
-  if (has_links) start_link_monitor();
+  if (monitors_links) start_link_monitor();
   return {};
 }
 
@@ -290,7 +290,7 @@ void Membership::Impl::start_link_monitor() {
                              .view = [this] { return link_view(); }};
   MutexLock lock(mutex_);
   links_ = std::make_unique<LinkService>(*service_, std::move(options),
-                                         [this](const auto& reason) { on_isolation(reason); });
+                                         [this](const auto& status) { on_link_status(status); });
   changed_.notify_all();
 }
 
@@ -306,9 +306,7 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 LinkView Membership::Impl::link_view() const {
   const SplitBrainStatus split = options_.resolver->status();
   MutexLock lock(mutex_);
-  LinkView view{.has_started = first_search_ended_,
-                .is_active = split.runs_actors(),
-                .has_silent_members = !split.unreachable.empty()};
+  LinkView view{.has_started = first_search_ended_, .silent = split.unreachable};
   for (const auto& [name, present] : present_) {
     if (name == id_ || !present || !present->node) continue;
     if (present->node->goaktd)
@@ -319,15 +317,26 @@ LinkView Membership::Impl::link_view() const {
   return view;
 }
 
-void Membership::Impl::on_isolation(const std::string& reason) {
+void Membership::Impl::on_link_status(const LinkStatus& status) {
   MutexLock lock(mutex_);
-  if (reason.empty())
+  const bool was_isolated = !std::exchange(link_status_, status).isolation.empty();
+  if (was_isolated && status.isolation.empty())
     options_.log.info("this node has ended its isolation");
-  else if (isolation_.empty())
+  else if (!was_isolated && !status.isolation.empty())
     options_.log.warn("this node has isolated itself, because links to other members are broken",
-                      {{"links", reason}});
-  isolation_ = reason;
+                      {{"links", status.isolation}});
   changed_.notify_all();
+}
+
+std::string Membership::Impl::find_obstacle() const {
+  if (!link_status_.isolation.empty()) return link_status_.isolation;
+  return first_search_ended_ || has_running_peer() ? std::string() : link_status_.awaited;
+}
+
+bool Membership::Impl::has_running_peer() const {
+  // A member that uses a store has ended its own search.
+  return std::ranges::any_of(find_peers(),
+                             [](const NodeMeta& peer) { return !store_of(peer).empty(); });
 }
 
 Status Membership::Impl::open() {
@@ -347,8 +356,7 @@ Status Membership::Impl::join(Duration timeout) {
   };
   Duration interval = kQuietStart;
   TimePoint report_at = SystemClock::instance().now() + interval;
-  while (!is_ready() && (SystemClock::instance().now() < deadline ||
-                         (isolation_.empty() && is_checking_links()))) {
+  while (!is_ready() && SystemClock::instance().now() < deadline) {
     if (SystemClock::instance().now() >= report_at) {
       options_.log.warn("waiting for other members",
                         {{"present", present_.size()}, {"quorum", options_.quorum}});
@@ -360,7 +368,8 @@ Status Membership::Impl::join(Duration timeout) {
     std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
                           std::to_string(options_.quorum) + " required";
     if (!first_search_ended_) awaited += "; the search for them continues";
-    if (!isolation_.empty()) awaited = "working links to all members: " + isolation_;
+    if (const std::string obstacle = find_obstacle(); !obstacle.empty())
+      awaited = "working links to all members: " + obstacle;
     lock.unlock();
     if (!options_.keep_waiting(std::move(awaited))) {
       leave(kLeaveTimeout);
@@ -368,8 +377,8 @@ Status Membership::Impl::join(Duration timeout) {
     }
     lock.lock();
   }
-  if (!isolation_.empty()) {
-    return unexpected(Error(ErrorCode::cluster_quorum, "this node cannot join: " + isolation_)
+  if (const std::string obstacle = find_obstacle(); !obstacle.empty()) {
+    return unexpected(Error(ErrorCode::cluster_quorum, "this node cannot join: " + obstacle)
                           .with_hint("open these ports between all nodes, in both directions"));
   }
   if (present_.size() < options_.quorum) {
@@ -518,10 +527,7 @@ void Membership::Impl::on_contacted(const std::string& address, const Status& jo
                        {{"seed", address}, {"error", joined.error().message()}});
     else if (present_.size() > 1)  // Otherwise the address is another one of this node.
       options_.log.log(level, "joined", {{"seed", address}, {"members", present_.size()}});
-    // A member that uses a store has ended its own search, so its cluster is the one to join.
-    if (responded && !first_search_ended_)
-      for (const NodeMeta& peer : find_peers())
-        if (!store_of(peer).empty()) search_deadline_ = now;
+    if (responded && !first_search_ended_ && has_running_peer()) search_deadline_ = now;
   }
   changed_.notify_all();
 }
@@ -531,7 +537,7 @@ void Membership::Impl::check_first_search() {
   const unsigned attempts = present_.size() > 1 ? 1 : JoinPolicy::kQuickAttempts;
   if (first_search_ended_) return;
   const TimePoint now = SystemClock::instance().now();
-  const bool must_wait = !isolation_.empty() || is_checking_links();
+  const bool must_wait = !find_obstacle().empty();
   if (present_.size() <= 1 || must_wait)
     search_deadline_.reset();
   else if (!search_deadline_)

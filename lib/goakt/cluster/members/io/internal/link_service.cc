@@ -8,9 +8,9 @@
 namespace goakt::cluster {
 
 LinkService::LinkService(gossip::MemberlistService& service, LinkMonitorOptions options,
-                         std::function<void(const std::string&)> on_isolation)
+                         std::function<void(const LinkStatus&)> on_status)
     : service_(service),
-      on_isolation_(std::move(on_isolation)),
+      on_status_(std::move(on_status)),
       monitor_(SystemClock::instance(), thread_.poster(), *this, std::move(options)) {}
 
 void LinkService::stop() {
@@ -28,15 +28,16 @@ void LinkService::probe(const std::string& host, std::uint16_t port, Duration ti
   });
 }
 
-void LinkService::ask(const std::string& address, std::string bytes,
+void LinkService::ask(const std::string& address, std::string bytes, Duration timeout,
                       std::function<void(Result<LinkMonitor::Response>)> done) {
   const auto endpoint = net::Endpoint::parse(address);
   if (!endpoint) return done(fail(ErrorCode::invalid_argument));
-  service_.ask(*endpoint, std::move(bytes), [done = std::move(done)](const gossip::CallDone& call) {
-    if (call.error.empty()) return done(call.response);
-    if (call.error == gossip::kClosedByPeer) return done(std::nullopt);
-    done(fail(ErrorCode::unreachable, call.error));
-  });
+  service_.ask(*endpoint, std::move(bytes), timeout,
+               [done = std::move(done)](const gossip::CallDone& call) {
+                 if (call.error.empty()) return done(call.response);
+                 if (call.error == gossip::kClosedByPeer) return done(std::nullopt);
+                 done(fail(ErrorCode::unreachable, call.error));
+               });
 }
 
 void LinkService::join(const std::string& address, LinkMonitor::Done done) {
@@ -46,7 +47,7 @@ void LinkService::join(const std::string& address, LinkMonitor::Done done) {
 void join_address(gossip::MemberlistService& service, const std::string& address,
                   LinkMonitor::Done done) {
   const auto endpoint = net::Endpoint::parse(address);
-  if (!endpoint) return;
+  if (!endpoint) return done(fail(ErrorCode::invalid_argument));
   service.join({*endpoint}, [done = std::move(done)](const gossip::CallDone& call) {
     if (call.reached > 0) return done({});
     // A node says nothing to those that it rejects.

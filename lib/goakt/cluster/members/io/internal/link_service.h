@@ -12,9 +12,9 @@ namespace goakt::cluster {
 // Runs a link monitor on gossip, with a thread for its timers. The service must outlive it.
 class LinkService final : private LinkMonitor::Transport {
  public:
-  // `on_isolation` is Transport::on_isolation.
+  // `on_status` is called on that thread.
   LinkService(gossip::MemberlistService& service, LinkMonitorOptions options,
-              std::function<void(const std::string&)> on_isolation);
+              std::function<void(const LinkStatus&)> on_status);
 
   ~LinkService() override { stop(); }
 
@@ -25,16 +25,16 @@ class LinkService final : private LinkMonitor::Transport {
  private:
   void probe(const std::string& host, std::uint16_t port, Duration timeout,
              LinkMonitor::Done done) override;
-  void ask(const std::string& address, std::string bytes,
+  void ask(const std::string& address, std::string bytes, Duration timeout,
            std::function<void(Result<LinkMonitor::Response>)> done) override;
   void join(const std::string& address, LinkMonitor::Done done) override;
 
   void mute(bool is_muted) override { service_.mute(is_muted); }
 
-  void on_isolation(const std::string& reason) override { on_isolation_(reason); }
+  void on_status(const LinkStatus& status) override { on_status_(status); }
 
   gossip::MemberlistService& service_;
-  const std::function<void(const std::string&)> on_isolation_;
+  const std::function<void(const LinkStatus&)> on_status_;
   TaskThread thread_;
   LinkMonitor monitor_;
 };

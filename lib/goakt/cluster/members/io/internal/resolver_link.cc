@@ -23,9 +23,10 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
   };
   transport.send_reliably = [this, has_tls](const MemberProcess& member, std::string bytes,
                                             std::function<void()> on_refused) {
-    // A firewall may reject one port, so that of the map, which is the id, must refuse as well.
+    // A firewall may reject a single port, so the port of the map must refuse as well. Its address
+    // is the id of the member.
     const auto confirm = [this, id = member.id, on_refused] { probe(id, on_refused); };
-    // Packets use a connection then, which is kept. Another one would cost a handshake.
+    // With TLS, packets use a connection that is kept. A new one would cost a handshake.
     if (has_tls) probe(member.address, confirm);
     with_service(member.address, [&](auto& service, const auto& to) {
       if (has_tls) return service.send_best_effort_to(to, std::move(bytes));
