@@ -93,10 +93,13 @@ void inspect_readiness(Inspection& in) {
 
 void inspect_members(Inspection& in) {
   if (in.cluster.leader().empty()) in.add(FindingKind::leader, {}, "there is no leader");
+  const auto isolated = in.cluster.isolated_nodes();
+  for (const auto& [id, links] : isolated)
+    in.add(FindingKind::port, id, id + " has isolated itself: " + links);
   for (const cluster::MemberInfo& member : in.members) {
     if (member.state == gossip::State::suspect)
       in.add(FindingKind::responds, member.id, member.id + " does not respond");
-    if (member.state == gossip::State::dead)
+    if (member.state == gossip::State::dead && !isolated.contains(member.id))
       in.add(FindingKind::responds, member.id, member.id + " has failed");
   }
   if (std::ranges::none_of(in.members, [&](const cluster::MemberInfo& member) {
@@ -110,8 +113,6 @@ void inspect_members(Inspection& in) {
 
 // Gossip also works through third members, and without the other two ports.
 void inspect_ports(Inspection& in) {
-  for (const auto& [id, links] : in.cluster.isolated_nodes())
-    in.add(FindingKind::port, id, id + " has isolated itself: " + links);
   node::Remoting& remoting = *in.node.remoting();
   for (const cluster::MemberInfo& member : in.members) {
     if (member.self || !member.is_present() || !member.node) continue;

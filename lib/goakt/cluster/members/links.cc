@@ -30,7 +30,9 @@ std::string LinkNode::gossip_address() const {
   return join_host_port(host, gossip_port);
 }
 
-std::string describe(const BrokenLinks& links) {
+std::string describe(BrokenLinks links) {
+  std::ranges::sort(
+      links, {}, [](const BrokenLink& link) { return std::tie(link.from, link.to, link.service); });
   std::string text;
   for (std::size_t i = 0; i < std::min(links.size(), kDescribedLinks); ++i) {
     const BrokenLink& link = links[i];

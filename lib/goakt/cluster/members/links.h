@@ -36,8 +36,8 @@ struct BrokenLink {
 
 using BrokenLinks = std::vector<BrokenLink>;
 
-// Returns a text for operators, which names the first few links.
-GOAKT_API std::string describe(const BrokenLinks& links);
+// Returns a text for operators, which names the first few links, in a fixed order.
+GOAKT_API std::string describe(BrokenLinks links);
 
 // Returns the ids of few nodes without which no broken link remains among `nodes`: repeatedly the
 // one that is cut off from most others, and of those the youngest. The result does not depend on

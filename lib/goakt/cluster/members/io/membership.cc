@@ -368,6 +368,7 @@ Status Membership::Impl::join(Duration timeout) {
     std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
                           std::to_string(options_.quorum) + " required";
     if (!first_search_ended_) awaited += "; the search for them continues";
+    if (present_.size() >= options_.quorum) awaited = "the responses of its seeds";
     if (const std::string obstacle = find_obstacle(); !obstacle.empty())
       awaited = "working links to all members: " + obstacle;
     lock.unlock();
