@@ -269,6 +269,18 @@ TEST_CASE("an ask without a reply times out, and the next one succeeds") {
   CHECK(far.ask<StringValue>(words("x"), kTimeout));
 }
 
+TEST_CASE("a request has its own timeout on a connection that has had a longer one") {
+  Fixture f;
+  const auto lookup = [&](Duration timeout) {
+    return f.a.client->send("127.0.0.1", 9002, internalpb::RemoteLookupRequest(), timeout);
+  };
+  REQUIRE(lookup(std::chrono::hours(1)).get());
+  f.cable->discard_sent(true);
+  auto lost = lookup(std::chrono::milliseconds(20));
+  REQUIRE(lost.wait_for(kTimeout) == std::future_status::ready);
+  CHECK(lost.get().error().is(ErrorCode::request_timeout));
+}
+
 TEST_CASE("messages to an unreachable node become dead letters with the reason") {
   Fixture f;
   const Pid far = f.a.pid(9009, "nobody");

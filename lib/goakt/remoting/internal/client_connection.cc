@@ -32,13 +32,14 @@ void ClientConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandle
 }
 
 void ClientConnection::schedule_timeout() {
-  if (is_timeout_scheduled_ || in_flight_.empty()) return;
-  is_timeout_scheduled_ = true;
-  runtime_.at(in_flight_.front().deadline, [weak = weak_from_this()] {
+  if (in_flight_.empty() || timer_at_ <= in_flight_.front().deadline) return;
+  timer_at_ = in_flight_.front().deadline;
+  runtime_.at(timer_at_, [weak = weak_from_this(), at = timer_at_] {
     const auto self = weak.lock();
     if (!self) return;
-    self->transport_->post([self] {
-      self->is_timeout_scheduled_ = false;
+    self->transport_->post([self, at] {
+      if (self->timer_at_ != at) return;
+      self->timer_at_ = TimePoint::max();
       if (!self->is_open_ || self->in_flight_.empty()) return;
       if (self->in_flight_.front().deadline > self->runtime_.clock().now())
         return self->schedule_timeout();

@@ -61,7 +61,8 @@ class ClientConnection final : public net::ConnectionHandler,
   std::deque<InFlightRequest> in_flight_;  // in the order in which they were sent
   net::Function<void()> on_closed_;
   bool is_open_ = true;
-  bool is_timeout_scheduled_ = false;  // a timer for the deadline of the oldest request is running
+  // When the next timer fires, which may have been set for an earlier request.
+  TimePoint timer_at_ = TimePoint::max();
 };
 
 }  // namespace goakt::remoting

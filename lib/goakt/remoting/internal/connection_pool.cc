@@ -1,6 +1,7 @@
 #include "goakt/remoting/internal/connection_pool.h"
 
 #include <algorithm>
+#include <atomic>
 #include <iterator>
 #include <utility>
 
@@ -12,6 +13,8 @@ struct Call {
   net::Bytes frame;
   TimePoint deadline;
   ClientConnection::ResponseHandler on_response;
+  // Set by the end of the dial or by the deadline, whichever comes first.
+  std::atomic<bool> has_waited = false;
 };
 
 }  // namespace
@@ -35,8 +38,10 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
     ++requests_;
   }
   if (is_closed) return on_response(fail(ErrorCode::remoting_disabled));
-  const auto call =
-      std::make_shared<Call>(Call{std::move(frame), deadline, std::move(on_response)});
+  const auto call = std::make_shared<Call>();
+  call->frame = std::move(frame);
+  call->deadline = deadline;
+  call->on_response = std::move(on_response);
   const auto send = [self, call](const std::shared_ptr<ClientConnection>& connection) {
     connection->send(std::move(call->frame), call->deadline,
                      [self, call, connection](Result<std::string_view> response) {
@@ -49,7 +54,18 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
                      });
   };
   const auto dial_and_send = [self, call, send] {
+    self->runtime_.at(call->deadline, [pool = std::weak_ptr(self), weak = std::weak_ptr(call)] {
+      const auto late = weak.lock();
+      if (!late || late->has_waited.exchange(true)) return;
+      if (const auto alive = pool.lock()) ++alive->failed_requests_;
+      late->on_response(fail(ErrorCode::request_timeout));
+    });
     self->dialer_->dial(self->host_, self->port_, [=](Result<std::unique_ptr<Transport>> dialed) {
+      if (call->has_waited.exchange(true)) {
+        // Under load, connections that come too late for one call must serve the next ones.
+        if (dialed) self->keep_idle(ClientConnection::start(self->runtime_, *std::move(dialed)));
+        return;
+      }
       if (dialed) return send(ClientConnection::start(self->runtime_, *std::move(dialed)));
       ++self->failed_requests_;
       call->on_response(unexpected(std::move(dialed).error()));

@@ -23,7 +23,7 @@ class ConnectionPool final : public std::enable_shared_from_this<ConnectionPool>
 
   // Sends the request and passes its response to `on_response`, usually on the connection's thread,
   // which must not block. Errors: those of Dialer::dial and ClientConnection::send;
-  // remoting_disabled after close().
+  // request_timeout if the deadline passes during the dial; remoting_disabled after close().
   void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response);
 
   void add_stats(ClientStats& sums);
