@@ -290,6 +290,19 @@ TEST_CASE("a singleton is not admitted while another member has it") {
   CHECK(continued->value().has_value());
 }
 
+TEST_CASE("a member that was asked about a name asks in turn, while the map may be merging") {
+  Members members(3);
+  const auto admitted = members.admit(0, "on-0", true);
+  members.run_for(200ms);
+  REQUIRE(admitted->value().has_value());
+  const auto rival = members.admit(1, "on-0", false);
+  CHECK(members.admit(1, "on-2", false)->has_value());
+  members.run_for(200ms);
+  CHECK_FALSE(rival->value().has_value());
+  members.run_for(10s);
+  CHECK(members.admit(1, "on-0", false)->has_value());
+}
+
 TEST_CASE("heartbeats use connections if the network drops packets") {
   Members members(3);
   members.drops_packets = true;

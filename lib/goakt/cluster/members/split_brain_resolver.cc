@@ -96,7 +96,12 @@ void SplitBrainResolver::close() {
 
 void SplitBrainResolver::tick() {
   const StateChange change(mutex_, calls_);
-  if (begin_input()) decide();
+  if (!begin_input()) return;
+  std::erase_if(asked_names_, [limit = now_ - kMergeTimeouts * options_.timeout](const auto& item) {
+    return item.second < limit;
+  });
+  has_asked_names_ = !asked_names_.empty();
+  decide();
 }
 
 void SplitBrainResolver::on_member(const MemberProcess& process, Presence presence,
@@ -438,7 +443,12 @@ void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
   for (const ProcessKey process : message.silent)
     if (process != voters_.self_key() && is_silent(process)) response.silent.push_back(process);
   response.name = message.name;
-  if (!message.name.empty()) response.name_use = actors_.use_of(message.name, message.name_version);
+  if (!message.name.empty()) {
+    // Before the answer, so that a claim which the answer misses finds the entry.
+    asked_names_[message.name] = now_;
+    has_asked_names_ = true;
+    response.name_use = actors_.use_of(message.name, message.name_version);
+  }
   send(voter.process, response);
 }
 
@@ -454,7 +464,8 @@ void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
 // --- Admission of names ---
 
 void SplitBrainResolver::admit(const std::string& name, Version version, bool asks_all, Done done) {
-  if (state_ == ResolverState::off || (is_settled_ && !asks_all)) return done({});
+  if (state_ == ResolverState::off || (is_settled_ && !asks_all && !has_asked_names_))
+    return done({});
   const StateChange change(mutex_, calls_);
   begin_input();
   admissions_.push_back({name, version, asks_all, std::move(done), now_, Voter::kNever});
@@ -464,7 +475,7 @@ void SplitBrainResolver::admit(const std::string& name, Version version, bool as
 void SplitBrainResolver::continue_admissions() {
   std::size_t waiting = 0;
   for (auto one = admissions_.begin(); one != admissions_.end() && waiting < kParallelAdmissions;) {
-    const bool asks = one->asks_all || now_ < merging_until_;
+    const bool asks = one->asks_all || now_ < merging_until_ || asked_names_.contains(one->name);
     std::optional<Status> result;
     if (state_ != ResolverState::active)
       result = unexpected(not_active(current_status()));

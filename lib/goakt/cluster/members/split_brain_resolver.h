@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -186,6 +187,7 @@ class GOAKT_API SplitBrainResolver {
   // These are changed while the mutex is held.
   std::atomic<ResolverState> state_;
   std::atomic<bool> is_settled_;
+  std::atomic<bool> has_asked_names_ = false;
 
   Mutex mutex_;
   Actors actors_ GOAKT_GUARDED_BY(mutex_);
@@ -208,6 +210,9 @@ class GOAKT_API SplitBrainResolver {
   // The requests of the last round that have no response were repeated.
   bool has_repeated_ GOAKT_GUARDED_BY(mutex_) = false;
   std::list<Admission> admissions_ GOAKT_GUARDED_BY(mutex_);
+  // When other members have last asked about names. Their part of the map may be merging without
+  // this node knowing it, so it asks them in turn before it claims such a name.
+  std::map<std::string, TimePoint> asked_names_ GOAKT_GUARDED_BY(mutex_);
   SplitBrainLease lease_;
 };
 
