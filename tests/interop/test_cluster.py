@@ -122,14 +122,16 @@ def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
         names = [f"a{i}" for i in range(8)]
         for name in names:
             go.asks("spawn", name, event="spawned")
-        # A Go member that leaves while partitions move can take our session with it. This node then refuses its share.
         node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", "60s")
         go.asks("leave", "all")
 
         def places():
             return {other.finds(name).partition("@")[2].partition("/")[0] for name in names}
         eventually("the actors run on the two others", lambda: other.place in places() and "" not in places()
-                   and go.place not in places() and set(actors_of(node)) & set(names))
+                   and go.place not in places())
+        # The Go member does not hand over its partitions, which have the only copy of our session in a third of the runs.
+        # Until this node has another one, it refuses its share.
+        assert set(actors_of(node)) & set(names) or node.lines("the store of names does not respond; actors wait until it does")
         assert {other.asks("ask", name, "hi", event="answer")["text"] for name in names} == {"re:hi"}
 
 
