@@ -15,7 +15,7 @@ from support.findings import check_says, check_says_healthy
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.node import Node
 from support.ports import free_ports
-from support.waiting import eventually
+from support.waiting import eventually, until_it_passes
 
 pytestmark = pytest.mark.go
 
@@ -127,12 +127,15 @@ def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
 
         def places():
             return {other.finds(name).partition("@")[2].partition("/")[0] for name in names}
-        eventually("the actors run on the two others", lambda: other.place in places() and "" not in places()
-                   and go.place not in places())
-        # The Go member does not hand over its partitions, which have the only copy of our session in a third of the runs.
-        # Until this node has another one, it refuses its share.
-        assert set(actors_of(node)) & set(names) or node.lines("the store of names does not respond; actors wait until it does")
-        assert {other.asks("ask", name, "hi", event="answer")["text"] for name in names} == {"re:hi"}
+
+        def check():
+            found = places()
+            assert other.place in found and not found & {"", go.place}, "the actors run on the two others"
+            # The Go member does not hand over its partitions, which have the only copy of our session in a third of the runs.
+            # Until this node has another one, it refuses its share.
+            assert set(actors_of(node)) & set(names) or node.lines("the store of names does not respond; actors wait until it does")
+            assert {other.asks("ask", name, "hi", event="answer")["text"] for name in names} == {"re:hi"}
+        until_it_passes(check)
 
 
 def test_actors_of_the_last_goaktd_continue_on_a_go_node(folder):

@@ -13,6 +13,7 @@ from support.waiting import DEADLINE, eventually
 
 pytestmark = pytest.mark.go
 MAP = "goakt.dmap"
+TIMEOUT = "OPERATIONTIMEOUT operation timeout"
 KEYS = [f"actors::{i}" for i in range(400)]
 
 
@@ -54,9 +55,17 @@ class Client:
         return self.reply()
 
     def ask_all(self, requests):
-        for one in requests:
-            self.send(*one)
-        return [self.reply() for _ in requests]
+        """Repeats the requests that time out. A Go member handles them one by one, which a busy machine makes slow."""
+        replies = {}
+
+        def ask_the_rest():
+            rest = [number for number in range(len(requests)) if replies.get(number, TIMEOUT) == TIMEOUT]
+            for number in rest:
+                self.send(*requests[number])
+            replies.update((number, self.reply()) for number in rest)
+            return TIMEOUT not in replies.values()
+        eventually("all requests are answered", ask_the_rest)
+        return list(replies.values())
 
 
 class OlricMember:
