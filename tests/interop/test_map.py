@@ -13,7 +13,8 @@ from support.waiting import DEADLINE, eventually
 
 pytestmark = pytest.mark.go
 MAP = "goakt.dmap"
-TIMEOUT = "OPERATIONTIMEOUT operation timeout"
+# A request to the owner has timed out, or one from the owner to a member that may still have the entry.
+TIMEOUTS = ("OPERATIONTIMEOUT operation timeout", "READQUORUM read quorum cannot be reached")
 KEYS = [f"actors::{i}" for i in range(400)]
 
 
@@ -59,11 +60,11 @@ class Client:
         replies = {}
 
         def ask_the_rest():
-            rest = [number for number in range(len(requests)) if replies.get(number, TIMEOUT) == TIMEOUT]
+            rest = [number for number in range(len(requests)) if number not in replies or replies[number] in TIMEOUTS]
             for number in rest:
                 self.send(*requests[number])
             replies.update((number, self.reply()) for number in rest)
-            return TIMEOUT not in replies.values()
+            return not any(reply in TIMEOUTS for reply in replies.values())
         eventually("all requests are answered", ask_the_rest)
         return list(replies.values())
 
