@@ -20,8 +20,7 @@ def use_our_actors(peer, node, place):
     assert peer.does("lookup", place, "ours", event="found")["address"] == f"goakt://ours@{place}/ours", "looked up"
     assert peer.does("lookup", place, "ghost", event="found")["address"] == "", "looked up"
     assert peer.does("ask", place, "ours", "hi", event="answer")["text"] == "re:hi"
-    peer.does("tell", place, "ours", "ping")
-    assert peer.wait("received")["text"] == "pong", "told back"
+    assert peer.does("tell", place, "ours", "ping", event="received")["text"] == "pong", "told back"
     eventually("it has heard", lambda: report(node, "ours") == "ping")
     assert peer.does("spawn", place, "theirs", event="spawned")["address"] == f"goakt://ours@{place}/theirs"
     assert json.loads(node.ctl("get", "theirs", "-o", "json"))["actorKind"] == "main.echo"

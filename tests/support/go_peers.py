@@ -57,27 +57,28 @@ class Peer:
         self.process.stdin.close()
         self.process.stdout.close()
 
-    def wait(self, event):
-        """Returns the next event of that name and discards earlier events."""
+    def wait(self, *events):
+        """Returns the next event with one of these names and discards earlier events."""
         end = time.monotonic() + DEADLINE
         while time.monotonic() < end:
             try:
                 one = self.events.get(timeout=1)
             except queue.Empty:
                 continue
-            if one["event"] == event:
+            if one["event"] in events:
                 return one
             assert one["event"] not in ("error", "fatal", "ended"), f"the peer: {one}"
-        raise AssertionError(f"the peer: no {event} within {DEADLINE} s")
+        raise AssertionError(f"the peer: no {events[0]} within {DEADLINE} s")
 
     def does(self, command, place, *words, event="done"):
         host, port = place.rsplit(":", 1)
         self.process.stdin.write(" ".join([command, host, port, *words]) + "\n")
         self.process.stdin.flush()
-        found = self.wait(event)
-        if event != "done":
+        found = self.wait(event, "done")
+        if found["event"] != "done":
             self.wait("done")
-        return found
+        # An event that another node causes can come before or after the end of the command.
+        return found if found["event"] == event else self.wait(event)
 
 
 class GoMember(Peer):
