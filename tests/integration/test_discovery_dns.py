@@ -24,8 +24,10 @@ def test_dnsmasq_connects_three_nodes(folder):
 @pytest.mark.slow
 def test_dnsmasq_has_the_addresses_of_nodes_with_the_same_port(folder):
     with NameServer(folder, "--host-record=all.test,127.0.0.1,::1", "--host-record=all.test,127.0.0.2") as server:
+        # The second node exits if it has not checked its links to the first one within its timeout.
         with dns_node(folder, server, "all.test") as first, dns_node(
-                folder, server, "all.test", "--remoting.bind=127.0.0.2", f"--cluster.discovery-port={first.port}"):
+                folder, server, "all.test", "--remoting.bind=127.0.0.2", f"--cluster.discovery-port={first.port}",
+                "--cluster.bootstrap-timeout=30s"):
             finds(first, "127.0.0.1", "127.0.0.2", "::1")
             eventually("both nodes are members", lambda: len(members(first)) == 2)
         with dns_node(folder, server, "all.test", "--discovery.dns.ipv6=true") as node:
