@@ -142,7 +142,7 @@ def test_trusted_members_change_each_other(folder):
         assert "would" in first.ctl("reload", "--node", ids[1], "--dry-run"), "dry run"
         first.ctl("debug", "bundle", "--nodes", "all", "-f", f"{folder}/all.tar.zst")
         path = "/v1/nodes/" + urllib.parse.quote(ids[1], safe="")
-        audited = [line for line in second.lines("request") if line["path"] == path]
+        audited = eventually("the audit log", lambda: [line for line in second.lines("request") if line["path"] == path])
         assert [(line["caller"], line["method"], line["status"]) for line in audited] == [("socket", "PATCH", 200)]
 
 

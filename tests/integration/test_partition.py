@@ -215,7 +215,7 @@ def test_after_a_partition_the_distributed_map_has_one_owner_of_each_name(folder
             start_node(folder, hosts, 2, flags=flags) as third:
         nodes = [first, second, third]
         for node in nodes:
-            node.ready()
+            wait_for_members(node.ready(), [f"{host.address}:3320" for host in hosts])
         assert spawn(first, "old", "old") == 201
         hosts[2].unplug()
         first.said("member failed")
@@ -231,8 +231,9 @@ def test_after_a_partition_the_distributed_map_has_one_owner_of_each_name(folder
         eventually("one owner", lambda: len(owners("both")) == 1 and owners("both") != {None}, 4 * DEADLINE)
         eventually("the name from one side", lambda: owners("alone") == {"minority"})
         eventually("the earlier name", lambda: owners("old") == {"old"})
-        lost = [line["actor"] for node in nodes
-                for line in node.lines("another node has taken over the name of an actor; it is stopped")]
+        lost = eventually("a stopped actor", lambda: [
+            line["actor"] for node in nodes
+            for line in node.lines("another node has taken over the name of an actor; it is stopped")])
         assert lost == ["both"], "stopped actors"
         assert [name for node in nodes for name in events(node, "actor.duplicate")] == ["both"]
         assert sum(metric(node, "goakt_duplicates_stopped_total") for node in nodes) == 1

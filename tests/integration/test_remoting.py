@@ -158,7 +158,7 @@ def test_changes_by_another_node_are_in_the_audit_log(folder):
         here.ready()
         here.ctl("--node", where, "spawn", "a", "--kind", "demo.echo")
         here.ctl("--node", where, "kill", "a", "-y")
-        lines = there.lines("request of another node")
+        lines = there.said("request of another node", 2)
         assert [(one["logger"], one["action"], one["actor"], one["error"]) for one in lines] == \
             [("audit", "spawn", "a", ""), ("audit", "stop", "a", "")]
         assert {one["peer"].rsplit(":", 1)[0] for one in lines} == {"127.0.0.1"}

@@ -93,7 +93,7 @@ def test_an_actor_that_cannot_start_during_a_drain_keeps_its_state(folder):
             text = third.try_ctl("drain", cluster.id(2), "-y", "-o", "json").stdout
             outcomes = json.JSONDecoder().raw_decode(text)[0]["result"]["actors"]
             assert [(actor["name"], actor["outcome"]) for actor in outcomes] == [("plain", "failed")]
-            assert first.lines("the database is down") and second.lines("the database is down"), "both were tried"
+            eventually("both were tried", lambda: first.lines("the database is down") and second.lines("the database is down"))
         assert messages_of(first, "plain") == 2
 
 
