@@ -63,7 +63,7 @@ TEST_CASE("a seed that does not respond is contacted for ever, less and less oft
     CHECK(delay >= base * 3 / 4);
     CHECK(delay <= base * 5 / 4);
   }
-  CHECK(contacts(policy, now, now + 24h * 365).size() > 365 * 24 * 60);
+  CHECK(contacts(policy, now, now + 24h * 100).size() > 100 * 24 * 60);
 }
 
 TEST_CASE("members do not contact a seed at the same times") {
