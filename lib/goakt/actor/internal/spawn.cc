@@ -272,7 +272,9 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
 Status await_claim(System& system, const Reserved& reserved) {
   if (!reserved.claim) return {};
   Status claimed = await_completion(system, *reserved.claim, system.options.ask_timeout);
-  if (!reserved.claim->done()) system.ports.directory->release(reserved.cell->name());
+  // The claim may have succeeded since the wait has ended, so done() does not tell.
+  if (!claimed && claimed.error().is(ErrorCode::request_timeout))
+    system.ports.directory->release(reserved.cell->name());
   return claimed;
 }
 
