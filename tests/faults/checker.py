@@ -160,14 +160,18 @@ class Checker:
 
     def check_not_stopped(self, message):
         spawn = next((each for each in self.spawns[message.name] if each.origin == message.origin), None)
-        for stop in self.stops[message.name] if spawn else ():
-            if spawn.end < stop.begin and stop.end < message.time and (spawn, stop) not in self.survivors:
-                if excuse := self.excuse_for_stop(stop):
-                    self.survivors.add((spawn, stop))
-                    self.excused[excuse] += 1
-                else:
-                    self.violate(message, f"it was stopped at {stop.end:.3f}, "
-                                          f"but {message.instance} handled a message at {message.time:.3f}")
+        stops = [stop for stop in self.stops[message.name]
+                 if spawn and spawn.end < stop.begin and stop.end < message.time and (spawn, stop) not in self.survivors]
+        if not stops:
+            return
+        # The actor has handled no message since the first of these stops, so the later ones were those of its successors.
+        first = min(stops, key=lambda stop: stop.end)
+        if excuse := self.excuse_for_stop(first):
+            self.survivors.update((spawn, stop) for stop in stops)
+            self.excused[excuse] += 1
+        else:
+            self.violate(message, f"it was stopped at {first.end:.3f}, "
+                                  f"but {message.instance} handled a message at {message.time:.3f}")
 
     def violate(self, message, text):
         self.violations.setdefault(message.name, f"{message.name}: {text}")

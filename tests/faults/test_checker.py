@@ -117,6 +117,11 @@ class TestStoppedActors:
     def test_a_fault_at_another_time_or_place(self, period):
         rejects(period, *self.RETURNS)
 
+    def test_a_later_stop_counts_only_if_it_has_returned_before(self):
+        stopped = Period(Trouble.MAP_SPLIT, None, 2, 10), SPAWN, runs("0/1", 0, 5), Stop("a", 5, 6)
+        accepts(*stopped, Stop("a", 20, 21), runs("1/1", 22, 25), excuse=Excuse.STOP_DURING_SPLIT)
+        rejects(*stopped, Stop("a", 20, 21), runs("1/1", 15, 25))
+
 
 class TestAfterTheFaults:
     NOTHING = Survey({}, {})
