@@ -9,7 +9,7 @@ import time
 
 from support import build
 from support.actors import actors_of, spawned
-from support.admin import UnixConnection, post
+from support.admin import UnixConnection, create_actor, post
 from support.cluster import CRASH_DETECTION, Cluster, members, rows, three_nodes
 from support.frames import frame, tell_at
 from support.waiting import DEADLINE, eventually
@@ -28,8 +28,7 @@ def spawn(node, prefix, count, **options):
     """Spawns counters, and returns the node of each by name."""
     made = {}
     for name in (f"{prefix}{number}" for number in range(count)):
-        status, actor = post(node, "/v1/actors", {"name": name, "kind": "demo.counter", **options})
-        assert status == 201, f"status of {actor}"
+        actor = create_actor(node, {"name": name, "kind": "demo.counter", **options})
         made[name] = actor["node"]
     return made
 

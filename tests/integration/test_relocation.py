@@ -9,7 +9,7 @@ import pytest
 
 from support import build
 from support.actors import ask_while_relocated, places, wait_until_relocated
-from support.admin import metric, post
+from support.admin import create_actor, metric
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy, findings, wait_until_announced
@@ -186,8 +186,7 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
 def spawn_many(node, prefix, count, **options):
     names = [f"{prefix}{number}" for number in range(count)]
     for name in names:
-        status, actor = post(node, "/v1/actors", {"name": name, "kind": "demo.counter", **options})
-        assert status == 201, f"status of {actor}"
+        create_actor(node, {"name": name, "kind": "demo.counter", **options})
     return names
 
 

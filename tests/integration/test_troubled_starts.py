@@ -6,7 +6,7 @@ import pytest
 
 from support import build
 from support.actors import actors_of, places
-from support.admin import metric, post
+from support.admin import create_actor, metric
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, three_nodes
 from support.findings import check_says, check_says_healthy
 from support.waiting import eventually
@@ -36,8 +36,7 @@ def database(folder, state, *names):
 
 def spawn(node, names, kind="ping.client", **options):
     for name in names:
-        status, actor = post(node, "/v1/actors", {"name": name, "kind": kind, **options})
-        assert status == 201, f"status of {actor}"
+        create_actor(node, {"name": name, "kind": kind, **options})
 
 
 def with_note(size):

@@ -55,6 +55,15 @@ def post(node, path, body):
     return response.status, json.loads(response.read())
 
 
+def create_actor(node, body):
+    """Returns the document of the new actor. Repeats the spawn while the store is too slow, as it can be just after a join."""
+    def attempt():
+        status, document = post(node, "/v1/actors", body)
+        assert status in (201, 503), f"status of {document}"
+        return status == 201 and document
+    return eventually(f"{body['name']} is spawned", attempt)
+
+
 def request(node, method, path, body=None, timeout=DEADLINE):
     """Returns the status and the document of the response. Never repeats the request."""
     with contextlib.closing(UnixConnection(node, timeout)) as connection:
