@@ -51,6 +51,11 @@ class Link final : public Store {
   }
 
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override {
+    if (std::exchange(delays_removal, false))
+      done = [this, done](const Result<StoreWrite>& result) {
+        REQUIRE(result);
+        confirm_removal = [done, written = *result] { done(written); };
+      };
     if (auto through = pass(std::move(done))) store_.remove(std::move(key), expected, through);
   }
 
@@ -80,6 +85,9 @@ class Link final : public Store {
   std::optional<StoreEntry> rival;
   // Called before the next create().
   std::function<void()> on_create;
+  // The response to the next remove() arrives only when `confirm_removal` is called.
+  bool delays_removal = false;
+  std::function<void()> confirm_removal;
 
  private:
   // Returns the function that the store calls, or null if the request does not reach it.
@@ -891,6 +899,32 @@ TEST_CASE("a late release does not remove a record that has got the same version
   REQUIRE(world.entry("actors::x").version == own.version);
   CHECK(a.release("x") == "ok");
   CHECK(world.entry("actors::x").value == "another record");
+}
+
+TEST_CASE("a claim that waits for the release of its name ends as the order of the calls says") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  REQUIRE(a.claim("x") == "ok");
+  const auto begin_claim = [&] {
+    const auto address = Address::parse("goakt://sys@10.0.0.1:1/x", Uuid::random());
+    a.registry->claim({.address = *address, .kind = "kind"}, [](const Status&) {});
+  };
+  a.link.delays_removal = true;
+  a.registry->release("x");
+
+  SUBCASE("a spawn that has timed out meanwhile leaves the name free") {
+    begin_claim();
+    a.registry->give_back("x");
+    a.link.confirm_removal();
+    CHECK(b.claim("x") == "ok");
+  }
+  SUBCASE("a release before the claim does not end it") {
+    a.registry->give_back("x");
+    begin_claim();
+    a.link.confirm_removal();
+    CHECK(b.claim("x") == "actor_already_exists");
+  }
 }
 
 TEST_CASE("names are at most as long as in GoAkt's clusters") {

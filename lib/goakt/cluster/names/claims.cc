@@ -186,6 +186,11 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
     erase(name);
     co_return Status();
   }
+  if (claim.state == State::releasing) {
+    // A claim that waits for the same release continues first, and this call is meant for it.
+    GOAKT_CO_CHECK(co_await claim.released.add());
+    co_return co_await release(std::move(name), reason);
+  }
   if (!claim.release) claim.release = reason;
   auto released = claim.released.add();
   if (claim.state == State::held) strand_.start(give_up(name, claim));
