@@ -27,6 +27,8 @@ struct Request {
   wire::Metadata metadata;
   std::optional<TimePoint> deadline;  // on this node's clock
   net::Endpoint peer = {};            // the other end of the connection
+  // The peer has identified itself as a goaktd, so the response need not be GoAkt's.
+  bool is_from_goaktd = false;
 };
 
 // Writes the response of one request to its connection. Call exactly one of the methods, once.
