@@ -169,11 +169,18 @@ inline const MessageType& intern() {
   return type;
 }
 
+// Its initialization registers T when the program or plugin is loaded. Otherwise a message that
+// arrives from another node before the first use of T would be decoded as an UnknownMessage.
+template <class T>
+inline const MessageType* const kRegisteredAtLoad = &intern<T>();
+
 }  // namespace internal
 
 // Returns the description of M.
 template <class M>
 inline const MessageType& message_type() {
+  if constexpr (internal::ProtobufMessage<std::remove_cvref_t<M>>)
+    static_cast<void>(&internal::kRegisteredAtLoad<std::remove_cvref_t<M>>);
   return internal::intern<std::remove_cvref_t<M>>();
 }
 

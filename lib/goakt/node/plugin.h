@@ -74,7 +74,8 @@ class GOAKT_API Plugin {
         kinds_.add_dependency({example.type_name(), name_, [] { return std::make_shared<D>(); }}));
   }
 
-  // Registers message types that no actor handles, such as replies, so that they are found by name.
+  // Registers message types that the code of the plugin never sends, receives or expects as a
+  // reply.
   template <class... M>
   void messages() {
     (static_cast<void>(message_type<M>()), ...);
