@@ -1,7 +1,13 @@
 #include "goakt/admin/api/message_body.h"
 
+#include "goakt/admin/api/peer_actor.h"
+#include "goakt/base/address.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/peer.h"
+
+#include <chrono>
 
 namespace goakt::admin {
 
@@ -58,9 +64,21 @@ Result<MessageBody::Types> MessageBody::types(const node::Node& node) const {
   return node::MessageTypes::with(node.types(), *bytes);
 }
 
+const Kind* kind_of_actor(const Pid& actor, const node::Node& node) {
+  constexpr std::chrono::seconds kKindTimeout{5};
+  if (actor.is_local()) return node.kinds().find(actor.kind());
+  const auto address = Address::parse(actor.path());
+  if (!address) return nullptr;
+  const remoting::Peer peer(node.remoting()->client(), std::string(address->host()),
+                            static_cast<std::uint16_t>(address->port()), kKindTimeout);
+  const auto kind = peer.kind(peer_name(*address));
+  return kind ? node.kinds().find(*kind) : nullptr;
+}
+
 Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node) {
   GOAKT_TRY(const MessageBody::Types types, body.types(node));
-  return to_message(std::move(body), node.kinds().find(to.kind()), *types);
+  const Kind* const kind = body.type.empty() ? kind_of_actor(to, node) : nullptr;
+  return to_message(std::move(body), kind, *types);
 }
 
 Result<Message> to_message(MessageBody body, const Kind* kind, const node::MessageTypes& types) {

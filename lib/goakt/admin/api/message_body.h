@@ -31,6 +31,9 @@ struct MessageBody {
   [[nodiscard]] Result<Types> types(const node::Node& node) const;
 };
 
+// Returns the kind of an actor, or null if it is unknown. Waits for the node of a remote actor.
+const Kind* kind_of_actor(const Pid& actor, const node::Node& node);
+
 // Creates the message for an actor. If the body has no type, "@type" in the message is used, or
 // else the only type that the actor's kind handles. Error: invalid_message.
 [[nodiscard]] Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node);

@@ -264,7 +264,10 @@ class Batch {
     if (!errors.empty()) return problem(ProblemDetails::invalid(std::move(errors)));
     const auto pid = find(to);
     if (!pid) return problem(pid.error());
-    auto message = to_message(std::move(parts), *pid, node_);
+    const auto types = parts.types(node_);
+    if (!types) return problem(types.error());
+    const Kind* const kind = parts.type.empty() ? kind_of(to, *pid) : nullptr;
+    auto message = to_message(std::move(parts), kind, **types);
     if (!message) return problem(message.error());
     Outgoing outgoing{*pid, *std::move(message), std::nullopt};
     if (timeout) outgoing.timeout = std::chrono::milliseconds(*timeout);
@@ -277,6 +280,14 @@ class Batch {
     GOAKT_TRY(const Pid pid, node_.find_on_any_node(name));
     if (!pid.is_local()) remote_.emplace(name, pid);
     return pid;
+  }
+
+  // Like find(), it needs a round trip for an actor on another node.
+  const Kind* kind_of(const std::string& name, const Pid& pid) {
+    if (pid.is_local()) return kind_of_actor(pid, node_);
+    const auto [known, is_new] = remote_kinds_.try_emplace(name);
+    if (is_new) known->second = kind_of_actor(pid, node_);
+    return known->second;
   }
 
   // Returns nothing for a tell.
@@ -296,6 +307,7 @@ class Batch {
   node::Node& node_;
   std::int64_t line_;
   std::unordered_map<std::string, Pid> remote_;
+  std::unordered_map<std::string, const Kind*> remote_kinds_;
   std::string out_;
   std::deque<Entry> entries_;  // the first one waits for a reply
   std::size_t asks_in_flight_ = 0;
