@@ -96,8 +96,11 @@ using internal::extension_or_null;
 
 Pid ReceiveContext::sender() const {
   if (envelope_ == nullptr) return {};
-  if (is_ask() && (outcome_ & Access::kAnswered) != 0) return answered_;
-  return internal::sender_of(envelope_->origin);
+  if (!is_ask()) return internal::sender_of(envelope_->origin);
+  const Pid asker =
+      (outcome_ & Access::kAnswered) != 0 ? answered_ : internal::sender_of(envelope_->origin);
+  // An ask from another node always has an asker, which stands in if no actor has sent it.
+  return internal::PidAccess::cell(asker) == cell_of(*this).system->no_sender ? Pid() : asker;
 }
 
 bool ReceiveContext::is_ask() const {

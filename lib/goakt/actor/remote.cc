@@ -170,23 +170,16 @@ std::shared_ptr<const RemoteActor> RemoteAccess::pin(const Pid& pid) {
   return internal::remote_actor(pid);
 }
 
-namespace {
-
-// GoAkt reports a suspended actor to other nodes as one that has stopped.
-Error for_peer(Error error) {
-  return error.code() == ErrorCode::suspended ? Error(ErrorCode::dead) : std::move(error);
-}
-
-}  // namespace
-
-Result<bool> RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from) const {
+bool RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
-  if (GOAKT_UNLIKELY(internal::is_starting(to)))
-    return internal::deliver_early(to, message).map([] { return true; });
-  auto delivered = internal::deliver_if_room(to, message);
-  if (!delivered) return unexpected(for_peer(std::move(delivered).error()));
-  return delivered;
+  return internal::deliver_if_room_or_dead_letter(system_, to, message);
+}
+
+void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
+                               const Error& error) const {
+  message.get()->origin = internal::origin_of_actor(from);
+  reject(std::move(to), std::move(message), error);
 }
 
 void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
@@ -229,7 +222,7 @@ void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoin
     const internal::NonBlockingScope non_blocking;
     Status sent = internal::is_starting(to) ? internal::deliver_early(to, message)
                                             : internal::deliver(to, message.release());
-    if (!sent) internal::complete_with_error(origin, for_peer(std::move(sent).error()));
+    if (!sent) internal::complete_with_error(origin, std::move(sent).error());
   }
   if (system.clock.now() >= limit)
     time_out();  // the timer may have fired while the slot was closed

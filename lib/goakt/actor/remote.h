@@ -149,9 +149,11 @@ class GOAKT_API RemoteAccess {
   // Keeps a handle from being evicted while the result exists. Returns null for a local actor.
   static std::shared_ptr<const RemoteActor> pin(const Pid& pid);
 
-  // As Pid::tell_from, for threads that must not block. Returns false if the target has a full
-  // mailbox that blocks its senders; the message is then unchanged.
-  [[nodiscard]] Result<bool> tell_if_room(const Pid& to, Message& message, const Pid& from) const;
+  // As ReceiveContext::tell of the actor `from`, for threads that must not block. Returns false if
+  // the target has a full mailbox that blocks its senders; the message is then unchanged.
+  [[nodiscard]] bool tell_if_room(const Pid& to, Message& message, const Pid& from) const;
+  // Makes a dead letter of a tell of the actor `from` to the address `to`.
+  void reject_tell(std::string to, Message message, const Pid& from, const Error& error) const;
 
   // Sends an ask with `from` as the sender. The reply or the error goes to `handler`, which must
   // exist until then; at `limit` the error is request_timeout. An empty message only waits for the

@@ -70,6 +70,10 @@ std::string_view Error::type_name() const noexcept {
   }
 }
 
+const Error* Error::cause() const noexcept {
+  return detail_ ? detail_->cause.get() : nullptr;
+}
+
 Error Error::with_hint(std::string hint) && {
   detail().hint = std::move(hint);
   return std::move(*this);

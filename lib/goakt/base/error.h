@@ -43,6 +43,8 @@ class GOAKT_API Error {
   // The type that supervision rules match: the name given to user(), or the name of the Go type,
   // such as "errors.PanicError".
   std::string_view type_name() const noexcept;
+  // Returns the error that this one wraps, or null.
+  const Error* cause() const noexcept;
 
   // Sets a remedy for the operator. It is not part of message().
   Error with_hint(std::string hint) &&;

@@ -109,6 +109,29 @@ Error with_peer_text(ErrorCode code, const RemoteError& error) {
   return Error(code).with_hint("the peer reported: " + error.message);
 }
 
+// Errors are copied and destroyed recursively, so a peer must not choose their depth.
+constexpr std::size_t kMaxLinks = 32;
+
+// A code of a later release becomes `internal`, with its message.
+ErrorCode code_of_name(std::string_view name) {
+  for (std::size_t i = 0; i < kErrorCodes; ++i)
+    if (const auto code = static_cast<ErrorCode>(i); error_name(code) == name) return code;
+  return ErrorCode::internal;
+}
+
+Error from_link(const ErrorLink& link) {
+  Error error = link.code == ErrorCode::user ? Error::user(link.type_name, link.message)
+                                             : Error(link.code, link.message);
+  return std::move(error).with_hint(link.hint);
+}
+
+Error from_chain(const std::vector<ErrorLink>& chain) {
+  Error error = from_link(chain.front());
+  for (std::size_t i = 1; i < chain.size(); ++i)
+    error = std::move(error).and_also(from_link(chain[i]));
+  return error;
+}
+
 }  // namespace
 
 RemoteError to_remote(const Error& error) {
@@ -122,7 +145,22 @@ RemoteError to_remote(RemoteCode code, const Error& error) {
   return {code, error.message()};
 }
 
+RemoteError to_remote_whole(const Error& error) {
+  RemoteError remote = to_remote(RemoteCode::internal_error, error);
+  for (const Error* next = &error; next != nullptr;) {
+    ErrorLink link{next->code(), next->message(),
+                   std::string(next->code() == ErrorCode::user ? next->type_name() : ""),
+                   std::string(next->hint())};
+    // The last link keeps the messages of the errors beyond the limit.
+    next = remote.chain.size() + 1 < kMaxLinks ? next->cause() : nullptr;
+    if (next != nullptr) link.message.resize(link.message.size() - next->message().size() - 1);
+    remote.chain.push_back(std::move(link));
+  }
+  return remote;
+}
+
 Error from_remote(const RemoteError& error) {
+  if (!error.chain.empty()) return from_chain(error.chain);
   switch (error.code) {
     case RemoteCode::not_found:
       return with_peer_text(ErrorCode::address_not_found, error);
@@ -149,6 +187,13 @@ Status append_error(Buffer& out, const RemoteError& error) {
   internalpb::Error message;
   message.set_code(static_cast<internalpb::Code>(error.code));
   message.set_message(as_utf8(error.message));
+  for (const ErrorLink& link : error.chain) {
+    internalpb::ErrorLink& added = *message.add_chain();
+    added.set_code(std::string(error_name(link.code)));
+    added.set_message(link.message);
+    added.set_type_name(link.type_name);
+    added.set_hint(link.hint);
+  }
   return append_frame(out, message);
 }
 
@@ -156,7 +201,13 @@ Result<RemoteError> parse_error(std::string_view body) {
   internalpb::Error message;
   if (!message.ParseFromArray(body.data(), static_cast<int>(body.size())))
     return fail(ErrorCode::invalid_response);
-  return RemoteError{static_cast<RemoteCode>(message.code()), message.message()};
+  if (static_cast<std::size_t>(message.chain_size()) > kMaxLinks)
+    return fail(ErrorCode::invalid_response);
+  RemoteError error{static_cast<RemoteCode>(message.code()), message.message()};
+  for (const internalpb::ErrorLink& link : message.chain())
+    error.chain.push_back(
+        {code_of_name(link.code()), link.message(), link.type_name(), link.hint()});
+  return error;
 }
 
 }  // namespace goakt::wire

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 // The response to a request that failed: a code and an error text. The texts are GoAkt's and part
 // of the protocol, because Go clients recognise errors by searching the text. This file converts
@@ -28,9 +29,21 @@ enum class RemoteCode : std::int32_t {
   unknown = 10,
 };
 
+// An Error without the errors that it wraps.
+struct ErrorLink {
+  ErrorCode code = ErrorCode::internal;
+  std::string message;
+  std::string type_name;  // of a user error
+  std::string hint;
+
+  friend bool operator==(const ErrorLink&, const ErrorLink&) = default;
+};
+
 struct RemoteError {
   RemoteCode code = RemoteCode::internal_error;
   std::string message;
+  // The error itself and those that it wraps, outermost first. Empty in GoAkt's responses.
+  std::vector<ErrorLink> chain = {};
 
   friend bool operator==(const RemoteError&, const RemoteError&) = default;
 };
@@ -41,9 +54,14 @@ inline constexpr std::string_view kErrorType = "internalpb.Error";
 // error than the table of the first form.
 GOAKT_API RemoteError to_remote(const Error& error);
 GOAKT_API RemoteError to_remote(RemoteCode code, const Error& error);
+// Converts an error to a response to a goaktd, from which from_remote() restores the same error.
+// Its code is always internal_error, so that an error of an actor cannot be mistaken for a
+// statement of its node, such as not_found.
+GOAKT_API RemoteError to_remote_whole(const Error& error);
 
-// Converts a response to the error that GoAkt's client reports for it. If the code alone determines
-// the error (for example not_found), the text of the peer becomes its hint.
+// Converts a response to the error in its chain, or else to the one that GoAkt's client reports for
+// it. If the code alone determines that (for example not_found), the text of the peer becomes its
+// hint.
 GOAKT_API Error from_remote(const RemoteError& error);
 
 // Write a frame of type kErrorType, and parse its body.

@@ -91,7 +91,7 @@ bool matches(const Deadletter& letter, const DeadletterQuery& query) {
 bool is_too_large(const Message& message) {
   const MessageType& type = message.type();
   if (type.size > DeadLetters::kMaxBody) return true;
-  if (type.codec == nullptr) return false;
+  if (type.codec == nullptr && !message.is<UnknownMessage>()) return false;
   const auto bytes = message.serialize();
   return !bytes || bytes->size() > DeadLetters::kMaxBody;
 }

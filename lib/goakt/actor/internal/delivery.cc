@@ -84,6 +84,30 @@ template <Refused kThen>
   return {};
 }
 
+// Returns true if the message would wait for room while the target's mailbox is full.
+bool may_block(const Pid& to, const Message& message) {
+  const Cell* cell = PidAccess::cell(to);
+  const CellExtension* x = cell != nullptr && cell->accepts(PidAccess::generation(to))
+                               ? extension_or_null(*cell)
+                               : nullptr;
+  return x != nullptr && x->admission != nullptr && x->admission->overflow == Overflow::block &&
+         !message.type().is_control;
+}
+
+// Requires may_block(). Takes the message only if it returns true.
+Result<bool> enqueue_if_room(const Pid& to, Message& message) {
+  Cell& cell = *PidAccess::cell(to);
+  const std::uint32_t generation = PidAccess::generation(to);
+  bool accepted;
+  if (Status room = reserve_room(cell, generation, message.get(), accepted); !room) {
+    if (room.error().code() == ErrorCode::mailbox_full) return false;
+    return unexpected(std::move(room).error());
+  }
+  GOAKT_CHECK(push_to_inbox(cell, generation, message.get()));
+  static_cast<void>(message.release());
+  return true;
+}
+
 }  // namespace
 
 Status deliver_early(const Pid& to, Message& message) {
@@ -135,22 +159,21 @@ void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message) {
 }
 
 Result<bool> deliver_if_room(const Pid& to, Message& message) {
-  Cell* cell = PidAccess::cell(to);
-  const std::uint32_t generation = PidAccess::generation(to);
-  const CellExtension* x =
-      cell != nullptr && cell->accepts(generation) ? extension_or_null(*cell) : nullptr;
-  if (x == nullptr || x->admission == nullptr || x->admission->overflow != Overflow::block ||
-      message.type().is_control) {
-    GOAKT_CHECK(deliver(to, message.release()));
-    return true;
-  }
-  bool accepted;
-  if (Status room = reserve_room(*cell, generation, message.get(), accepted); !room) {
-    if (room.error().code() == ErrorCode::mailbox_full) return false;
-    return unexpected(std::move(room).error());
-  }
-  GOAKT_CHECK(push_to_inbox(*cell, generation, message.get()));
-  static_cast<void>(message.release());
+  if (may_block(to, message)) return enqueue_if_room(to, message);
+  GOAKT_CHECK(deliver(to, message.release()));
+  return true;
+}
+
+bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message) {
+  Result<bool> sent = true;
+  if (GOAKT_UNLIKELY(is_starting(to)))
+    sent = deliver_early(to, message).map([] { return true; });
+  else if (may_block(to, message))
+    sent = enqueue_if_room(to, message);
+  else
+    deliver_or_dead_letter(system, to, message.release());
+  if (sent) return *sent;
+  if (message) dead_letter(system, to.path(), message.release(), sent.error().message());
   return true;
 }
 

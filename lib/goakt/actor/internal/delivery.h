@@ -28,6 +28,10 @@ Result<bool> deliver_if_room(const Pid& to, Message& message);
 // gets the error. `system` is that of the sender, whose handle `to` may be empty.
 void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
 
+// As deliver_if_room(), with the dead letters of deliver_or_dead_letter(). The target may be
+// starting.
+bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message);
+
 // As deliver_or_dead_letter(), for an actor on another node. Returns the error of the route.
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
                             Envelope* message, bool was_held);

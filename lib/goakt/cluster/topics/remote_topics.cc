@@ -33,12 +33,7 @@ Result<Address> topic_actor_address(const NodeMeta& node) {
 
 RemoteTopics::RemoteTopics(std::shared_ptr<const wire::Serializers> serializers)
     : serializers_(serializers ? std::move(serializers)
-                               : std::make_shared<const wire::Serializers>()) {
-  // Only registered types are decoded.
-  static_cast<void>(message_type<TopicMessage>());
-  static_cast<void>(message_type<TopicStatsRequest>());
-  static_cast<void>(message_type<TopicStatsResponse>());
-}
+                               : std::make_shared<const wire::Serializers>()) {}
 
 Status RemoteTopics::set_peers(remoting::Client& client, const std::vector<NodeMeta>& peers) {
   Status status;
@@ -114,7 +109,9 @@ Status RemoteTopics::receive_message(const TopicMessage& received, ReceiveContex
           : runtime.is_first_publication(
                 {ctx.sender().path(), received.topic(), received.id(), received.message()});
   if (!is_first || !has_subscribers) return {};
-  GOAKT_TRY(wire::Incoming decoded, serializers_->decode(received.message()));
+  // As on the publisher's node, a type without a C++ class reaches the subscribers as bytes.
+  GOAKT_TRY(wire::Incoming decoded,
+            serializers_->decode(received.message(), wire::UnknownTypes::keep));
   auto* const message = std::get_if<Message>(&decoded);
   if (message == nullptr)
     return fail(ErrorCode::invalid_message, "a message of the runtime cannot be published");

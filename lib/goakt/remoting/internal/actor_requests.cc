@@ -58,9 +58,11 @@ void reinstate_blocking(const Pid& pid) {
   for (int i = 0; i < 5000 && pid.is_suspended(); ++i) std::this_thread::sleep_for(kInterval);
 }
 
-Error failed_to(std::string_view what, const std::string& address, const Error& error) {
-  return Error(ErrorCode::internal,
-               "failed to " + std::string(what) + " actor=" + address + ": " + error.message());
+tl::unexpected<wire::RemoteError> failed_to(std::string_view what, const std::string& address,
+                                            const Error& error, bool is_from_goaktd) {
+  if (is_from_goaktd) return tl::unexpected<wire::RemoteError>(wire::to_remote_whole(error));
+  return reject(RemoteCode::internal_error,
+                "failed to " + std::string(what) + " actor=" + address + ": " + error.message());
 }
 
 bool is_in_state(const Pid& pid, State state) {
@@ -200,7 +202,9 @@ void add_queries(Handlers& handlers, LocalNode& node) {
       });
   handle<RemoteKindRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteKindResponse> {
-        GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kRunning));
+        // Unlike Go nodes, a goaktd also learns the kind of a suspended actor.
+        GOAKT_REQUEST_TRY(const Pid pid,
+                          named_actor(node, q, r, r.is_from_goaktd ? kNothing : kRunning));
         RemoteKindResponse response;
         response.set_kind(kind_of(pid));
         return response;
@@ -300,11 +304,11 @@ void add_changes(Handlers& handlers, LocalNode& node) {
       [&node](const auto& q, const Request& r) -> RequestResult<BlockingWork<RemoteStopResponse>> {
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kContext | kUserName));
         return BlockingWork<RemoteStopResponse>(
-            [pid, limit = time_left(node, r)]() -> RequestResult<RemoteStopResponse> {
+            [pid, limit = time_left(node, r),
+             is_from_goaktd = r.is_from_goaktd]() -> RequestResult<RemoteStopResponse> {
               const std::string address = pid.path();
               if (Status stopped = pid.stop_blocking(limit); !stopped)
-                return reject(RemoteCode::internal_error,
-                              failed_to("stop", address, stopped.error()));
+                return failed_to("stop", address, stopped.error(), is_from_goaktd);
               return RemoteStopResponse();
             });
       });
@@ -314,12 +318,12 @@ void add_changes(Handlers& handlers, LocalNode& node) {
               const Request& r) -> RequestResult<BlockingWork<RemoteReSpawnResponse>> {
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kContext | kUserName));
         return BlockingWork<RemoteReSpawnResponse>(
-            [pid, limit = time_left(node, r)]() -> RequestResult<RemoteReSpawnResponse> {
+            [pid, limit = time_left(node, r),
+             is_from_goaktd = r.is_from_goaktd]() -> RequestResult<RemoteReSpawnResponse> {
               RemoteReSpawnResponse response;
               response.set_address(pid.path());
               if (Status started = pid.restart_blocking(limit); !started)
-                return reject(RemoteCode::internal_error,
-                              failed_to("restart", response.address(), started.error()));
+                return failed_to("restart", response.address(), started.error(), is_from_goaktd);
               return response;
             });
       });

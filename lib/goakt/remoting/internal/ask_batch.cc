@@ -37,9 +37,11 @@ class AskBatchRunner final : public RemoteAskHandler {
     const wire::RemoteMessage& remote = batch_.batch.messages[next_++];
     auto receiver = find(remote.receiver);
     if (!receiver) return end(receiver.error());
-    if (!receiver->accepts_messages())
+    if (!batch_.is_from_goaktd && !receiver->accepts_messages())
       return end(remote_send_failure(RemoteCode::internal_error, error_text(ErrorCode::dead)));
-    auto message = decode(node_, remote.payload);
+    auto message =
+        decode(node_.serializers(), remote.payload, unknown_types(batch_.is_from_goaktd));
+    if (!message && batch_.is_from_goaktd) return end(wire::to_remote_whole(message.error()));
     if (!message)
       return end(remote_send_failure(RemoteCode::internal_error,
                                      "invalid remote message\n" + message.error().message()));
@@ -82,6 +84,9 @@ class AskBatchRunner final : public RemoteAskHandler {
       return step();
     }
     const Error& error = reply.error();
+    // If this node is stopping, that is the cause. To the caller, it is a failure of the
+    // connection.
+    if (batch_.is_from_goaktd && node_.check_enabled()) return end(wire::to_remote_whole(error));
     // In GoAkt, an actor that fails does not reply, so the sender waits until its timeout.
     const bool has_failed = error.code() == ErrorCode::panic || receiver_.is_suspended();
     if (has_failed && node_.runtime.clock().now() < limit_)
@@ -102,15 +107,20 @@ class AskBatchRunner final : public RemoteAskHandler {
     std::vector<wire::OutgoingPayload> payloads;
     payloads.reserve(replies_.size());
     for (const Message& reply : replies_) {
-      auto payload = node_.serializers().encode(reply);
-      if (!payload) return end({RemoteCode::internal_error, payload.error().message()});
+      auto payload = encode(node_.serializers(), reply);
+      if (!payload) return fail_to_reply(payload.error());
       payloads.push_back(*std::move(payload));
     }
     wire::Buffer frame;
     if (Status written = wire::append_ask_response(frame, payloads); !written)
-      return end({RemoteCode::internal_error, written.error().message()});
+      return fail_to_reply(written.error());
     responder_.send(net::Bytes::own(std::move(frame)));
     delete this;
+  }
+
+  void fail_to_reply(const Error& error) {
+    end(batch_.is_from_goaktd ? wire::to_remote_whole(error)
+                              : wire::to_remote(RemoteCode::internal_error, error));
   }
 
   void end(const wire::RemoteError& error) {

@@ -15,6 +15,8 @@ struct AskBatch {
   wire::Batch batch;
   ContextRef context;
   std::optional<TimePoint> deadline;
+  // The asks then end as local ones do. For other callers, they end as on a Go node.
+  bool is_from_goaktd = false;
 };
 
 // Runs the asks one after the other, each with the full timeout, and responds with all replies or

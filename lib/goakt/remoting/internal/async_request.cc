@@ -1,8 +1,11 @@
 #include "goakt/remoting/internal/async_request.h"
 
+#include "goakt/actor/messages.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/remoting/internal/local_node.h"
+
+#include <google/protobuf/empty.pb.h>
 
 #include <cstdint>
 #include <memory>
@@ -27,6 +30,9 @@ class AsyncResponder final : public RemoteAskHandler {
     const std::unique_ptr<AsyncResponder> self(this);
     node_->ask_closed(*this);
     if (!node_->check_enabled()) return;
+    // GoAkt has no Ack, and reports a suspended actor as one that has stopped.
+    if (reply && reply->is<Ack>()) reply = Message::make<google::protobuf::Empty>();
+    if (!reply && reply.error().code() == ErrorCode::suspended) reply = fail(ErrorCode::dead);
     // A reply that cannot be encoded becomes an error, too.
     const Status sent = reply ? send(*std::move(reply), {}) : unexpected(std::move(reply).error());
     if (!sent) static_cast<void>(send(Message(), sent.error().message()));

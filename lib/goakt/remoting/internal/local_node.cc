@@ -3,6 +3,9 @@
 #include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
+#include "goakt/message/context.h"
+
+#include <map>
 
 namespace goakt::remoting {
 
@@ -11,6 +14,14 @@ namespace {
 ServiceOptions complete(ServiceOptions options) {
   if (!options.serializers) options.serializers = std::make_shared<wire::Serializers>();
   return options;
+}
+
+ContextRef exact_context(std::span<const wire::Header> headers) {
+  if (headers.empty()) return {};
+  std::map<std::string, std::string, std::less<>> values;
+  for (const wire::Header& header : headers)
+    values.insert_or_assign(std::string(header.key), std::string(header.value));
+  return make_context(std::move(values));
 }
 
 // The route to remote senders if the service has no client: messages become dead letters.
@@ -124,8 +135,9 @@ RequestResult<void> LocalNode::check_address(std::string_view host_port) const {
   return {};
 }
 
-RequestResult<ContextRef> LocalNode::context_of(std::span<const wire::Header> headers) const {
-  if (!options.extract) return wire::context_of(headers);
+RequestResult<ContextRef> LocalNode::context_of(std::span<const wire::Header> headers,
+                                                bool is_from_goaktd) const {
+  if (!options.extract) return is_from_goaktd ? exact_context(headers) : wire::context_of(headers);
   auto context = options.extract(headers);
   if (!context) return reject(RemoteCode::invalid_argument, context.error());
   return *std::move(context);

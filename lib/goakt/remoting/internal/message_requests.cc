@@ -38,8 +38,9 @@ void acknowledge_tells(Responder& responder, const std::vector<std::string>& mis
 class TellBatchDelivery {
  public:
   // Adds the names of the cluster that this node does not have to `missing`.
-  TellBatchDelivery(LocalNode& node, const ContextRef& context, std::vector<std::string>& missing)
-      : node_(node), context_(context), missing_(missing) {}
+  TellBatchDelivery(LocalNode& node, bool is_from_goaktd, const ContextRef& context,
+                    std::vector<std::string>& missing)
+      : node_(node), is_from_goaktd_(is_from_goaktd), context_(context), missing_(missing) {}
 
   // Delivers the messages from index `next` on. Returns the index of the first message that must
   // wait for space in a blocking mailbox, or the number of messages.
@@ -53,18 +54,14 @@ class TellBatchDelivery {
  private:
   // Returns false if the message must wait.
   bool deliver(const wire::RemoteMessage& remote, std::span<const wire::Header> headers) {
-    auto message = decode(node_, remote.payload);
-    if (!message) {
-      node_.runtime.options().logger.warn("cannot decode a message from another node",
-                                          {{"receiver", remote.receiver},
-                                           {"sender", remote.sender},
-                                           {"reason", message.error().message()}});
-      return true;
-    }
+    auto message = decode(node_.serializers(), remote.payload, unknown_types(is_from_goaktd_));
+    if (!message) return drop_undecodable(remote, message.error());
     ContextRef context = context_;
     if (!headers.empty()) {
-      auto own = node_.context_of(headers);
-      if (!own) return dead_letter(remote, *message, own.error().message);
+      auto own = node_.context_of(headers, is_from_goaktd_);
+      if (!own)
+        return dead_letter(remote, *std::move(message),
+                           Error(ErrorCode::invalid_argument, own.error().message));
       context = *std::move(own);
     }
     // Consecutive messages often have the same receiver and sender.
@@ -75,7 +72,9 @@ class TellBatchDelivery {
     }
     if (auto* request = message->as<wire::AsyncRequest>())
       return answer_async_request(node_, receiver_.pid, std::move(*request), std::move(context)) ||
-             dead_letter(remote, *message, "asynchronous requests must come from remote actors");
+             dead_letter(remote, *std::move(message),
+                         Error(ErrorCode::invalid_message,
+                               "asynchronous requests must come from remote actors"));
     if (context) message = std::move(*message).with_context(std::move(context));
     if (auto* ended = message->as<Terminated>()) {
       for (const wire::Header& header : headers)
@@ -87,15 +86,12 @@ class TellBatchDelivery {
       sender_ = node_.sender(remote.sender);
       sender_name_ = remote.sender;
     }
-    if (!receiver_.accepts_messages())
-      return dead_letter(remote, *message,
-                         error_text(receiver_.pid ? ErrorCode::dead : ErrorCode::actor_not_found));
-    const MessageType& type = message->type();
-    const auto sent = node_.runtime.tell_if_room(receiver_.pid, *message, sender_);
-    if (sent) return *sent;
-    node_.runtime.record_dead_letter(remote.sender, remote.receiver, type.name,
-                                     sent.error().message());
-    return true;
+    if (!receiver_.pid)
+      return dead_letter(remote, *std::move(message), Error(ErrorCode::actor_not_found));
+    // In GoAkt, an actor that is suspended or restarting gets no messages from other nodes.
+    if (!is_from_goaktd_ && !receiver_.accepts_messages())
+      return dead_letter(remote, *std::move(message), Error(ErrorCode::dead));
+    return node_.runtime.tell_if_room(receiver_.pid, *message, sender_);
   }
 
   void note_missing(std::string_view receiver) {
@@ -105,10 +101,10 @@ class TellBatchDelivery {
   }
 
   // Returns true, because the message is done with.
-  bool dead_letter(const wire::RemoteMessage& remote, const Message& message,
-                   std::string_view reason) {
+  bool dead_letter(const wire::RemoteMessage& remote, Message message, const Error& why) {
     if (Address::parse(remote.receiver))
-      node_.runtime.record_dead_letter(remote.sender, remote.receiver, message.type_name(), reason);
+      node_.runtime.reject_tell(std::string(remote.receiver), std::move(message),
+                                node_.sender(remote.sender), why);
     else
       node_.runtime.options().logger.warn(
           "a message from another node has an invalid receiver address",
@@ -116,7 +112,20 @@ class TellBatchDelivery {
     return true;
   }
 
+  // Returns true, as dead_letter() does.
+  bool drop_undecodable(const wire::RemoteMessage& remote, const Error& why) {
+    node_.runtime.options().logger.warn(
+        "cannot decode a message from another node",
+        {{"receiver", remote.receiver}, {"sender", remote.sender}, {"reason", why.message()}});
+    if (const auto named = wire::read_named(remote.payload);
+        named && Address::parse(remote.receiver))
+      node_.runtime.record_dead_letter(remote.sender, remote.receiver, named->type_name,
+                                       "invalid message: this node cannot decode it");
+    return true;
+  }
+
   LocalNode& node_;
+  const bool is_from_goaktd_;
   const ContextRef& context_;
   std::vector<std::string>& missing_;
   std::string_view receiver_name_;
@@ -130,6 +139,7 @@ class TellBatchDelivery {
 struct PendingTells {
   std::string body;  // `batch` has views into it
   wire::Batch batch;
+  bool is_from_goaktd = false;
   ContextRef context;
   std::size_t next = 0;
   std::vector<std::string> missing;
@@ -142,8 +152,9 @@ void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
   node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
     if (auto enabled = node.check_enabled(); !enabled)
       return pending->responder.fail(enabled.error());
-    pending->next = TellBatchDelivery(node, pending->context, pending->missing)
-                        .deliver(pending->batch, pending->next);
+    pending->next =
+        TellBatchDelivery(node, pending->is_from_goaktd, pending->context, pending->missing)
+            .deliver(pending->batch, pending->next);
     if (pending->next == pending->batch.messages.size())
       return acknowledge_tells(pending->responder, pending->missing);
     deliver_later(node, pending);
@@ -155,17 +166,20 @@ void tell(LocalNode& node, const Request& request, Responder responder) {
   static thread_local wire::Batch batch;
   if (!wire::parse_tell(request.body, batch)) return responder.abort();
   if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
-  auto context = node.context_of(request.metadata.headers);
+  auto context = node.context_of(request.metadata.headers, request.is_from_goaktd);
   if (!context) return responder.fail(context.error());
   std::vector<std::string> missing;
-  const std::size_t next = TellBatchDelivery(node, *context, missing).deliver(batch, 0);
+  const std::size_t next =
+      TellBatchDelivery(node, request.is_from_goaktd, *context, missing).deliver(batch, 0);
   if (next == batch.messages.size()) return acknowledge_tells(responder, missing);
-  auto pending = std::make_shared<PendingTells>(PendingTells{.body = std::string(request.body),
-                                                             .batch = {},
-                                                             .context = *std::move(context),
-                                                             .next = next,
-                                                             .missing = std::move(missing),
-                                                             .responder = std::move(responder)});
+  auto pending =
+      std::make_shared<PendingTells>(PendingTells{.body = std::string(request.body),
+                                                  .batch = {},
+                                                  .is_from_goaktd = request.is_from_goaktd,
+                                                  .context = *std::move(context),
+                                                  .next = next,
+                                                  .missing = std::move(missing),
+                                                  .responder = std::move(responder)});
   // Cannot fail, because the same bytes have been parsed above.
   static_cast<void>(wire::parse_tell(pending->body, pending->batch));
   deliver_later(node, std::move(pending));
@@ -176,13 +190,14 @@ void ask(LocalNode& node, const Request& request, Responder responder) {
   wire::Batch batch;
   if (!wire::parse_ask(*body, batch)) return responder.abort();
   if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
-  auto context = node.context_of(request.metadata.headers);
+  auto context = node.context_of(request.metadata.headers, request.is_from_goaktd);
   if (!context) return responder.fail(context.error());
   run_ask_batch(node,
                 AskBatch{.body = std::move(body),
                          .batch = std::move(batch),
                          .context = *std::move(context),
-                         .deadline = request.deadline},
+                         .deadline = request.deadline,
+                         .is_from_goaktd = request.is_from_goaktd},
                 std::move(responder));
 }
 

@@ -1,13 +1,20 @@
 #include "goakt/remoting/internal/payloads.h"
 
 #include "goakt/actor/messages.h"
+#include "goakt/base/address.h"
 #include "goakt/wire/sentinel.h"
 
+#include <chrono>
 #include <utility>
+#include <variant>
 
 namespace goakt::remoting {
 
 namespace {
+
+// GoAkt has no Ack. It is sent as a google.protobuf.Empty in which field 100 is set, so that Go
+// callers get a reply as well.
+constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empty\xa0\x06\x01", 32);
 
 Result<Message> runtime_message(wire::Sentinel sentinel) {
   if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
@@ -23,11 +30,30 @@ Result<Message> runtime_message(wire::Sentinel sentinel) {
 
 }  // namespace
 
-Result<Message> decode(const LocalNode& node, std::string_view payload) {
+Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
+  if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
+  if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
+  if (const auto* ended = message.as<Terminated>()) {
+    GOAKT_TRY(Address actor, Address::parse(ended->path));
+    return wire::encode(wire::Terminated{std::move(actor), ended->terminated_at});
+  }
+  if (const auto* response = message.as<wire::AsyncResponse>()) return wire::encode(*response);
+  return serializers.encode(message);
+}
+
+Result<Message> decode(const wire::Serializers& serializers, std::string_view payload,
+                       wire::UnknownTypes unknown) {
+  if (payload == kAckPayload) return Message::make<Ack>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
-  GOAKT_TRY(wire::Incoming incoming, node.serializers().decode_other(payload));
-  if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);
-  return runtime_message(std::get<wire::Sentinel>(std::move(incoming)));
+  auto incoming = serializers.decode_other(payload);
+  if (!incoming) {
+    const auto named = wire::read_named(payload);
+    if (!named || unknown == wire::UnknownTypes::refuse)
+      return unexpected(std::move(incoming).error());
+    return Message::parse(named->type_name, named->body);
+  }
+  if (auto* message = std::get_if<Message>(&*incoming)) return std::move(*message);
+  return runtime_message(std::get<wire::Sentinel>(*std::move(incoming)));
 }
 
 }  // namespace goakt::remoting

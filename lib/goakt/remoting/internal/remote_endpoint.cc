@@ -43,16 +43,6 @@ Outbox::Limits limits_of(const ClientOptions& options) {
   return limits;
 }
 
-Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
-  if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
-  if (const auto* ended = message.as<Terminated>()) {
-    GOAKT_TRY(Address actor, Address::parse(ended->path));
-    return wire::encode(wire::Terminated{std::move(actor), ended->terminated_at});
-  }
-  if (const auto* response = message.as<wire::AsyncResponse>()) return wire::encode(*response);
-  return serializers.encode(message);
-}
-
 // Returns an error unless there is a response of that type.
 Status check_response(Result<std::string_view> response, std::string_view type) {
   GOAKT_TRY(const std::string_view bytes, std::move(response));
@@ -72,7 +62,7 @@ Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> 
   return {};
 }
 
-// Returns true if the peer has no such actor. Errors that an actor returns have other codes.
+// Returns true if the peer has no such actor.
 template <class T>
 bool is_actor_missing(const Result<T>& response) {
   return !response && response.error().code() == ErrorCode::address_not_found;
@@ -90,10 +80,7 @@ Result<Message> first_reply(const wire::Serializers& serializers, std::string_vi
   std::vector<std::string_view> payloads;
   GOAKT_CHECK(wire::parse_ask_response(frame.body, payloads));
   if (payloads.empty()) return fail(ErrorCode::invalid_response);
-  GOAKT_TRY(wire::Incoming incoming,
-            serializers.decode(payloads.front(), wire::UnknownTypes::keep));
-  if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);
-  return fail(ErrorCode::invalid_response);
+  return decode(serializers, payloads.front(), wire::UnknownTypes::keep);
 }
 
 // Locks a mutex that is never held for more than a microsecond. Yields a few times before it
@@ -322,7 +309,8 @@ Status RemoteEndpoint::deliver_or_return(const Address& to, Message& message,
                                          std::function<void(Message)> on_missing) {
   GOAKT_TRY(const wire::OutgoingPayload payload, encode(*options_.serializers, message));
   const TimePoint now = runtime_.clock().now();
-  const TimePoint deadline = runtime_.ask_limit(*message.get()).value_or(now + kMaxAskTime);
+  const auto limit = runtime_.ask_limit(*message.get());
+  const TimePoint deadline = limit.value_or(now + kMaxAskTime);
   wire::Metadata metadata;
   metadata.headers = wire::headers_of(message.get()->context);
   metadata.remaining = deadline - now;
@@ -335,13 +323,19 @@ Status RemoteEndpoint::deliver_or_return(const Address& to, Message& message,
   const std::uint64_t origin = message.get()->origin;
   Message kept = on_missing ? std::move(message) : Message();
   call(net::Bytes::own(std::move(frame)), deadline + kGracePeriod,
-       [runtime = runtime_, serializers = options_.serializers, to, origin, kept = std::move(kept),
+       [runtime = runtime_, serializers = options_.serializers, to, origin, limit,
+        kept = std::move(kept),
         on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
          if (!response)
            return RemoteAccess::answer(
                origin, unexpected(errors::remote_send_failure(std::move(response).error())));
          Result<Message> reply = first_reply(*serializers, *response);
-         if (!is_actor_missing(reply)) return RemoteAccess::answer(origin, std::move(reply));
+         // The asker notices its own timeout, and records the dead letter as for a local actor.
+         if (!reply && reply.error().code() == ErrorCode::request_timeout && limit &&
+             runtime.clock().now() >= *limit)
+           return;
+         if (reply || !reports_missing_actor(*response))
+           return RemoteAccess::answer(origin, std::move(reply));
          Error missing = note_missing_actor(runtime, to);
          if (on_missing) return on_missing(std::move(kept));
          RemoteAccess::answer(origin, unexpected(std::move(missing)));

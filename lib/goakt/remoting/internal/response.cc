@@ -14,6 +14,13 @@ Result<wire::Frame> parse_response(std::string_view bytes, std::string_view type
   return unexpected(wire::from_remote(error));
 }
 
+bool reports_missing_actor(std::string_view bytes) {
+  const auto frame = wire::parse_frame(bytes, wire::FrameKind::response);
+  if (!frame || frame->type_name != wire::kErrorType) return false;
+  const auto error = wire::parse_error(frame->body);
+  return error && error->code == wire::RemoteCode::not_found;
+}
+
 Status read_response(const Result<std::string>& received, google::protobuf::MessageLite& response) {
   if (!received) return unexpected(received.error().clone());
   GOAKT_TRY(const wire::Frame frame, parse_response(*received, response.GetTypeName()));

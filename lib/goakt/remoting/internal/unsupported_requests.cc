@@ -48,7 +48,8 @@ RequestResult<internalpb::Error> reject_grain_message(const LocalNode& node, con
                                                       const Request& request) {
   if (auto ok = check_grain(node, query, request); !ok)
     return tl::unexpected<wire::RemoteError>(ok.error());
-  if (auto message = decode(node, query.message()); !message)
+  if (auto message = decode(node.serializers(), query.message(), wire::UnknownTypes::refuse);
+      !message)
     return reject(RemoteCode::invalid_argument, message.error());
   if (auto ok = check_identity(query.grain().grain_id().value()); !ok)
     return tl::unexpected<wire::RemoteError>(ok.error());
