@@ -260,6 +260,33 @@ TEST_CASE("a reply without a serializer is an error response") {
   CHECK_FALSE(f.connection.is_closed());
 }
 
+TEST_CASE("for GoAkt, the reply Ack is a google.protobuf.Empty") {
+  Fixture f;
+  REQUIRE(f.system->spawn_function("willing", [](ReceiveContext& ctx) -> Status {
+    ctx.response(Ack());
+    return {};
+  }));
+  const auto answers = responses<internalpb::RemoteAskResponse>(
+      f.send(f.batch(wire::kAskType, {{f.at("willing"), "x"}})));
+  REQUIRE(answers.size() == 1);
+  const auto incoming = f.serializers.decode(answers[0].messages(0));
+  REQUIRE(incoming);
+  CHECK(std::get<Message>(*incoming).type_name() == "google.protobuf.Empty");
+}
+
+TEST_CASE("a tell of GoAkt whose type is unknown becomes a dead letter") {
+  Fixture f;
+  wire::Buffer frame;
+  wire::BatchWriter writer(frame, wire::kTellType);
+  REQUIRE(writer.add({}, f.at("scribe"), *wire::OutgoingPayload::named("shop.Order", "")));
+  REQUIRE(writer.finish({}));
+  f.send(std::string(frame.view()));
+  const auto letters = f.system->dead_letters();
+  REQUIRE(letters.size() == 1);
+  CHECK(letters[0].type == "shop.Order");
+  CHECK(letters[0].reason.starts_with("invalid message"));
+}
+
 TEST_CASE("an actor is not found after a remote stop") {
   Fixture f;
   f.call<internalpb::RemoteStopResponse>(named<internalpb::RemoteStopRequest>("scribe"));

@@ -74,4 +74,50 @@ TEST_CASE("every code and text is sent, and invalid UTF-8 is replaced") {
   CHECK(!parse_error("\x12\x7f"));
 }
 
+namespace {
+
+Result<RemoteError> sent(const RemoteError& error) {
+  Buffer out;
+  REQUIRE(append_error(out, error));
+  return parse_error(parse_frame(out.view(), FrameKind::response)->body);
+}
+
+}  // namespace
+
+TEST_CASE("a whole error keeps its codes, messages, hints and type names") {
+  const Error error = Error(ErrorCode::address_not_found, "two\nlines")
+                          .with_hint("look elsewhere")
+                          .and_also(Error::user("shop.OutOfStock", "bad \xff").with_hint("wait"));
+  const auto received = sent(to_remote_whole(error));
+  REQUIRE(received);
+  CHECK(received->code == RemoteCode::internal_error);
+  const Error restored = from_remote(*received);
+  CHECK(restored.code() == ErrorCode::address_not_found);
+  CHECK(restored.message() == error.message());
+  CHECK(restored.hint() == "look elsewhere");
+  REQUIRE(restored.cause() != nullptr);
+  CHECK(restored.cause()->type_name() == "shop.OutOfStock");
+  CHECK(restored.cause()->hint() == "wait");
+  CHECK(restored.cause()->cause() == nullptr);
+}
+
+TEST_CASE("every error code arrives as itself") {
+  for (std::size_t i = 0; i < kErrorCodes; ++i) {
+    const Error error(static_cast<ErrorCode>(i));
+    const Error restored = from_remote(*sent(to_remote_whole(error)));
+    CHECK(restored.code() == error.code());
+    CHECK(restored.message() == error.message());
+    CHECK(restored.type_name() == error.type_name());
+  }
+}
+
+TEST_CASE("a long chain of errors keeps its message, and a longer one from a peer is refused") {
+  Error error(ErrorCode::dead);
+  for (int i = 0; i < 100; ++i) error = Error::join(ErrorCode::init_failure, std::move(error));
+  RemoteError remote = to_remote_whole(error);
+  CHECK(from_remote(*sent(remote)).message() == error.message());
+  remote.chain.emplace_back();
+  CHECK(!sent(remote));
+}
+
 }  // namespace remote_error_test

@@ -65,6 +65,12 @@ TEST_CASE("protobuf messages require no registration") {
   CHECK(value->value() == "hello");
 }
 
+TEST_CASE("a protobuf type is decoded before the program has used it for the first time") {
+  const auto incoming = Serializers().decode(frame("google.protobuf.UInt32Value", "\x08\x05"));
+  REQUIRE(incoming);
+  CHECK(std::get<Message>(*incoming).is<google::protobuf::UInt32Value>());
+}
+
 TEST_CASE("messages of a protobuf type without a handler are validated and kept as bytes") {
   const Serializers serializers;
   const auto payload = frame("google.protobuf.Int64Value", "\x08\x05");
