@@ -14,4 +14,8 @@ bool is_remoting_enabled(const Settings& settings) {
   });
 }
 
+GoaktVersion goakt_version(const Settings& settings) {
+  return settings.text("remoting.goakt-version") == "4.6" ? GoaktVersion::v4_6 : GoaktVersion::v4_4;
+}
+
 }  // namespace goakt::config

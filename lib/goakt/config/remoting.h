@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/goakt_version.h"
 #include "goakt/config/settings.h"
 
 namespace goakt::config {
@@ -9,5 +10,8 @@ namespace goakt::config {
 // remoting.enabled means: if the node is a member of a cluster, or if another key of remoting.* or
 // tls.* has been configured.
 GOAKT_API bool is_remoting_enabled(const Settings& settings);
+
+// Returns the value of remoting.goakt-version.
+GOAKT_API GoaktVersion goakt_version(const Settings& settings);
 
 }  // namespace goakt::config

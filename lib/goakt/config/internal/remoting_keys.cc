@@ -80,6 +80,12 @@ constexpr Key kRemotingKeys[] = {
      .min = 1,
      .max = 65'535,
      .doc = "maximum number of tells in one frame"},
+    {.name = "remoting.goakt-version",
+     .type = KeyType::text,
+     .default_value = "4.4",
+     .choices = "4.4|4.6",
+     .doc = "the release of GoAkt whose wire formats this node uses with Go nodes; must be the "
+            "same on all nodes"},
 };
 
 }  // namespace
