@@ -24,6 +24,7 @@ int test_input(const std::uint8_t* data, std::size_t size) {
   require(again->text() == address->text());
   require(again->same_incarnation(*address) && again->same_text(*address));
   require(again->parent_name() == address->parent_name());
+  require(address->qualified_name().ends_with(address->name()));
   if (address->validate() && !address->is_no_sender()) {
     require(!address->system().empty() && !address->host().empty() && !address->name().empty());
     require(address->port() >= 0 && address->port() <= 65535);

@@ -1,5 +1,6 @@
 #include "goakt/actor/lookup.h"
 
+#include "goakt/actor/internal/ancestors.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
@@ -29,20 +30,6 @@ bool is_top_level(const Cell& cell) {
   return cell.parent == nullptr || cell.parent->has(internal::kSystemActor);
 }
 
-// Returns true if `parents` ("", "a", "a/b") are the names of the actors above `cell`. The cell is
-// in the name table, so these exist.
-bool is_below(const Cell& cell, std::string_view parents) {
-  const Cell* above = &cell;
-  while (!parents.empty()) {
-    above = above->parent;
-    if (above == nullptr || !parents.ends_with(above->name())) return false;
-    parents.remove_suffix(above->name().size());
-    if (!parents.empty() && !parents.ends_with('/')) return false;
-    if (!parents.empty()) parents.remove_suffix(1);
-  }
-  return true;
-}
-
 Matches look_up(const internal::System& system, std::string_view path, ActorScope scope) {
   const auto slash = path.rfind('/');
   const bool has_parents = slash != std::string_view::npos && slash != 0;
@@ -57,7 +44,7 @@ Matches look_up(const internal::System& system, std::string_view path, ActorScop
     if ((flags & (internal::kRunning | internal::kStopping)) != internal::kRunning) return;
     if (scope == ActorScope::user && (flags & internal::kSystemActor) != 0) return;
     const Pid pid = internal::pid_of(const_cast<Cell&>(cell));
-    if (has_parents ? is_below(cell, parents) : is_top_level(cell)) {
+    if (has_parents ? internal::is_below(cell, parents) : is_top_level(cell)) {
       matches.exact = pid;
     } else if (!has_parents) {
       if (matches.other_count < kMaxListed) matches.others[matches.other_count] = pid;

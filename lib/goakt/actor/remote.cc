@@ -1,6 +1,7 @@
 #include "goakt/actor/remote.h"
 
 #include "goakt/actor/directory.h"
+#include "goakt/actor/internal/ancestors.h"
 #include "goakt/actor/internal/ask_deadline.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -128,7 +129,7 @@ Pid RemoteAccess::find(std::string_view parent, std::string_view name) const {
     const Cell* above = cell.parent;
     const bool is_top =
         above == nullptr || above->has(internal::kSystemActor) || cell.has(internal::kSystemActor);
-    if (is_top ? parent.empty() : above->name() == parent)
+    if (is_top ? parent.empty() : !parent.empty() && internal::is_below(cell, parent))
       found = internal::pid_of(const_cast<Cell&>(cell));
   });
   return found;

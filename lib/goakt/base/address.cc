@@ -98,11 +98,13 @@ Result<Address> Address::parse(std::string_view text, Uuid incarnation) {
   if (!host) return bad_format();
   GOAKT_TRY(const auto port, parse_port(host->second));
 
-  Parts parts{.system = system->first, .host = host->first, .port = port, .name = endpoint->second};
-  if (const auto path = cut(endpoint->second, "/")) {
-    if (path->second.find('/') != std::string_view::npos) return bad_format();
-    parts.parent = path->first;
-    parts.name = path->second;
+  const std::string_view path = endpoint->second;
+  Parts parts{.system = system->first, .host = host->first, .port = port, .name = path};
+  if (const auto slash = path.rfind('/'); slash != std::string_view::npos) {
+    parts.parent = path.substr(0, slash);
+    parts.name = path.substr(slash + 1);
+    // Like GoAkt, this leaves an empty name to validate(), unless the path is deeper.
+    if (cut(path, "//") || (parts.name.empty() && cut(parts.parent, "/"))) return bad_format();
   }
   return Address(parts, incarnation);
 }
@@ -121,15 +123,17 @@ std::string_view Address::host() const noexcept {
 }
 
 std::string_view Address::parent_name() const noexcept {
-  if (!has_parent()) return {};
-  const auto start = kSystemStart + system_length_ + 1 + host_port_length_ + 1;
-  return std::string_view(text_).substr(start, parent_length_);
+  const std::string_view ancestors = qualified_name().substr(0, parent_length_);
+  return ancestors.substr(ancestors.rfind('/') + 1);  // Without a slash, npos + 1 is 0.
 }
 
 std::string_view Address::name() const noexcept {
+  return qualified_name().substr(has_parent() ? parent_length_ + 1 : 0);
+}
+
+std::string_view Address::qualified_name() const noexcept {
   if (text_.empty()) return {};
-  const auto start = kSystemStart + system_length_ + 1 + host_port_length_ + 1;
-  return std::string_view(text_).substr(start + (has_parent() ? parent_length_ + 1 : 0));
+  return std::string_view(text_).substr(kSystemStart + system_length_ + 1 + host_port_length_ + 1);
 }
 
 bool Address::is_no_sender() const noexcept {

@@ -15,7 +15,8 @@ namespace goakt {
 //   goakt://SYSTEM@HOST:PORT/NAME
 //   goakt://SYSTEM@HOST:PORT/PARENT/NAME
 //
-// PARENT is only the name of the direct parent, never a longer path.
+// The addresses of this library and of GoAkt up to 4.5 have only the direct parent. Those of GoAkt
+// 4.6 have all ancestors, so PARENT may be a path such as a/b.
 //
 // The incarnation distinguishes successive actors of the same name. It is not part of the text and
 // is transmitted separately. A default-constructed address is GoAkt's NoSender. Constructors do not
@@ -50,9 +51,11 @@ class GOAKT_API Address {
 
   std::int32_t port() const noexcept { return port_; }
 
-  // Empty if the actor has no parent in its address.
+  // The direct parent. Empty if the actor has no parent in its address.
   std::string_view parent_name() const noexcept;
   std::string_view name() const noexcept;
+  // NAME or PARENT/NAME, which identifies the actor in requests to its node.
+  std::string_view qualified_name() const noexcept;
 
   Uuid incarnation() const noexcept { return incarnation_; }
 

@@ -56,12 +56,25 @@ TEST_CASE("the parts of an address are read back from its text") {
   CHECK(address->validate().has_value());
 }
 
+TEST_CASE("an address may have all ancestors of the actor, as in GoAkt 4.6") {
+  const auto address = Address::parse("goakt://sys@h:1/a/b/c/d", kLife);
+  REQUIRE(address.has_value());
+  CHECK(address->text() == "goakt://sys@h:1/a/b/c/d");
+  CHECK(address->qualified_name() == "a/b/c/d");
+  CHECK(address->parent_name() == "c");
+  CHECK(address->name() == "d");
+  CHECK(address->validate().has_value());
+  CHECK(address->on_node("i:2")->text() == "goakt://sys@i:2/a/b/c/d");
+  CHECK(Address::parse("goakt://sys@h:1/a")->qualified_name() == "a");
+  CHECK(Address().qualified_name().empty());
+}
+
 TEST_CASE("parse errors have GoAkt's texts") {
   CHECK(parse_error("") == "address is required");
   for (const auto* bad :
        {"goakt", "goakt:/s@h:1/a", "goakt://s@h:1/a://b", "goakt://sh:1/a", "goakt://s@h@i:1/a",
         "goakt://s@h:1", "goakt://s@h:1//a", "goakt://s@h/a", "goakt://s@h:1:2/a",
-        "goakt://s@[::1]:80/a", "goakt://s@h:1/a/b/c", "goakt://s@h:1/a/b/"}) {
+        "goakt://s@[::1]:80/a", "goakt://s@h:1/a//c", "goakt://s@h:1/a/b/"}) {
     CAPTURE(bad);
     CHECK(parse_error(bad) == "address format is invalid");
   }

@@ -104,6 +104,20 @@ TEST_CASE("a name that does not exist fails without waiting for actors that are 
   CHECK(has_failed);
 }
 
+TEST_CASE("a child of a GoAkt 4.6 node is found under its qualified name, until it is forgotten") {
+  Member member;
+  const ActorRecord child{.address = *Address::parse("goakt://sys@10.0.0.9:1/a/b/kid"),
+                          .kind = "kind"};
+  member.store.create("actors::a/b/kid", child.encode(), {}, [](const auto&) {});
+  const auto found = member.resolve("a/b/kid");
+  REQUIRE(found);
+  CHECK(found->path() == child.address.text());
+  CHECK_FALSE(member.resolve("kid"));
+  REQUIRE(member.registry->cached("a/b/kid"));
+  member.registry->forget(child.address);
+  CHECK_FALSE(member.registry->cached("a/b/kid"));
+}
+
 TEST_CASE("an actor that watches a name without an actor gets Terminated") {
   Member member;
   const auto handle = member.directory.handle_of("never");

@@ -82,6 +82,15 @@ struct Asker final : Actor {
   static constexpr auto handles = handlers(&Asker::pass_on);
 };
 
+// Replies after it has spawned a child with the name in the message, if there is one.
+struct Ancestor final : Actor {
+  void receive(ReceiveContext& ctx) override {
+    const auto* name = ctx.message<StringValue>();
+    if (name != nullptr && (name->value().empty() || ctx.spawn<Ancestor>(name->value())))
+      ctx.response(words("ok"));
+  }
+};
+
 struct Node {
   Node(const std::shared_ptr<Cable>& cable, std::uint16_t at, ClientOptions options = {})
       : port(at) {
@@ -362,6 +371,23 @@ TEST_CASE("requests to several nodes wait for their responses at the same time")
   const auto lost = silent.get();
   REQUIRE(!lost);
   CHECK(lost.error().is(ErrorCode::connection_lost));
+}
+
+TEST_CASE("an actor is reached by an address with all its ancestors, but not with others") {
+  Fixture f;
+  const auto ask = [&](const std::string& name, const std::string& child = "") {
+    return f.a.pid(9002, name).ask<StringValue>(words(child), kTimeout).has_value();
+  };
+  REQUIRE(f.b.system->spawn<Ancestor>("top"));
+  REQUIRE(ask("top", "middle"));
+  REQUIRE(ask("top/middle", "leaf"));
+  CHECK(ask("middle/leaf"));
+  CHECK(ask("top/middle/leaf"));
+  CHECK_FALSE(ask("scribe/middle/leaf"));
+  static_cast<void>(f.a.pid(9002, "scribe/middle/leaf").stop_blocking(kTimeout));
+  CHECK(ask("middle/leaf"));
+  REQUIRE(f.a.pid(9002, "top/middle/leaf").stop_blocking(kTimeout));
+  CHECK_FALSE(ask("middle/leaf"));
 }
 
 TEST_CASE("the handle for an address of this node is the local one") {

@@ -228,6 +228,12 @@ TEST_CASE("an ask has its remote sender") {
   CHECK(f.ask(f.batch(wire::kAskType, {{f.at("scribe"), "who"}}, {}, sender)) == sender);
 }
 
+TEST_CASE("the sender of an ask keeps all ancestors in its address") {
+  Fixture f;
+  const std::string sender = "goakt://other@10.0.0.1:9/a/b/caller";
+  CHECK(f.ask(f.batch(wire::kAskType, {{f.at("scribe"), "who"}}, {}, sender)) == sender);
+}
+
 TEST_CASE("the first failed ask fails its request") {
   Fixture f;
   CHECK(

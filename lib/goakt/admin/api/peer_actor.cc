@@ -60,8 +60,7 @@ Json peer_metrics(const std::optional<ActorMetric>& known) {
 }  // namespace
 
 std::string peer_name(const Address& actor) {
-  return (actor.has_parent() ? std::string(actor.parent_name()) + '/' : std::string()) +
-         std::string(actor.name());
+  return std::string(actor.qualified_name());
 }
 
 Result<std::string> peer_state(const Peer& peer, std::string_view name) {

@@ -104,9 +104,13 @@ std::optional<Address> Lookup::cached(const std::string& name) {
 }
 
 void Lookup::forget(const Address& address) {
-  const std::string name(address.name());
-  const auto known = cached(name);
-  if (!known || known->text() == address.text()) forget_name(name);
+  const auto forget_as = [&](const std::string& name) {
+    const auto known = cached(name);
+    if (!known || known->text() == address.text()) forget_name(name);
+  };
+  forget_as(std::string(address.name()));
+  // GoAkt 4.6 registers children under their qualified names.
+  if (address.has_parent()) forget_as(std::string(address.qualified_name()));
 }
 
 void Lookup::forget_name(const std::string& name) {

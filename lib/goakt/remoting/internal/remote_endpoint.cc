@@ -70,8 +70,8 @@ bool is_actor_missing(const Result<T>& response) {
 
 // Drops an actor that its node does not have from the cache of names. Returns the error for users.
 Error note_missing_actor(const RemoteAccess& runtime, const Address& actor) {
-  if (const auto& directory = runtime.ports().directory; directory && !actor.has_parent())
-    directory->forget_name(actor.name());
+  if (const auto& directory = runtime.ports().directory)
+    directory->forget_name(actor.qualified_name());
   return errors::actor_not_found(actor.text());
 }
 
@@ -91,12 +91,6 @@ void lock_with_yield(Mutex& mutex) GOAKT_ACQUIRE(mutex) {
     std::this_thread::yield();
   }
   mutex.lock();
-}
-
-// The name of an actor in requests: NAME or PARENT/NAME.
-std::string request_name(const Address& actor) {
-  return (actor.has_parent() ? std::string(actor.parent_name()) + '/' : std::string()) +
-         std::string(actor.name());
 }
 
 }  // namespace
@@ -378,7 +372,7 @@ Request request_about(const Address& actor, const std::string& host, std::uint16
   Request request;
   request.set_host(host);
   request.set_port(port);
-  request.set_name(request_name(actor));
+  request.set_name(std::string(actor.qualified_name()));
   return request;
 }
 

@@ -46,6 +46,11 @@ Result<std::vector<StoreEntry>> read_actor_entries(Store& store, const std::stri
   return entry ? std::vector{*entry} : std::vector<StoreEntry>();
 }
 
+// The name in a record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
+std::string registered_name(const StoreEntry& entry) {
+  return entry.key.substr(kActorPrefix.size());
+}
+
 // Returns true if the current process of the member is the owner. GoAkt (Go) writes no birthdate.
 bool is_record_owner(const MemberInfo& member, const NodeSession& owner) {
   if (member.node->remoting_address() != owner.node) return false;
@@ -150,7 +155,7 @@ Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string
     const auto record = ActorRecord::decode(entry.value);
     if (!record || !ids.contains(record->owner.node) || names::is_reserved(record->address.name()))
       continue;
-    actors.push_back({.name = std::string(record->address.name()),
+    actors.push_back({.name = registered_name(entry),
                       .kind = record->kind,
                       .node = ids.at(record->owner.node),
                       .role = record->role.value_or(""),
@@ -172,9 +177,9 @@ Result<std::map<std::string, std::string>> PlacementService::locate_actors() con
     const auto host = std::ranges::find_if(
         members, [&](const MemberInfo& member) { return is_record_owner(member, record->owner); });
     if (host != members.end())
-      places.emplace(record->address.name(), host->id);
+      places.emplace(registered_name(entry), host->id);
     else if (record->relocatable)
-      places.emplace(record->address.name(), "");
+      places.emplace(registered_name(entry), "");
   }
   return places;
 }
