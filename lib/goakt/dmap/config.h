@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/goakt_version.h"
 
 #include <chrono>
 #include <cstddef>
@@ -33,6 +34,8 @@ struct Config {
   // Members whose clocks differ use the time of the one that has run longest. Otherwise, and
   // beside members written in Go, each uses its own clock.
   bool shares_time = false;
+  // Selects the form of events and of routing tables. 4.6 contains Olric 0.3.24.
+  GoaktVersion goakt_version = GoaktVersion::v4_4;
 };
 
 }  // namespace goakt::dmap

@@ -104,6 +104,8 @@ class Member::Impl {
   void install(RoutingTable table, std::uint64_t signature);
 
   Task<> acknowledge(std::uint64_t signature);
+  // Publishes that a member has joined, left or restarted, and requests a routing table.
+  void on_member_changed(TableReason reason, const MemberRecord& member);
   void publish(const std::string& event);
   Task<> finish_leave(TimePoint limit, std::function<void()> done);
   // Returns true if no other member expects entries here, and there are none.
@@ -132,6 +134,8 @@ class Member::Impl {
   std::uint64_t acknowledged_ = 0;
   // The id of the coordinator from which the routing table has come.
   std::uint64_t table_source_ = 0;
+  // The number that the coordinator has given to that table, or 0.
+  std::uint64_t table_sequence_ = 0;
   TimePoint next_fetch_{};
   // The next partition whose expired entries are removed.
   std::size_t next_expiry_ = 0;
@@ -153,7 +157,6 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
     next_fetch_ = core_.clock.now() + kFetchInterval;
   }
 
-  const EventSource source{core_.self.name, core_.now()};
   const auto has_name = [](const std::vector<MemberRecord>& members, const std::string& name) {
     return std::any_of(members.begin(), members.end(),
                        [&](const MemberRecord& member) { return member.name == name; });
@@ -164,22 +167,34 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
     core_.peers.disconnect(member.name);
     // A member with the same name has replaced it.
     if (has_name(core_.members, member.name)) continue;
-    if (!core_.is_started) continue;
-    publish(node_left_event(source, member));
-    coordinator_.request(TableReason::node_left, member.name);
+    if (core_.is_started) on_member_changed(TableReason::node_left, member);
   }
   for (const MemberRecord& member : core_.members) {
     const bool is_known = std::any_of(previous.begin(), previous.end(),
                                       [&](const auto& one) { return one.id == member.id; });
     if (is_known || core_.is_self(member) || !core_.is_started) continue;
-    if (has_name(previous, member.name)) {
-      coordinator_.request(TableReason::node_update, member.name);
-    } else {
-      publish(node_join_event(source, member));
-      coordinator_.request(TableReason::node_join, member.name);
-    }
+    on_member_changed(
+        has_name(previous, member.name) ? TableReason::node_update : TableReason::node_join,
+        member);
   }
   core_.executor->run();
+}
+
+void Member::Impl::on_member_changed(TableReason reason, const MemberRecord& member) {
+  const EventSource source = coordinator_.event_source();
+  // In GoAkt 4.6, only the coordinator tells other members.
+  const bool is_4_6 = core_.config.goakt_version == GoaktVersion::v4_6;
+  if (reason != TableReason::node_update) {
+    const std::string event = reason == TableReason::node_join ? node_join_event(source, member)
+                                                               : node_left_event(source, member);
+    if (is_4_6)
+      subscriptions_.publish(kEventChannel, event);
+    else
+      publish(event);
+  }
+  if (is_4_6 && core_.is_coordinator())
+    publish(membership_change_event(source, reason, member, core_.members));
+  coordinator_.request(reason, member.name);
 }
 
 void Member::Impl::start() {
@@ -335,7 +350,13 @@ Result<std::string> Member::Impl::update_table(const Arguments& arguments) {
                        core_.coordinator().name);
   auto table = decode_table(arguments[1]);
   if (!table) return reply_error("ERR " + table.error().message());
-  install(std::move(*table), xxh64(arguments[1]));
+  // GoAkt 4.6 numbers its tables, because one that it sends again may arrive after the next one.
+  const std::uint64_t sequence =
+      arguments.size() > 3 ? parse_number<std::uint64_t>(arguments[3], "ParseUint").value_or(0) : 0;
+  if (sequence == 0 || id != table_source_ || sequence >= table_sequence_) {
+    table_sequence_ = sequence;
+    install(std::move(*table), xxh64(arguments[1]));
+  }
   std::string reply;
   append_bulk(reply, leftovers(core_).encode());
   return reply;

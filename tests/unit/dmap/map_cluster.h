@@ -84,6 +84,9 @@ class MapCluster {
 
   void shift_clock(const std::string& name, Duration shift) { shifts_[name] = shift; }
 
+  // Is called with each request of one member to another.
+  std::function<void(const Arguments&)> on_request = [](const Arguments&) {};
+
   // Handles all requests and replies that are on their way.
   void run() {
     while (!messages_.empty()) {
@@ -129,6 +132,7 @@ class MapCluster {
     if (to == nodes_.end()) return done(fail(ErrorCode::unreachable));
     Arguments arguments;
     (void)parse_request(bytes, arguments);
+    on_request(arguments);
     const auto finish = [this, done](const std::string& reply) {
       messages_.push_back([done, reply] {
         Reply parsed;

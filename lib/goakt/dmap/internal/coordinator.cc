@@ -55,6 +55,12 @@ bool Coordinator::release(std::uint64_t member) {
                      [this](const MemberRecord& one) { return !leaving_.contains(one.id); });
 }
 
+EventSource Coordinator::event_source() const {
+  EventSource source{core_.self.name, core_.now()};
+  if (core_.config.goakt_version == GoaktVersion::v4_6) source.generation = generation_;
+  return source;
+}
+
 void Coordinator::request(Cause cause) {
   causes_.push_back(std::move(cause));
   if (!is_running_) core_.executor->start(run());
@@ -184,6 +190,7 @@ Task<> Coordinator::distribute(Cause cause) {
   // Only GoAkt's nodes need an epoch for each change.
   if (!has_go_members_) causes_.clear();
   std::erase_if(leaving_, [this](std::uint64_t id) { return core_.find(id) == nullptr; });
+  std::vector<MemberRecord> members = core_.members;
   RoutingTable table = co_await compute();
   if (!core_.is_coordinator()) co_return;
   const std::size_t staying =
@@ -198,13 +205,17 @@ Task<> Coordinator::distribute(Cause cause) {
     payload = table.encode(first_partition_, !has_backups);
   }
   const std::uint64_t signature = xxh64(payload);
-  if (signature != epoch_.signature) begin_epoch(signature, std::move(cause));
+  if (signature != epoch_.signature) begin_epoch(signature, std::move(cause), std::move(members));
   payload_ = payload;
   install_(std::move(table), signature);
   add_leftovers(core_.self, leftovers(core_));
 
-  const auto request = std::make_shared<const std::string>(
-      encode_request({"internal.node.updaterouting", payload, std::to_string(core_.self.id)}));
+  const std::string id = std::to_string(core_.self.id);
+  const std::string sequence = std::to_string(generation_);
+  Arguments arguments{"internal.node.updaterouting", payload, id};
+  if (core_.config.goakt_version == GoaktVersion::v4_6) arguments.emplace_back(sequence);
+  const auto request = std::make_shared<std::string>();
+  append_request(*request, arguments);
   ++pushes_;
   for (const MemberRecord& member : possible_members())
     if (!core_.is_self(member)) core_.executor->start(inform(member, request, pushes_));
@@ -236,13 +247,15 @@ void Coordinator::add_leftovers(const MemberRecord& member, const LeftOverReport
   next_push_ = std::min(next_push_, core_.clock.now() + core_.config.balance_interval);
 }
 
-void Coordinator::begin_epoch(std::uint64_t signature, Cause cause) {
+void Coordinator::begin_epoch(std::uint64_t signature, Cause cause,
+                              std::vector<MemberRecord> members) {
   const bool is_interrupted = epoch_.is_open && (epoch_.cause.reason == TableReason::node_join ||
                                                  epoch_.cause.reason == TableReason::node_left);
   if (is_interrupted && has_go_members_) interrupted_.push_back(epoch_.cause);
-  epoch_ = {signature, std::move(cause), core_.clock.now(), {}, true};
-  publish_(rebalance_start_event({core_.self.name, core_.now()}, signature, epoch_.cause.reason,
-                                 epoch_.cause.node));
+  epoch_ = {signature, std::move(cause), std::move(members), core_.clock.now(), {}, true};
+  ++generation_;
+  publish_(
+      rebalance_start_event(event_source(), signature, epoch_.cause.reason, epoch_.cause.node));
 }
 
 bool Coordinator::acknowledge(std::uint64_t signature, std::uint64_t member) {
@@ -268,7 +281,7 @@ void Coordinator::end_epoch_if_complete() {
   for (const MemberRecord& member : core_.members)
     if (!epoch_.acknowledged.contains(member.id)) return;
   epoch_.is_open = false;
-  publish_(rebalance_complete_event({core_.self.name, core_.now()}, epoch_.signature));
+  publish_(rebalance_complete_event(event_source(), epoch_.signature, epoch_.members));
   if (!interrupted_.empty()) {
     Cause again = std::move(interrupted_.back());
     interrupted_.pop_back();

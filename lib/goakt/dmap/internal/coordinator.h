@@ -41,6 +41,9 @@ class Coordinator {
   // A member has its entries in their places. Returns false if the table is outdated.
   bool acknowledge(std::uint64_t signature, std::uint64_t member);
 
+  // This member, as the source of an event that it publishes now.
+  EventSource event_source() const;
+
   // The last table that was distributed, encoded, or "".
   const std::string& payload() const noexcept { return payload_; }
 
@@ -56,6 +59,8 @@ class Coordinator {
   struct Epoch {
     std::uint64_t signature = 0;
     Cause cause;
+    // Those for which the table was computed.
+    std::vector<MemberRecord> members;
     TimePoint since{};
     // The members that have acknowledged it, by id.
     std::unordered_set<std::uint64_t> acknowledged;
@@ -79,7 +84,7 @@ class Coordinator {
   Task<> inform(MemberRecord member, std::shared_ptr<const std::string> request,
                 std::uint64_t push);
   void add_leftovers(const MemberRecord& member, const LeftOverReport& report);
-  void begin_epoch(std::uint64_t signature, Cause cause);
+  void begin_epoch(std::uint64_t signature, Cause cause, std::vector<MemberRecord> members);
   void end_epoch_if_complete();
   // Returns true if the table lists members that should not have copies.
   bool has_earlier_holders() const;
@@ -104,6 +109,8 @@ class Coordinator {
   // Number of tables that were sent.
   std::uint64_t pushes_ = 0;
   Epoch epoch_;
+  // Grows with each epoch. GoAkt 4.6 takes 0 for a member that has no generations.
+  std::uint64_t generation_ = 1;
   TimePoint next_push_{};
 };
 
