@@ -11,9 +11,11 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <initializer_list>
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -63,6 +65,8 @@ class Cluster {
   ~Cluster() {
     for (const auto& service : services_) service->stop();
   }
+
+  const std::shared_ptr<dmap::MapService>& service(std::size_t member) { return services_[member]; }
 
   MapStore& operator[](std::size_t member) { return *stores_[member]; }
 
@@ -230,6 +234,61 @@ TEST_CASE("entries survive the crash of a member, and keep their versions") {
     CHECK_FALSE(second->applied);
     CHECK(second->entry == entry);
   }
+}
+
+TEST_CASE("for GoAkt 4.6, a record is replaced and removed only under its lock") {
+  Cluster cluster(2);
+  // The lock is not waited for, while the other requests have all the time that they need.
+  const auto send = [&](std::string request, Duration, Store::Callback<dmap::Reply> done) {
+    cluster.service(0)->call(std::move(request), kTimeout, std::move(done));
+  };
+  MapStore store(send, {.partitions = kPartitions,
+                        .read_timeout = kTimeout,
+                        .write_timeout = 1ms,
+                        .goakt_version = GoaktVersion::v4_6});
+  const auto as_go_node = [&](std::initializer_list<std::string_view> request) {
+    const auto reply = wait<dmap::Reply>([&](auto done) {
+      cluster.service(1)->call(dmap::encode_request(request), kTimeout, done);
+    });
+    REQUIRE(reply);
+    REQUIRE_FALSE(reply->is_error());
+    return reply->text;
+  };
+  const auto create = [&](const std::string& key) {
+    const auto created = wait<StoreWrite>([&](auto done) { store.create(key, "1", {}, done); });
+    REQUIRE((created && created->applied));
+    return created->entry.version;
+  };
+  const auto replace = [&](const std::string& key, Version version) {
+    return wait<StoreWrite>([&](auto done) { store.replace(key, "2", version, done); });
+  };
+  const auto remove = [&](const std::string& key, Version version) {
+    return wait<StoreWrite>([&](auto done) { store.remove(key, version, done); });
+  };
+
+  for (const std::string kind : {"actor", "grain"}) {
+    const std::string key = kind + "s::a/b";
+    const std::string lock = kind + "-locks::a/b";
+    std::string token = as_go_node({"dm.lock", kMapName, lock, "0"});
+    const Version version = create(key);
+    for (const auto& refused : {replace(key, version), remove(key, version)})
+      CHECK((!refused && refused.error().is(ErrorCode::unreachable)));
+    as_go_node({"dm.unlock", kMapName, lock, token});
+
+    const auto replaced = replace(key, version);
+    REQUIRE((replaced && replaced->applied));
+    const auto outdated = remove(key, version);
+    CHECK((outdated && !outdated->applied));
+    // The lock is free again, and a store for earlier releases ignores it.
+    token = as_go_node({"dm.lock", kMapName, lock, "0"});
+    const auto removed =
+        wait<StoreWrite>([&](auto done) { cluster[0].remove(key, replaced->entry.version, done); });
+    CHECK((removed && removed->applied));
+  }
+  // The key of its lock would be too long.
+  const std::string longest = "actors::" + std::string(247, 'x');
+  const auto removed = remove(longest, create(longest));
+  CHECK((removed && removed->applied));
 }
 
 TEST_CASE("errors of the distributed map are those of a store") {

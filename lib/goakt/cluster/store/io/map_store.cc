@@ -1,5 +1,6 @@
 #include "goakt/cluster/store/io/map_store.h"
 
+#include "goakt/cluster/store/keys.h"
 #include "goakt/dmap/entry.h"
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"
@@ -30,6 +31,7 @@ constexpr ReplyError kReplyErrors[] = {
     {"CLUSTERQUORUM", ErrorCode::cluster_quorum},
     {"ERR failed to find enough peers to create quorum", ErrorCode::cluster_quorum},
     {"OPERATIONTIMEOUT", ErrorCode::request_timeout},
+    {"LOCKNOTACQUIRED", ErrorCode::unreachable},
     {"SERVERGONE", ErrorCode::unreachable},
 };
 
@@ -69,6 +71,16 @@ Result<StoreWrite> decode_write(const std::string& key, const dmap::Reply& reply
 
 std::string milliseconds(Duration time) {
   return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count());
+}
+
+// GoAkt 4.6 has no conditional writes. It reads a record and changes it under a lock, and expects
+// that nobody else changes it in between. Returns the key of that lock, or "" if there is none.
+std::string lock_key(const std::string& key) {
+  std::string lock;
+  if (key.starts_with(kActorPrefix)) lock = "actor-locks::" + key.substr(kActorPrefix.size());
+  if (key.starts_with(kGrainPrefix)) lock = "grain-locks::" + key.substr(kGrainPrefix.size());
+  // Nobody can hold the lock of one of the longest names.
+  return lock.size() <= dmap::kMaxKey ? lock : std::string();
 }
 
 }  // namespace
@@ -165,12 +177,38 @@ MapStore::~MapStore() = default;
 
 void MapStore::call(std::initializer_list<std::string_view> request, Duration timeout,
                     Callback<dmap::Reply> done) {
+  call_encoded(dmap::encode_request(request), timeout, std::move(done));
+}
+
+void MapStore::call_encoded(std::string request, Duration timeout, Callback<dmap::Reply> done) {
   if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
-  send_(dmap::encode_request(request), timeout,
-        [done = std::move(done)](Result<dmap::Reply> reply) {
-          if (reply && reply->is_error()) return done(unexpected(error_of(*reply)));
-          done(std::move(reply));
-        });
+  send_(std::move(request), timeout, [done = std::move(done)](Result<dmap::Reply> reply) {
+    if (reply && reply->is_error()) return done(unexpected(error_of(*reply)));
+    done(std::move(reply));
+  });
+}
+
+void MapStore::change(const std::string& key, std::initializer_list<std::string_view> request,
+                      Callback<dmap::Reply> done) {
+  const Duration timeout = options_.write_timeout;
+  const std::string lock = options_.goakt_version == GoaktVersion::v4_6 ? lock_key(key) : "";
+  if (lock.empty()) return call(request, timeout, std::move(done));
+
+  auto on_locked = [this, timeout, lock, encoded = dmap::encode_request(request),
+                    done = std::move(done)](Result<dmap::Reply> token) {
+    if (!token) return done(std::move(token));
+    call_encoded(encoded, timeout,
+                 [this, timeout, lock, token = token->text, done](Result<dmap::Reply> reply) {
+                   // If the lock cannot be released, it expires.
+                   call({"dm.unlock", kMapName, lock, token}, timeout,
+                        [done, kept = std::make_shared<Result<dmap::Reply>>(std::move(reply))](
+                            const auto&) { done(std::move(*kept)); });
+                 });
+  };
+  // The time to wait, in seconds, and the lease are GoAkt's.
+  const std::string wait = milliseconds(timeout) + "e-3";
+  const std::string lease = milliseconds(2 * (options_.read_timeout + timeout));
+  call({"dm.lock", kMapName, lock, wait, "PX", lease}, 2 * timeout, std::move(on_locked));
 }
 
 void MapStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
@@ -214,10 +252,10 @@ void MapStore::create(std::string key, std::string value, Duration ttl, Callback
 
 void MapStore::replace(std::string key, std::string value, Expected expected,
                        Callback<StoreWrite> done) {
-  call({"goaktd.write", kMapName, key, std::to_string(expected.version), value},
-       options_.write_timeout, [key, done = std::move(done)](Result<dmap::Reply> reply) {
-         finish_write(key, done, std::move(reply));
-       });
+  change(key, {"goaktd.write", kMapName, key, std::to_string(expected.version), value},
+         [key, done = std::move(done)](Result<dmap::Reply> reply) {
+           finish_write(key, done, std::move(reply));
+         });
 }
 
 void MapStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
@@ -228,10 +266,10 @@ void MapStore::remove(std::string key, Expected expected, Callback<StoreWrite> d
     }
     done(std::move(written));
   };
-  call({"goaktd.remove", kMapName, key, std::to_string(expected.version)}, options_.write_timeout,
-       [key, on_removed](Result<dmap::Reply> reply) {
-         finish_write(key, on_removed, std::move(reply));
-       });
+  change(key, {"goaktd.remove", kMapName, key, std::to_string(expected.version)},
+         [key, on_removed](Result<dmap::Reply> reply) {
+           finish_write(key, on_removed, std::move(reply));
+         });
 }
 
 void MapStore::renew(std::string key, Callback<bool> done) {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/goakt_version.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/store/store.h"
@@ -38,6 +39,8 @@ struct MapStoreOptions {
   // While this fails, so do all calls. What the losing side of a split wrote would replace the
   // entries of the winning side when the map merges.
   std::function<Status()> check = [] { return Status(); };
+  // With 4.6, records of actors and grains are replaced and removed under GoAkt's locks.
+  GoaktVersion goakt_version = GoaktVersion::v4_4;
 };
 
 // A Store in the distributed map that the members of the cluster have in their memory. The version
@@ -73,6 +76,12 @@ class GOAKT_API MapStore final : public Store {
   // Sends a request to the own member. `done` gets error replies as errors.
   void call(std::initializer_list<std::string_view> request, Duration timeout,
             Callback<dmap::Reply> done);
+  // The same for an encoded request.
+  void call_encoded(std::string request, Duration timeout, Callback<dmap::Reply> done);
+  // The same for a request that replaces or removes the entry `key`. Holds the lock of the entry
+  // meanwhile, if it has one.
+  void change(const std::string& key, std::initializer_list<std::string_view> request,
+              Callback<dmap::Reply> done);
   // Passes the reply to a conditional write on.
   static void finish_write(const std::string& key, const Callback<StoreWrite>& done,
                            Result<dmap::Reply> reply);
