@@ -32,7 +32,7 @@ set(plugin_api goakt/goakt.h goakt/discovery/cancellation.h)
 set(embedding_api goakt/node/node.h goakt/testkit/testkit.h)
 # The headers of the adapters include these.
 set(adapter_api goakt/controlplane/control_plane.h goakt/backend/etcd/types.h
-                goakt/backend/nats/key_value.h)
+                goakt/backend/nats/key_value.h goakt/base/goakt_version.h)
 
 goakt_header_closure(GOAKT_PLUGIN_HEADERS ${plugin_api})
 goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${adapter_api})

@@ -2,6 +2,7 @@
 
 #include "discovery/common/lan_provider.h"
 #include "discovery/mdns/internal/mdns_service.h"
+#include "goakt/config/remoting.h"
 
 #include <utility>
 
@@ -16,7 +17,8 @@ std::unique_ptr<Provider> mdns_from_settings(const Self& self, const config::Set
   return make_mdns(self, {.service = settings.text("discovery.mdns.service"),
                           .domain = settings.text("discovery.mdns.domain"),
                           .instance = settings.text("discovery.mdns.service-name"),
-                          .ipv6 = settings.flag("discovery.mdns.ipv6")});
+                          .ipv6 = settings.flag("discovery.mdns.ipv6"),
+                          .goakt_version = config::goakt_version(settings)});
 }
 
 }  // namespace goakt::discovery

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/goakt_version.h"
 #include "goakt/discovery/provider.h"
 
 #include <memory>
@@ -14,10 +15,13 @@ struct MdnsOptions {
   // The DNS domain in which the service is published and searched.
   std::string domain = "local";
   // The name of this node's service. Empty: one that no other node has. Nodes of GoAkt find only
-  // those that have the same name as they.
+  // those that have the same name as they. For GoAkt 4.6, it gets a unique suffix, and the default
+  // is the name of the system.
   std::string instance = {};
   // Use IPv6 addresses of other nodes, too.
   bool ipv6 = false;
+  // The release of GoAkt whose nodes can find this one.
+  GoaktVersion goakt_version = GoaktVersion::v4_4;
 };
 
 // Finds the nodes that publish a service by multicast DNS (DNS-SD, "Bonjour") in the local network.

@@ -18,6 +18,11 @@ using namespace std::chrono_literals;
 constexpr std::chrono::seconds kInterval = 60s;
 constexpr auto kTtl = static_cast<std::uint32_t>(3 * kInterval / 1s);
 constexpr const char* kClusterText = "cluster=";
+constexpr const char* kNameText = "name=";
+
+const std::string& service_name(const Self& self, const MdnsOptions& options) {
+  return options.instance.empty() ? self.system : options.instance;
+}
 
 // Returns the name without dots at its ends.
 std::string trim_dots(const std::string& name) {
@@ -36,7 +41,9 @@ bool is_link_local(const std::string& ip) {
 }  // namespace
 
 MdnsService::MdnsService(const Self& self, MdnsOptions options)
-    : cluster_(self.system), options_(std::move(options)) {
+    : cluster_(self.system),
+      options_(std::move(options)),
+      name_text_(kNameText + service_name(self, options_)) {
   if (const auto address = parse_host_port(self.address)) {
     host_ = address->host;
     port_ = address->port;
@@ -44,8 +51,19 @@ MdnsService::MdnsService(const Self& self, MdnsOptions options)
   const std::string domain = trim_dots(options_.domain);
   all_services_ = "_services._dns-sd._udp." + domain;
   service_ = trim_dots(options_.service) + "." + domain;
-  const std::string unique = self.system.substr(0, 40) + "-" + stable_hash_text(self.address, 8);
-  instance_ = dns_name(options_.instance.empty() ? unique : options_.instance, service_);
+  const std::string unique =
+      service_name(self, options_).substr(0, 40) + "-" + stable_hash_text(self.address, 8);
+  if (options_.goakt_version == GoaktVersion::v4_6) {
+    instance_ = dns_name(unique, service_);
+    host_name_ = dns_name(unique, domain);
+    texts_ = {name_text_};
+  } else {
+    instance_ = dns_name(options_.instance.empty() ? unique : options_.instance, service_);
+    host_name_ = dns_name("goakt-" + stable_hash_text(host_, 8), domain);
+    texts_ = {"txtv=0", "lo=1", "la=2"};
+  }
+  // The texts before it are those of GoAkt.
+  texts_.push_back(kClusterText + cluster_);
 }
 
 LanProtocol::Timing MdnsService::timing() const {
@@ -61,8 +79,7 @@ Result<LanSocket> MdnsService::open() const {
 
 DnsMessage MdnsService::describe(std::uint32_t ttl) const {
   const auto ip = net::Endpoint::parse(host_, port_);
-  const std::string host =
-      ip ? dns_name("goakt-" + stable_hash_text(host_, 8), trim_dots(options_.domain)) : host_;
+  const std::string& host = ip ? host_name_ : host_;
   DnsMessage message{.is_response = true};
   message.records = {
       {.name = instance_,
@@ -71,12 +88,11 @@ DnsMessage MdnsService::describe(std::uint32_t ttl) const {
        .is_unique = true,
        .target = host,
        .port = port_},
-      // The first three are those of GoAkt.
       {.name = instance_,
        .type = DnsType::txt,
        .ttl_seconds = ttl,
        .is_unique = true,
-       .texts = {"txtv=0", "lo=1", "la=2", kClusterText + cluster_}},
+       .texts = texts_},
       {.name = service_, .type = DnsType::ptr, .ttl_seconds = ttl, .target = instance_},
       {.name = all_services_, .type = DnsType::ptr, .ttl_seconds = ttl, .target = service_}};
   if (ip)
@@ -114,12 +130,14 @@ bool MdnsService::is_question_for_us(const DnsMessage& query) const {
   });
 }
 
-// Nodes of GoAkt do not name their cluster; those of one cluster have the same name instead.
+// Nodes of GoAkt do not name their cluster; those of one cluster have the same name instead,
+// which is that of the instance, or a text since GoAkt 4.6.
 bool MdnsService::is_of_our_cluster(const DnsMessage& message, const std::string& instance) const {
   for (const DnsRecord& record : message.records) {
     if (record.type != DnsType::txt || !equal_ignoring_case(record.name, instance)) continue;
     for (const std::string& text : record.texts)
       if (text.starts_with(kClusterText)) return text == kClusterText + cluster_;
+    if (std::ranges::find(record.texts, name_text_) != record.texts.end()) return true;
   }
   return equal_ignoring_case(instance, instance_);
 }

@@ -7,6 +7,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt::discovery {
 
@@ -32,12 +33,17 @@ class MdnsService final : public LanProtocol {
 
   const std::string cluster_;
   const MdnsOptions options_;
+  // The text by which the nodes of GoAkt 4.6 recognize their cluster.
+  const std::string name_text_;
   std::string host_;
   std::uint16_t port_ = 0;
   // The names of the records: all services of the domain, this type, this node's service.
   std::string all_services_;
   std::string service_;
   std::string instance_;
+  // The name under which the IP address is published.
+  std::string host_name_;
+  std::vector<std::string> texts_;
 };
 
 }  // namespace goakt::discovery
