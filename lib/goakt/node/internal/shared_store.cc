@@ -4,6 +4,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "goakt/cluster/store/io/map_store.h"
+#include "goakt/config/remoting.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"
@@ -77,6 +78,7 @@ dmap::Config map_config(const config::Settings& settings) {
   dmap::Config config;
   config.partitions = number("cluster.partition-count");
   config.shares_time = true;
+  config.goakt_version = config::goakt_version(settings);
   config.replicas = number("cluster.replica-count");
   config.member_quorum = number("cluster.minimum-peers-quorum");
   config.write_quorum = number("cluster.write-quorum");
@@ -156,6 +158,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   options.partitions = static_cast<std::size_t>(settings.number("cluster.partition-count"));
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");
+  options.goakt_version = config::goakt_version(settings);
   shared.store =
       std::make_shared<MeteredStore>(std::make_shared<cluster::MapStore>(shared.map, options));
   shared.session_ttl =
