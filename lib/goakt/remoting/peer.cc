@@ -50,6 +50,26 @@ Status write_spawn(const RemoteSpawn& spawn, Request& request) {
   return write_options(options, request);
 }
 
+// Returns a request with the kind and the options of the record, except that of a singleton.
+RemoteSpawnRequest spawn_request_for(const internalpb::Actor& actor) {
+  RemoteSpawnRequest request;
+  request.set_actor_type(actor.type());
+  request.set_relocatable(actor.relocatable());
+  request.set_enable_stash(actor.enable_stash());
+  *request.mutable_dependencies() = actor.dependencies();
+  if (actor.has_passivation_strategy())
+    *request.mutable_passivation_strategy() = actor.passivation_strategy();
+  if (actor.has_role()) request.set_role(actor.role());
+  if (actor.has_supervisor()) *request.mutable_supervisor() = actor.supervisor();
+  if (actor.has_reentrancy()) *request.mutable_reentrancy() = actor.reentrancy();
+  if (actor.has_init_timeout()) *request.mutable_init_timeout() = actor.init_timeout();
+  if (actor.has_reliable_delivery())
+    *request.mutable_reliable_delivery() = actor.reliable_delivery();
+  // With the extension, a goaktd does not pass the request on to another member.
+  request.mutable_extension()->set_unique(true);
+  return request;
+}
+
 Status ignore_response(const google::protobuf::MessageLite&) {
   return {};
 }
@@ -272,20 +292,24 @@ void Peer::spawn_again(const std::string& record, bool may_run_elsewhere,
                        Callback<void> done) const {
   internalpb::Actor actor;
   actor.ParseFromString(record);
-  RemoteSpawnRequest request;
+  const Address former = Address::parse(actor.address()).value_or(Address());
+  RemoteSpawnRequest request = spawn_request_for(actor);
   request.set_host(host_);
   request.set_port(port_);
-  request.set_actor_name(std::string(Address::parse(actor.address()).value_or(Address()).name()));
-  request.set_actor_type(actor.type());
-  request.set_relocatable(actor.relocatable());
-  request.set_enable_stash(actor.enable_stash());
-  *request.mutable_dependencies() = actor.dependencies();
-  if (actor.has_passivation_strategy())
-    *request.mutable_passivation_strategy() = actor.passivation_strategy();
-  if (actor.has_role()) request.set_role(actor.role());
-  if (actor.has_supervisor()) *request.mutable_supervisor() = actor.supervisor();
-  if (actor.has_reentrancy()) *request.mutable_reentrancy() = actor.reentrancy();
-  if (actor.has_init_timeout()) *request.mutable_init_timeout() = actor.init_timeout();
+  request.set_actor_name(std::string(former.name()));
+  // A spawn request numbers its fields differently, so only a relocation can carry unknown ones.
+  if (actor.relocatable() && !actor.has_singleton() &&
+      !internalpb::Actor::GetReflection()->GetUnknownFields(actor).empty()) {
+    auto or_spawn = [peer = *this, request, done = std::move(done)](auto refused) {
+      // GoAkt 4.2.13 does not know that request, and closes the connection.
+      if (!refused && refused.error().is(ErrorCode::connection_lost))
+        return peer.send<RemoteSpawnResponse>(request, done, &ignore_response);
+      if (!refused) return done(unexpected(std::move(refused).error()));
+      if (!refused->empty()) return done(fail(ErrorCode::init_failure, refused->front().reason));
+      done(Status());
+    };
+    return relocate(std::string(former.host_port()), {record}, std::move(or_spawn));
+  }
   if (!actor.has_singleton() || !may_run_elsewhere)
     return send<RemoteSpawnResponse>(request, std::move(done), &ignore_response);
   // GoAkt passes a singleton on to the oldest member, which may lack the kind, and 4.2.13 allows

@@ -120,9 +120,9 @@ class GOAKT_API Peer {
   // Passes an encoded report to PlacementHandler::take_singletons of a goaktd member.
   void report_singletons(const std::string& report, Callback<void> done) const;
 
-  // Lets a GoAkt (Go) member start an actor from its encoded record. The store must not have a
-  // record of the name. GoAkt chooses the member of a singleton itself, so a singleton remains one
-  // only with `may_run_elsewhere`.
+  // Lets a GoAkt (Go) member start an actor from its encoded record, with all of its options. The
+  // store must not have a record of the name. GoAkt chooses the member of a singleton itself, so a
+  // singleton remains one only with `may_run_elsewhere`.
   void spawn_again(const std::string& record, bool may_run_elsewhere, Callback<void> done) const;
 
   // A node of the cluster that is about to leave.

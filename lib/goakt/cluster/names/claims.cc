@@ -26,9 +26,11 @@ std::string ownerless(const std::string& value) {
 }
 
 // An actor of the same name and kind continues the former one, whoever spawns it.
-std::string with_crashes_of(const ActorRecord& former, const std::string& value) {
+std::string continuing(const ActorRecord& former, const std::string& value) {
   auto record = ActorRecord::decode(value);
-  if (names::is_same_type(record->kind, former.kind)) record->crashes = former.crashes;
+  if (!names::is_same_type(record->kind, former.kind)) return value;
+  record->crashes = former.crashes;
+  record->keep_unknown_fields(former);
   return record->encode();
 }
 
@@ -60,6 +62,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
 
   record.owner = session_.id();
   record.crashes = former.record.crashes;
+  if (mode == Mode::take_over) record.keep_unknown_fields(former.record);
   Name& claim = names_[name];
   claim.value = record.encode();
   claim.last_version = former.version;
@@ -131,7 +134,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
     if (record->crashes.is_quarantined())
       co_return unexpected(mode == Mode::spawn ? quarantine_error(name)
                                                : errors::actor_already_exists(name));
-    if (record->crashes.count != 0) claim.value = with_crashes_of(*record, claim.value);
+    claim.value = continuing(*record, claim.value);
     if (mode == Mode::spawn) claim.fallback = ownerless(value);
     // The end of a session has invalidated its names in all caches, but an offer has not.
     if (record->owner.number != NodeSession::kNone && value == other.value)

@@ -36,6 +36,8 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
   };
 
   if (!prefer(is_target)) return {"no target is active and responds"};
+  if (actor.needs_go && !prefer([](const Host& host) { return !host.is_goaktd; }))
+    return {"only GoAkt (Go) nodes support its options"};
   if (!prefer([&](const Host& host) { return host.can_run(actor.kind, {}); }))
     return {"no target has the kind " + actor.kind, Problem::kind_not_registered};
   if (!prefer([&](const Host& host) { return host.can_run(actor.kind, actor.role); }))

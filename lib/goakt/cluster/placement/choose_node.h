@@ -21,6 +21,8 @@ struct PlacedActor {
   bool is_singleton = false;
   // The ids of the members on which it could not be started.
   std::set<std::string> failed_targets = {};
+  // It has options with which only GoAkt (Go) nodes can run it.
+  bool needs_go = false;
 };
 
 // Whether a host that has the weight 0, or that the policy excludes, can be chosen.
@@ -50,7 +52,7 @@ struct NodeChoice {
 
 // Chooses the node on which an actor starts. `hosts` accept actors and begin with the oldest. Pure.
 //
-// 1. The host has the kind and the role, and is not the actor's node.
+// 1. The host has the kind and the role, supports the actor's options, and is not its node.
 // 2. Its weight and the policy allow it, or the actor is pinned to it; see UseExcluded.
 // 3. Hosts on which the actor has not failed are preferred.
 // 4. Then, in this order: the host of the pin, allowed hosts, goaktd in a live move, and hosts

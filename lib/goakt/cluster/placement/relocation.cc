@@ -98,6 +98,7 @@ std::map<NodeAddress, std::size_t> Relocation::update(
     actor.placed.kind = std::move(record->kind);
     actor.placed.role = record->role.value_or("");
     actor.placed.is_singleton = record->is_singleton;
+    actor.placed.needs_go = record->needs_go;
     actor.value = entry.value;
     actor.version = entry.version;
     due_.push_back(name);
@@ -134,7 +135,10 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
     const NodeChoice choice = choose_node(placed, targets, rules, {UseExcluded::if_others_fail});
     if (choice.eligible.empty()) {
       const std::string role = placed.role.empty() ? "" : " and the role " + placed.role;
-      fail(name, actor, "no other node has the kind " + placed.kind + role, now);
+      const std::string none = placed.needs_go
+                                   ? "it uses reliable delivery, and no GoAkt (Go) node"
+                                   : "no other node";
+      fail(name, actor, none + " has the kind " + placed.kind + role, now);
       continue;
     }
     ++targets[choice.best].actors;

@@ -1,10 +1,32 @@
 #include "goakt/cluster/store/actor_record.h"
 
+#include <google/protobuf/descriptor.h>
+#include <google/protobuf/message.h>
+#include <google/protobuf/unknown_field_set.h>
+
 #include <charconv>
 #include <internal/actor.pb.h>
 #include <system_error>
+#include <vector>
 
 namespace goakt::cluster {
+
+namespace {
+
+// Includes those of the nested messages that both have, such as the supervisor.
+void copy_unknown_fields(const google::protobuf::Message& from, google::protobuf::Message& to) {
+  const google::protobuf::Reflection& reflection = *from.GetReflection();
+  reflection.MutableUnknownFields(&to)->Clear();
+  reflection.MutableUnknownFields(&to)->MergeFrom(reflection.GetUnknownFields(from));
+  std::vector<const google::protobuf::FieldDescriptor*> fields;
+  reflection.ListFields(from, &fields);
+  for (const auto* field : fields)
+    if (field->message_type() != nullptr && !field->is_repeated() && reflection.HasField(to, field))
+      copy_unknown_fields(reflection.GetMessage(from, field),
+                          *reflection.MutableMessage(&to, field));
+}
+
+}  // namespace
 
 std::string NodeSession::to_string() const {
   return node.text() + "/" + std::to_string(birthdate) + "/" + std::to_string(number);
@@ -29,6 +51,13 @@ Error quarantine_error(const std::string& name) {
   // Other nodes recognise the code by its text, so the name is only in the hint.
   return Error(ErrorCode::quarantined)
       .with_hint("goaktctl quarantine release " + name + ", or goaktctl kill " + name);
+}
+
+void ActorRecord::keep_unknown_fields(const ActorRecord& former) {
+  internalpb::Actor from, to;
+  if (!from.ParseFromString(former.options) || !to.ParseFromString(options)) return;
+  copy_unknown_fields(from, to);
+  options = to.SerializeAsString();
 }
 
 std::string ActorRecord::encode() const {
@@ -63,6 +92,7 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
   record.relocatable = from.relocatable();
   if (from.has_role()) record.role = from.role();
   record.is_singleton = from.has_singleton();
+  record.needs_go = from.has_reliable_delivery();
   record.crashes = {from.crash_count(), WallTime(Duration(from.crash_time())), from.crash_cause()};
   from.clear_address();
   from.clear_incarnation_id();

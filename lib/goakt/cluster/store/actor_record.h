@@ -75,11 +75,17 @@ struct ActorRecord {
   std::string options = {};
   // The registry sets it.
   Crashes crashes = {};
+  // An endpoint of reliable delivery, which only GoAkt (Go) nodes can run. Set by decode() only.
+  bool needs_go = false;
 
   // Returns true if both records are those of one actor, possibly for different sessions.
   bool is_same_actor(const ActorRecord& other) const {
     return address.same_incarnation(other.address) && owner.birthdate == other.owner.birthdate;
   }
+
+  // Adopts the fields of the actor's former record that this version does not know, so that they
+  // still apply when the actor returns to a node that does.
+  GOAKT_API void keep_unknown_fields(const ActorRecord& former);
 
   GOAKT_API std::string encode() const;
   // Returns nothing if the bytes are invalid or the address is not that of an actor.

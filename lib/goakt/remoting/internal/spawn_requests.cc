@@ -143,6 +143,8 @@ RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node,
   SpawnOptions kind;
   auto recipe = node.options.make_actor(record.type(), kind);
   if (!recipe) return spawn_failure(recipe.error());
+  if (record.has_reliable_delivery())
+    return reject(RemoteCode::failed_precondition, "goaktd does not support reliable delivery");
   GOAKT_REQUEST_TRY(const KindOptions requested, read_options(node, record, kind));
   PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
   prepared.options.unique = true;

@@ -160,7 +160,8 @@ Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string
                       .node = ids.at(record->owner.node),
                       .role = record->role.value_or(""),
                       .is_relocatable = record->relocatable,
-                      .is_singleton = record->is_singleton});
+                      .is_singleton = record->is_singleton,
+                      .needs_go = record->needs_go});
   }
   return actors;
 }
