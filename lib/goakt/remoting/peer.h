@@ -37,7 +37,7 @@ struct RemoteSpawn {
   std::string parent = {};   // on Go nodes of the same kind; empty: the user guardian
   KindOptions options = {};  // the role has no effect with a parent
   // If an actor of that name is running on the node, fail with actor_already_exists instead of
-  // returning it. Go nodes always return it.
+  // returning it. Members of a cluster always fail, and other Go nodes always return it.
   bool unique = false;
 };
 

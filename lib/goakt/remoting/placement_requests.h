@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/host_port.h"
@@ -40,6 +41,21 @@ struct SpareLimits {
   std::uint64_t max_mailbox_depth = 0;
 };
 
+// An actor that a GoAkt (Go) node wants to spawn here, but that this node cannot run.
+struct RedirectedActor {
+  std::string name;
+  std::string kind;
+  std::string role;
+  bool is_singleton = false;
+  bool needs_go = false;  // because of its options
+};
+
+// A member that runs an actor instead of this node.
+struct Substitute {
+  HostPort remoting;
+  bool is_goaktd = true;
+};
+
 // The decisions that Service needs from a member of a cluster. Implemented by cluster/.
 // Thread-safe.
 class PlacementHandler {
@@ -55,9 +71,15 @@ class PlacementHandler {
   // A request that starts actors holds the result from before accepts_actors() until its end.
   virtual std::shared_ptr<void> track_start() { return nullptr; }
 
-  // Returns the remoting address of a member that can run the actor instead of this one. Blocks.
-  virtual std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
-                                                  const std::string& role) = 0;
+  // Chooses the member that runs the actor; for a singleton, the oldest one that can. Blocks.
+  virtual std::optional<Substitute> find_substitute(const RedirectedActor& actor) = 0;
+
+  // Returns the address of the actor that has this name, kind and role, on any member. Blocks.
+  virtual std::optional<Address> find_same(const RedirectedActor&) { return std::nullopt; }
+
+  // Adds an encoded internalpb.SingletonSpec to the record of an actor on a Go node. Blocks.
+  virtual void mark_singleton(const Address&, const std::string& /*spec*/) {}
+
   // Takes the encoded status of another member, and returns that of this one. Does not block.
   virtual std::string exchange_status(const std::string& status) = 0;
 

@@ -375,8 +375,7 @@ TEST_CASE("a cordoned node refuses a relocation as a whole") {
   struct Cordoned final : PlacementHandler {
     bool accepts_actors() const override { return false; }
 
-    std::optional<HostPort> find_substitute(const std::string&, const std::string&,
-                                            const std::string&) override {
+    std::optional<Substitute> find_substitute(const RedirectedActor&) override {
       return std::nullopt;
     }
 

@@ -6,6 +6,7 @@
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
+#include <internal/actor.pb.h>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -92,6 +93,18 @@ coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std:
   // After an error the copy remains for restore_record_copies().
   static_cast<void>(co_await store.remove(copy_key(record), unchanged(copy.entry)));
   co_return std::move(started);
+}
+
+coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::string spec) {
+  const std::string key = actor_key(std::string(actor.name()));
+  co_await await_record(store, key);
+  GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
+  internalpb::Actor record;
+  if (!stored || !record.ParseFromString(stored->value) || record.address() != actor.text())
+    co_return Status();
+  record.mutable_singleton()->ParseFromString(spec);
+  GOAKT_CO_CHECK(co_await store.put(key, record.SerializeAsString(), unchanged(*stored)));
+  co_return Status();
 }
 
 coro::Task<Result<std::size_t>> restore_record_copies(StoreClient store) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/address.h"
 #include "goakt/base/result.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
@@ -38,6 +39,11 @@ coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::st
 // meanwhile, and returns if the start fails.
 coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
                                        GoSpawn spawn);
+
+// Adds an encoded internalpb.SingletonSpec to the record of an actor that a Go node has just
+// started as an ordinary one. Spawns and relocations then treat it as a singleton, until that node
+// writes the record again.
+coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::string spec);
 
 // Turns the copies of relocate_to_go_node() into records again, unless their names are taken. They
 // remain if the store or the node has failed meanwhile. Returns the number of copies.

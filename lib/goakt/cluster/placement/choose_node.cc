@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/choose_node.h"
 
+#include "goakt/cluster/members/node_meta.h"
+
 #include <algorithm>
 #include <numeric>
 #include <span>
@@ -70,6 +72,22 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
   const std::size_t best = std::ranges::min(preferred, {}, next_load);
   if (preferred.size() == of_all_versions) return choose(best, "the lowest load");
   return choose(best, "the lowest load of the newest version");
+}
+
+std::optional<Host> choose_substitute(PlacedActor actor, const Host& chosen,
+                                      const std::vector<Host>& hosts, const PlacementRules& rules) {
+  actor.node = chosen.id();
+  const auto lacks_a_role = [&](const Host& host) {
+    return std::ranges::any_of(chosen.roles,
+                               [&](const auto& role) { return !has_role(host.roles, role); });
+  };
+  // Like hosts on which the actor has failed, these are chosen only if no other can run it.
+  if (actor.role.empty() && !actor.is_singleton)
+    for (const Host& host : hosts)
+      if (lacks_a_role(host)) actor.failed_targets.insert(host.id());
+  const NodeChoice choice = choose_node(actor, hosts, rules, {.moves_pinned = true});
+  if (choice.eligible.empty()) return std::nullopt;
+  return hosts[choice.best];
 }
 
 }  // namespace goakt::cluster

@@ -5,10 +5,12 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/actor_spec.h"
+#include "goakt/remoting/internal/spawn_redirect.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 #include "goakt/remoting/placement_requests.h"
 #include "goakt/wire/durations.h"
 
+#include <algorithm>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 #include <memory>
@@ -103,31 +105,36 @@ tl::unexpected<wire::RemoteError> cordoned() {
                 Error(ErrorCode::remote_send_failure, "the node is cordoned"));
 }
 
-// GoAkt does not know cordons and tries no second member, but accepts any address in the response.
-// Only a goaktd sends the extension, so a request is redirected once at most.
-RequestResult<RemoteSpawnResponse> redirect_spawn(const LocalNode& node, RemoteSpawnRequest query) {
-  constexpr std::chrono::seconds kRedirectTimeout{30};
-  if (query.has_extension() || !node.options.client) return cordoned();
-  const auto other =
-      node.options.placement->find_substitute(query.actor_name(), query.actor_type(), query.role());
-  if (!other) return cordoned();
-  query.set_host(other->host);
-  query.set_port(other->port);
-  query.mutable_extension();
-  RemoteSpawnResponse response;
-  const Status spawned =
-      node.options.client->call(other->host, other->port, query, response, kRedirectTimeout);
-  if (!spawned) return spawn_failure(spawned.error());
-  return response;
-}
-
-RequestResult<RemoteSpawnResponse> spawn(const LocalNode& node, const RemoteSpawnRequest& query) {
-  if (is_cordoned(node) && !query.has_singleton()) return redirect_spawn(node, query);
+// Returns why this node cannot run the actor.
+RequestResult<PreparedSpawn> prepare_top_level(const LocalNode& node,
+                                               const RemoteSpawnRequest& query) {
+  if (is_cordoned(node) && !query.has_singleton()) return cordoned();
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
   if (query.has_reliable_delivery())
     return reject(RemoteCode::failed_precondition, Error(ErrorCode::reliable_cluster_required));
-  return address_response<RemoteSpawnResponse>(node.system.spawn_recipe(
-      query.actor_name(), std::move(prepared.recipe), std::move(prepared.options)));
+  // In a cluster, GoAkt refuses a name that is taken on any member, including the owner.
+  if (node.options.kinds) prepared.options.unique = true;
+  return prepared;
+}
+
+RequestResult<RemoteSpawnResponse> spawn(const LocalNode& node, const RemoteSpawnRequest& query) {
+  auto prepared = prepare_top_level(node, query);
+  if (prepared)
+    return address_response<RemoteSpawnResponse>(node.system.spawn_recipe(
+        query.actor_name(), std::move(prepared->recipe), std::move(prepared->options)));
+  // Other goaktd nodes could lack a dependency too, but the Go nodes have sent it.
+  const bool lacks_dependency =
+      std::ranges::any_of(query.dependencies(), [&](const internalpb::Dependency& dependency) {
+        return !node.system.make_dependency(dependency.type_name(), dependency.bytea());
+      });
+  auto redirected = redirect_spawn(node, query, query.has_reliable_delivery() || lacks_dependency);
+  if (!redirected) return tl::unexpected(std::move(prepared).error());
+  if (*redirected) return **std::move(redirected);
+  // GoAkt repeats the spawn of a singleton after this code.
+  const Error& error = redirected->error();
+  if (error.is(ErrorCode::unreachable) || error.is(ErrorCode::remote_send_failure))
+    return reject(RemoteCode::unavailable, error);
+  return spawn_failure(error);
 }
 
 RequestResult<RemoteSpawnChildResponse> spawn_child(const LocalNode& node, const Pid& parent,

@@ -5,9 +5,11 @@
 #include "goakt/base/names.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/base/run_blocking.h"
+#include "goakt/base/type_names.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -245,17 +247,43 @@ bool PlacementService::accepts_actors() const {
   return states_->own().state == NodeState::active;
 }
 
-std::optional<HostPort> PlacementService::find_substitute(const std::string& name,
-                                                          const std::string& kind,
-                                                          const std::string& role) {
+std::optional<remoting::Substitute> PlacementService::find_substitute(
+    const remoting::RedirectedActor& actor) {
   const auto cluster = this->cluster();
   if (!cluster) return std::nullopt;
-  const std::vector<Host> hosts = survey();
-  const MovePlan plan = plan_evacuation({{name, kind, cluster->membership.id(), role}}, hosts,
-                                        *cluster->rules.cached(), {.moves_pinned = true});
-  if (plan.moves.empty()) return std::nullopt;
-  return parse_host_port(
-      std::ranges::find(hosts, plan.moves[0].to, &Host::id)->status.remoting.text());
+  const std::vector<KnownMember> members = known_members(cluster->membership, states_.get());
+  const auto self = std::ranges::find_if(members, &KnownMember::is_self);
+  if (self == members.end()) return std::nullopt;
+  const PlacedActor placed{.name = actor.name,
+                           .kind = actor.kind,
+                           .role = actor.role,
+                           .is_singleton = actor.is_singleton,
+                           .needs_go = actor.needs_go};
+  const auto host = choose_substitute(placed, self->host, survey(), *cluster->rules.cached());
+  const auto address = host ? parse_host_port(host->status.remoting.text()) : std::nullopt;
+  if (!address) return std::nullopt;
+  return remoting::Substitute{*address, host->is_goaktd};
+}
+
+std::optional<Address> PlacementService::find_same(const remoting::RedirectedActor& actor) {
+  const auto cluster = this->cluster();
+  if (!cluster) return std::nullopt;
+  const auto entries = read_actor_entries(cluster->store, actor.name);
+  if (!entries || entries->empty()) return std::nullopt;
+  const auto record = ActorRecord::decode(entries->front().value);
+  if (!record || !names::is_same_type(record->kind, actor.kind) ||
+      record->role.value_or("") != actor.role)
+    return std::nullopt;
+  return record->address;
+}
+
+void PlacementService::mark_singleton(const Address& actor, const std::string& spec) {
+  const auto cluster = this->cluster();
+  if (!cluster) return;
+  // The actor runs anyway, and GoAkt can remove the mark at any time.
+  static_cast<void>(coro::run_blocking<void>([&](coro::Strand& strand) {
+    return mark_go_singleton({strand, cluster->store}, actor, spec);
+  }));
 }
 
 std::string PlacementService::exchange_status(const std::string& status) {

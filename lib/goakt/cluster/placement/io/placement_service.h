@@ -12,6 +12,7 @@
 #include <future>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -94,8 +95,10 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
 
   std::shared_ptr<void> track_start() override { return start_token_; }
 
-  std::optional<HostPort> find_substitute(const std::string& name, const std::string& kind,
-                                          const std::string& role) override;
+  std::optional<remoting::Substitute> find_substitute(
+      const remoting::RedirectedActor& actor) override;
+  std::optional<Address> find_same(const remoting::RedirectedActor& actor) override;
+  void mark_singleton(const Address& actor, const std::string& spec) override;
   std::string exchange_status(const std::string& status) override;
   void take_singletons(const std::string& report) override;
   std::vector<Status> move_away(const remoting::MoveRequest& request) override;
