@@ -67,9 +67,12 @@ func (*Echo) Receive(ctx *actor.ReceiveContext) {
 		say("received", "actor", ctx.Self().Name(), "text", message.GetValue(), "sender", sender)
 		ctx.Response(wrapperspb.String("re:" + message.GetValue()))
 	default:
-		ctx.Unhandled()
+		receiveOther(ctx)
 	}
 }
+
+// With the build tag reliable, an Echo can also be a consumer.
+var receiveOther = (*actor.ReceiveContext).Unhandled
 
 // Watcher watches actors and reports which of them have stopped.
 type Watcher struct{}
@@ -166,6 +169,9 @@ func sayAnswer(answer any, err error) error {
 
 // A command. Its arguments are the host and port of the other node, the name of an actor, and optionally a text.
 func (n *node) do(ctx context.Context, command, host string, port int, name, text string) error {
+	if do, ok := spawnCommands[command]; ok {
+		return do(ctx, n, net.JoinHostPort(host, strconv.Itoa(port)), name, text)
+	}
 	if host == "cluster" {
 		return n.doInCluster(ctx, command, name, text)
 	}

@@ -135,9 +135,8 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
     const NodeChoice choice = choose_node(placed, targets, rules, {UseExcluded::if_others_fail});
     if (choice.eligible.empty()) {
       const std::string role = placed.role.empty() ? "" : " and the role " + placed.role;
-      const std::string none = placed.needs_go
-                                   ? "it uses reliable delivery, and no GoAkt (Go) node"
-                                   : "no other node";
+      const std::string none =
+          placed.needs_go ? "it uses reliable delivery, and no GoAkt (Go) node" : "no other node";
       fail(name, actor, none + " has the kind " + placed.kind + role, now);
       continue;
     }

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"context"
+
+	"github.com/tochemey/goakt/v4/actor"
+	"github.com/tochemey/goakt/v4/client"
+	"github.com/tochemey/goakt/v4/remote"
+)
+
+// Further ways to spawn actors. The place is HOST:PORT.
+var spawnCommands = map[string]func(ctx context.Context, n *node, place, name, text string) error{
+	"place-watcher": func(ctx context.Context, n *node, _, name, _ string) error {
+		return saySpawned(n.system.SpawnOn(ctx, name, &Watcher{}, actor.WithPlacement(actor.RoundRobin), actor.WithLongLived()))
+	},
+	"singleton-watcher": func(ctx context.Context, n *node, _, name, _ string) error {
+		return saySpawned(n.system.SpawnSingleton(ctx, name, &Watcher{}))
+	},
+	"client-spawn": func(ctx context.Context, n *node, place, name, _ string) error {
+		outside, err := client.New(ctx, []*client.Node{client.NewNode(place)})
+		if err != nil {
+			return err
+		}
+		defer outside.Close()
+		return outside.Spawn(ctx, &remote.SpawnRequest{Name: name, Kind: n.echo.Kind()})
+	},
+}
+
+// GoAkt 4.2.13 can return no handle for a singleton that exists already.
+func saySpawned(pid *actor.PID, err error) error {
+	if err == nil {
+		address := ""
+		if pid != nil {
+			address = pid.ID()
+		}
+		say("spawned", "address", address)
+	}
+	return err
+}
