@@ -87,4 +87,23 @@ TEST_CASE_FIXTURE(Fleet, "the eligible hosts begin with the preferred ones, the 
   CHECK(choice.preferred == 4);
 }
 
+TEST_CASE_FIXTURE(Fleet, "an actor with options that only GoAkt supports gets a Go node") {
+  actor.needs_go = true;
+  CHECK(choose() == "only GoAkt (Go) nodes support its options");
+  hosts[3].is_goaktd = false;
+  CHECK(choose({.is_live_move = true}) == "d");
+}
+
+TEST_CASE_FIXTURE(Fleet, "a substitute has the roles of the chosen node if possible") {
+  hosts[0].roles = hosts[2].roles = {"gpu"};
+  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id() == "c");
+  actor.is_singleton = true;
+  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id() == "b");
+  actor.is_singleton = false;
+  hosts[2].kinds.clear();
+  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id() == "b");
+  actor.kind = "other";
+  CHECK_FALSE(choose_substitute(actor, hosts[0], hosts, rules));
+}
+
 }  // namespace choose_node_test

@@ -985,4 +985,37 @@ TEST_CASE("an offer whose response was lost is repeated") {
   CHECK(b.resolve("moves") == "10.0.0.2:1");
 }
 
+TEST_CASE("the unknown fields of a record survive a relocation and a move") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  // Field 15 of the record, and field 15 of its passivation strategy (5).
+  const std::string unknown = "\x7a\x03top";
+  const std::string nested = "\x7a\x06nested";
+  const ActorRecord departed{.address = *Address::parse("goakt://sys@10.0.0.9:1/x"),
+                             .kind = "kind",
+                             .owner = {.node = "10.0.0.9:1", .birthdate = 1},
+                             .relocatable = true,
+                             .options = unknown + "\x2a\x08" + nested};
+  world.store.create("actors::x", departed.encode(), {}, [](const auto&) {});
+  const auto check_record = [&](const std::string& node) {
+    const std::string value = world.entry("actors::x").value;
+    CHECK(ActorRecord::decode(value)->owner.node.text() == node);
+    for (const std::string& field : {unknown, nested}) {
+      CHECK(value.find(field) != std::string::npos);
+      CHECK(value.find(field) == value.rfind(field));
+    }
+  };
+  REQUIRE(a.claim("x", true) == "ok");
+  check_record("10.0.0.1:1");
+
+  const MovingName moving = *a.registry->begin_move("x");
+  const ActorRecord arriving{.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random()),
+                             .kind = "kind",
+                             .options = std::string("\x2a\x00", 2)};
+  REQUIRE(store_contract::wait<void>(
+      [&](auto done) { b.registry->take_over(arriving, moving, done); }));
+  check_record("10.0.0.2:1");
+}
+
 }  // namespace registry_test

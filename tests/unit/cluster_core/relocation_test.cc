@@ -383,4 +383,20 @@ TEST_CASE("an actor that its node has given up is missing, although that node is
   CHECK(cluster.next() == Chosen{{"a", {"offered"}}});
 }
 
+TEST_CASE("an endpoint of reliable delivery waits for a Go node") {
+  Cluster cluster;
+  cluster.add("consumer");
+  internalpb::Actor record;
+  REQUIRE(record.ParseFromString(cluster.records[0].value));
+  record.mutable_reliable_delivery()->mutable_consumer()->set_producer_name("producer");
+  cluster.records[0].value = record.SerializeAsString();
+  cluster.update();
+  CHECK(cluster.next().empty());
+  CHECK(cluster.relocation.first_missing(1, cluster.now).at(0).reason ==
+        "it uses reliable delivery, and no GoAkt (Go) node has the kind Order");
+  cluster.targets[1].is_goaktd = false;
+  cluster.update();
+  CHECK(cluster.next() == Chosen{{"b", {"consumer"}}});
+}
+
 }  // namespace relocation_test

@@ -15,6 +15,7 @@
 #include "tests/unit/remoting/support.h"
 
 #include <future>
+#include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 
 namespace client_test {
@@ -208,6 +209,36 @@ TEST_CASE("a singleton is started again as a singleton, or else as an ordinary a
         [&](auto done) { peer.spawn_again(record.SerializeAsString(), true, done); }));
   }
   CHECK(requests.read() == "first:singleton second:singleton second:ordinary");
+}
+
+TEST_CASE("an actor is started again with reliable delivery, and with unknown fields") {
+  Journal requests;
+  Fixture f;
+  internalpb::Actor record;
+  record.set_address("goakt://sys@10.0.0.9:1/consumer");
+  record.set_relocatable(true);
+  record.mutable_reliable_delivery()->mutable_consumer()->set_producer_name("producer");
+  const std::string known = record.SerializeAsString();
+  const std::string newer = known + "\x7a\x03new";  // field 15
+  f.b.service->handlers().set(
+      "internalpb.RemoteSpawnRequest", [&](const Request& request, Responder responder) {
+        internalpb::RemoteSpawnRequest spawn;
+        CHECK(spawn.ParseFromString(std::string(request.body)));
+        requests.write("spawn:" + spawn.reliable_delivery().consumer().producer_name());
+        responder.send(net::Bytes::own(frame_of(internalpb::RemoteSpawnResponse())));
+      });
+  f.b.service->handlers().set(
+      "internalpb.RelocateBatchRequest", [&](const Request& request, Responder responder) {
+        CHECK(request.body.ends_with(newer));
+        requests.write("relocate");
+        // The third request finds GoAkt 4.2.13.
+        if (requests.count() == 3) return responder.abort();
+        responder.send(net::Bytes::own(frame_of(internalpb::RelocateBatchResponse())));
+      });
+  const Peer peer(*f.a.client, "127.0.0.1", 9002, kTimeout);
+  for (const std::string& sent : {known, newer, newer})
+    CHECK(await_call<void>([&](auto done) { peer.spawn_again(sent, true, done); }));
+  CHECK(requests.read() == "spawn:producer relocate relocate spawn:producer");
 }
 
 TEST_CASE("tells to a remote actor arrive in order") {

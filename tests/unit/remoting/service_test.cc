@@ -371,6 +371,23 @@ TEST_CASE("the records of a Go node are released before its actors are relocated
   CHECK(response.failures(0).id() == "a");
 }
 
+TEST_CASE("an endpoint of reliable delivery is not relocated as an ordinary actor") {
+  ServiceOptions options;
+  options.kinds = [] { return std::vector<std::string>(); };
+  options.make_actor = [](std::string_view, SpawnOptions&) -> Result<internal::ActorRecipe> {
+    return internal::ActorRecipe();
+  };
+  Fixture f(std::move(options));
+  internalpb::RelocateBatchRequest batch;
+  internalpb::Actor& record = *batch.add_actors();
+  record.set_address("goakt://sys@10.0.0.9:1/a");
+  record.set_relocatable(true);
+  record.mutable_reliable_delivery()->mutable_consumer();
+  const auto response = f.call<internalpb::RelocateBatchResponse>(batch);
+  REQUIRE(response.failures_size() == 1);
+  CHECK(response.failures(0).message() == "goaktd does not support reliable delivery");
+}
+
 TEST_CASE("a cordoned node refuses a relocation as a whole") {
   struct Cordoned final : PlacementHandler {
     bool accepts_actors() const override { return false; }
