@@ -1,6 +1,7 @@
 """Tests clusters of goaktd and GoAkt (Go) nodes, whichever is the leader."""
 import json
 import signal
+import socket
 import subprocess
 import time
 
@@ -10,12 +11,12 @@ from support import build
 from support.actors import actors_of
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
-from support.cluster import wait_for_markers
-from support.findings import check_says, check_says_healthy
+from support.cluster import events, members, wait_for_markers
+from support.findings import check_says, check_says_healthy, findings
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.node import Node
 from support.ports import free_ports
-from support.waiting import eventually, until_it_passes
+from support.waiting import DEADLINE, eventually, until_it_passes
 
 pytestmark = pytest.mark.go
 
@@ -65,6 +66,32 @@ def test_a_go_member_with_tls_is_probed_as_goakt_does_it_and_by_the_check(folder
         check_says(node, {"port": f"does not respond to remoting on port {go.place.rpartition(':')[2]}"})
         go.process.send_signal(signal.SIGCONT)
         check_says_healthy(node)
+
+
+def test_a_goaktd_stops_its_duplicate_of_a_go_actor_and_the_check_reports_those_between_go_nodes(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go), GoMember(go.seed, *free_ports(1)) as other:
+        [own_id] = [key for key, one in members(node).items() if one.get("leader")]
+
+        def spawn_again(name, spawn):
+            """Removes the record first, which the other side of a split would not have."""
+            with socket.create_connection(own_id.split(":"), timeout=DEADLINE) as connection:
+                connection.sendall(f"*3\r\n$6\r\ndm.del\r\n$10\r\ngoakt.dmap\r\n${8 + len(name)}\r\nactors::{name}\r\n".encode())
+                connection.recv(1024)
+            spawn()
+
+        eventually("all have joined", lambda: len(members(node)) == 3)
+        for name in ("ours", "theirs"):
+            # GoAkt 4.2.13 writes the record in the background.
+            until_it_passes(lambda name=name: go.finds(name) or go.asks("spawn", name))
+            eventually("the record", lambda name=name: other.finds(name))
+        until_it_passes(lambda: spawn_again("ours", lambda: node.ctl("spawn", "ours", "--kind", "main.echo")))
+        until_it_passes(lambda: spawn_again("theirs", lambda: other.asks("spawn", "theirs")))
+        # The records are compared at least once a minute.
+        eventually("the goaktd stops its actor", lambda: events(node, "actor.duplicate") == ["ours"], 2 * DEADLINE)
+        assert f"@{go.place}/" in other.finds("ours"), "the name belongs to the actor that remains"
+        assert until_it_passes(lambda: string(node, "ours", "hi")) == "re:hi"
+        check_says(node, {"duplicate": "the actor theirs runs on"})
+        assert [one["subject"] for one in findings(node) if one["check"] == "duplicate"] == ["theirs"]
 
 
 def names_stored_by(node):

@@ -32,15 +32,18 @@ SYNC_INTERVAL = os.environ.get("GOAKT_SYNC_INTERVAL", "15s")
 class Go(GoMember):
     """A Go member. It has the same methods as Cpp."""
 
-    def __init__(self, _, seed, gossip):
+    def __init__(self, _, seed, gossip, *flags):
         self.heard = []
+        self.activated = []
         # With the default of a minute, GoAkt sometimes gives up when its leader is killed (docs/interop.md).
-        super().__init__(seed, gossip, "-sync-interval", SYNC_INTERVAL)
+        super().__init__(seed, gossip, "-sync-interval", SYNC_INTERVAL, *flags)
 
     def read(self):
         for event in map(json.loads, self.process.stdout):
             if event["event"] == "received":
                 self.heard.append((event["actor"], event["text"]))
+            elif event["event"] == "activated":
+                self.activated.append(event["grain"])
             else:
                 self.events.put(event)
         self.events.put({"event": "ended"})
@@ -217,6 +220,37 @@ def test_the_actors_of_a_departing_member_run_again(folder, kinds, number, is_ki
         assert [member.is_singleton("single") for member in members if member.running(["single"])] == [True], "still a singleton"
         check_messages(members, "after")
         check_each_runs_once(members, echoes + foreign)
+
+
+class Eager(Go):
+    """A Go member with eager grains. Its program must be built with `-tags reliable`."""
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments, "-eager", "eager")
+
+
+@pytest.mark.parametrize("is_killed", [False, True], ids=["leaves", "killed"])
+@pytest.mark.parametrize("kinds", [(Cpp, Eager, Eager), (Eager, Cpp, Eager)], ids=["cpp_leads", "go_leads"])
+def test_the_eager_grains_of_a_departing_member_are_activated_without_a_message(folder, kinds, is_killed):
+    with cluster(folder, kinds) as members:
+        [node], (remaining, departing) = only(Cpp, members), only(Go, members)
+        node.ctl("wait", "cluster", "--for", "settled", "--stable", "3s")
+        eager = sorted(f"eager{i}" for i in range(12))
+        for name in (*eager, "lazy"):
+            departing.asks("grain", name, "hi")
+        begin = time.monotonic()
+        if is_killed:
+            departing.process.kill()
+        else:
+            departing.leave()
+
+        def check_activations():
+            assert sorted(remaining.activated) == eager, f"{len(remaining.activated)} of {len(eager)} are activated"
+        until_it_passes(check_activations, RELOCATION)
+        print(f"     all eager grains are active again after {time.monotonic() - begin:.1f} s")
+        for name in (*eager, "lazy"):
+            until_it_passes(functools.partial(remaining.asks, "grain", name, "hi"))
+        assert sorted(remaining.activated) == [*eager, "lazy"], "each is activated once"
 
 
 def test_asynchronous_requests_of_go_actors_are_answered(folder):

@@ -38,7 +38,7 @@ unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)
 unit_tests(test_unit_network CONCURRENT FOLDERS net remoting gossip_io dmap_io discovery
            LINK adapters node protobuf::libprotobuf OpenSSL::SSL)
 
-unit_tests(test_unit_cluster_core FOLDERS cluster_core LINK cluster/placement)
+unit_tests(test_unit_cluster_core FOLDERS cluster_core LINK cluster/placement protobuf::libprotobuf)
 unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster
            SOURCES cluster_core/memory_store.cc cluster_core/store_contract.cc
            LINK cluster protobuf::libprotobuf)

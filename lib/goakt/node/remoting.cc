@@ -204,9 +204,9 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
   };
   if (parts_->settings.flag("cluster.enabled")) options.kinds = [&kinds] { return kinds.names(); };
   if (departed_go_nodes)
-    options.on_leaving = [nodes = std::move(departed_go_nodes)](const std::string& node,
-                                                                std::vector<std::string> records) {
-      nodes->add(cluster::NodeAddress(node), std::move(records));
+    options.on_leaving = [nodes = std::move(departed_go_nodes)](
+                             const auto& node, const auto& actors, const auto& grains) {
+      nodes->add(cluster::NodeAddress(node), actors, grains);
     };
   if (auto directory =
           std::static_pointer_cast<cluster::ActorDirectory>(RemoteAccess(system).ports().directory))

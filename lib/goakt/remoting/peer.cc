@@ -3,6 +3,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/actor_spec.h"
 #include "goakt/remoting/internal/response.h"
@@ -11,6 +12,7 @@
 #include <google/protobuf/message_lite.h>
 
 #include <atomic>
+#include <functional>
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
@@ -72,6 +74,22 @@ RemoteSpawnRequest spawn_request_for(const internalpb::Actor& actor) {
 
 Status ignore_response(const google::protobuf::MessageLite&) {
   return {};
+}
+
+std::vector<Peer::NotRelocated> read_failures(const RelocateBatchResponse& response) {
+  std::vector<Peer::NotRelocated> failures;
+  for (const RelocationFailure& failure : response.failures())
+    failures.push_back({failure.id(), failure.message()});
+  return failures;
+}
+
+// Appends the children, except for system actors, which each node has under the same name.
+std::vector<Address> with_children(std::vector<Address> actors,
+                                   const RemoteChildrenResponse& response) {
+  for (const std::string& text : response.addresses())
+    if (auto child = Address::parse(text); child && !names::is_reserved(child->name()))
+      actors.push_back(*std::move(child));
+  return actors;
 }
 
 // Returns whether each of the actors of one request has started.
@@ -217,12 +235,33 @@ void Peer::relocate(const std::string& departed, const std::vector<std::string>&
   RelocateBatchRequest request;
   request.set_departed_node(departed);
   for (const std::string& record : records) request.add_actors()->ParseFromString(record);
-  send<RelocateBatchResponse>(request, std::move(done), [](const auto& response) {
-    std::vector<NotRelocated> failures;
-    for (const RelocationFailure& failure : response.failures())
-      failures.push_back({failure.id(), failure.message()});
-    return failures;
-  });
+  send<RelocateBatchResponse>(request, std::move(done), &read_failures);
+}
+
+void Peer::activate_grains(const std::string& departed, const std::vector<std::string>& records,
+                           Callback<std::vector<NotRelocated>> done) const {
+  RelocateBatchRequest request;
+  request.set_departed_node(departed);
+  for (const std::string& record : records) request.add_grains()->ParseFromString(record);
+  send<RelocateBatchResponse>(request, std::move(done), &read_failures);
+}
+
+void Peer::go_actors(Callback<std::vector<Address>> done) const {
+  using Actors = std::vector<Address>;
+  const auto add_children = [peer = *this](std::string_view parent, Actors actors,
+                                           Callback<Actors> next) {
+    RemoteChildrenRequest request;
+    request.set_host(peer.host_);
+    request.set_port(peer.port_);
+    request.set_name(std::string(parent));
+    peer.send<RemoteChildrenResponse>(request, std::move(next),
+                                      std::bind_front(&with_children, std::move(actors)));
+  };
+  add_children(names::kSingletonManager, {},
+               [add_children, done = std::move(done)](Result<Actors> singletons) {
+                 if (!singletons) return done(std::move(singletons));
+                 add_children(names::kUserGuardian, *std::move(singletons), done);
+               });
 }
 
 void Peer::take_over(const std::string& source, const std::vector<Moving>& actors,

@@ -102,6 +102,13 @@ class GOAKT_API Peer {
   void relocate(const std::string& departed, const std::vector<std::string>& records,
                 Callback<std::vector<NotRelocated>> done) const;
 
+  // The same for grains and a GoAkt (Go) member. The records are encoded messages internalpb.Grain,
+  // and the failures have their ids as names.
+  void activate_grains(const std::string& departed, const std::vector<std::string>& records,
+                       Callback<std::vector<NotRelocated>> done) const;
+  // Gets the top-level actors and the singletons that run on a GoAkt (Go) member.
+  void go_actors(Callback<std::vector<Address>> done) const;
+
   // An actor that this node has stopped so that a member continues it.
   struct Moving {
     std::string name;

@@ -45,11 +45,13 @@ struct ServiceOptions {
   // member of a cluster.
   std::function<std::vector<std::string>()> kinds = {};
   // Called when a GoAkt node that is about to leave the cluster has sent the encoded records of its
-  // relocatable actors. `node` is HOST:PORT of its remoting. Thread-safe. Empty: this node cannot
-  // relocate actors.
-  std::function<void(const std::string& node, std::vector<std::string> records)> on_leaving = {};
+  // relocatable actors and of its grains. `node` is HOST:PORT of its remoting. Thread-safe. Empty:
+  // this node cannot relocate actors.
+  std::function<void(const std::string& node, const std::vector<std::string>& actors,
+                     const std::vector<std::string>& grains)>
+      on_leaving = {};
   // Called before this node starts actors of a GoAkt node that has left, to free their names. Gets
-  // their encoded records, and the ids of that node's grains. May block. Thread-safe.
+  // their encoded records, and those of that node's grains. May block. Thread-safe.
   std::function<Status(const std::string& node, const std::vector<std::string>& actors,
                        const std::vector<std::string>& grains)>
       release_go_records = {};

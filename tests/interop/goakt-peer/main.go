@@ -108,11 +108,13 @@ func (n *node) doInCluster(ctx context.Context, command, name, text string) erro
 		}
 		say("found", "address", address, "incarnation", incarnation, "singleton", strconv.FormatBool(singleton))
 		return nil
-	case "list":
+	case "list", "local":
 		pids, err := n.system.Actors(ctx, patience)
 		names := []string{}
 		for _, pid := range pids {
-			names = append(names, pid.Name())
+			if command == "list" || pid.IsLocal() {
+				names = append(names, pid.Name())
+			}
 		}
 		sort.Strings(names)
 		say("actors", "names", strings.Join(names, " "))
@@ -300,6 +302,8 @@ func (r recorder) DiscoverPeers() ([]string, error) {
 var syncInterval = flag.Duration("sync-interval", actor.DefaultClusterStateSyncInterval,
 	"how often the leader sends the routing table of the distributed map")
 
+var ownHost = flag.String("host", "127.0.0.1", "the IP address of this node, with static discovery")
+
 var identity = flag.String("tls", "", "NAME of the files NAME.pem and NAME.key; empty: no TLS")
 
 // Parses GOSSIP-PORT,PEERS-PORT,PLACE,... with the URL of etcd, Consul, NATS or Kubernetes, or the addresses of other members.
@@ -330,7 +334,7 @@ func start(name, compression, cluster string, port int) (*node, error) {
 		port = free
 	}
 	options := []actor.Option{actor.WithLogger(log.DiscardLogger), actor.WithPubSub(),
-		actor.WithRemote(remote.NewConfig("127.0.0.1", port, remote.WithCompression(kind)))}
+		actor.WithRemote(remote.NewConfig(*ownHost, port, remote.WithCompression(kind)))}
 	if cluster != "" {
 		options = append(options, clusterOf(name, cluster))
 	}
@@ -367,7 +371,7 @@ func start(name, compression, cluster string, port int) (*node, error) {
 
 func main() {
 	name := flag.String("name", "goakt", "of the actor system")
-	port := flag.Int("port", 0, "of remoting on 127.0.0.1; 0: any")
+	port := flag.Int("port", 0, "of remoting; 0: any")
 	compression := flag.String("compression", "none", "none, gzip, zstd or brotli")
 	cluster := flag.String("cluster", "", "GOSSIP-PORT,PEERS-PORT,SEED,... or GOSSIP-PORT,PEERS-PORT,URL of etcd or NATS; empty: none")
 	flag.Parse()

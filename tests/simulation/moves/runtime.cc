@@ -456,6 +456,16 @@ void Runtime::spawn_on_go_node(const NodeAddress&, const std::string&, bool, Dur
   done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
 }
 
+void Runtime::activate_grains(const NodeAddress&, const NodeAddress&,
+                              const std::vector<std::string>&, Duration,
+                              Callback<std::vector<Failure>> done) {
+  done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
+}
+
+void Runtime::go_actors(const NodeAddress&, Duration, Callback<std::vector<goakt::Address>> done) {
+  done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
+}
+
 // -- The machine
 
 void Runtime::after(Duration delay, std::function<void()> task) {

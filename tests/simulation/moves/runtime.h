@@ -120,6 +120,11 @@ class Runtime final : public goakt::cluster::Peers {
                          Callback<void> done) override;
   void spawn_on_go_node(const NodeAddress& node, const std::string& record, bool may_run_elsewhere,
                         Duration timeout, Callback<void> done) override;
+  void activate_grains(const NodeAddress& node, const NodeAddress& departed,
+                       const std::vector<std::string>& records, Duration timeout,
+                       Callback<std::vector<Failure>> done) override;
+  void go_actors(const NodeAddress& node, Duration timeout,
+                 Callback<std::vector<goakt::Address>> done) override;
 
  private:
   class Movable;

@@ -1,6 +1,7 @@
 #include "goakt/cluster/go/go_records.h"
 
 #include "goakt/base/run_blocking.h"
+#include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "tests/unit/cluster_core/memory_store.h"
@@ -26,8 +27,10 @@ ActorRecord actor(const std::string& host, const std::string& name) {
           .relocatable = true};
 }
 
-std::string grain_on(const std::string& host) {
+std::string grain_on(const std::string& host, const std::string& id, bool is_eager = false) {
   internalpb::Grain grain;
+  grain.mutable_grain_id()->set_value(id);
+  grain.set_eager_relocation(is_eager);
   grain.set_host(host);
   grain.set_port(1);
   return grain.SerializeAsString();
@@ -77,8 +80,8 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   };
   put("actors::crashed", actor("gone", "crashed").encode());
   put("actors::moved", actor("other", "moved").encode());
-  put("grains::kind/crashed", grain_on("gone"));
-  put("grains::kind/moved", grain_on("other"));
+  put("grains::kind/crashed", grain_on("gone", "kind/crashed"));
+  put("grains::kind/moved", grain_on("other", "kind/moved"));
   const auto registry =
       Registry::create(store, clock, {.node = "here:1", .birthdate = clock.wall()});
   registry->start([](const Status& started) { REQUIRE(started); });
@@ -93,9 +96,11 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   for (const char* name : {"crashed", "moved", "left"})
     batch.push_back(actor("gone", name).encode());
   batch.emplace_back("garbage");
+  const std::vector sent_grains{grain_on("gone", "kind/crashed"), grain_on("gone", "kind/left"),
+                                grain_on("gone", "kind/moved", true),
+                                grain_on("gone", "kind/eager", true)};
   CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
-    return release_go_records({strand, store}, "gone:1", batch,
-                              {"kind/crashed", "kind/moved", "kind/left"});
+    return release_go_records({strand, store}, "gone:1", batch, sent_grains);
   }));
   CHECK(claims("crashed"));
   CHECK_FALSE(claims("moved"));
@@ -108,8 +113,11 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   std::vector<StoreEntry> grains;
   store.list("grains::", [&](const auto& listed) { grains = *listed; });
   registry->close();
-  REQUIRE(grains.size() == 1);
-  CHECK(grains[0].key == "grains::kind/moved");
+  REQUIRE(grains.size() == 2);
+  // The relocator finds a Go node for the eager one.
+  CHECK(grains[0].key == "grains::kind/eager");
+  CHECK(GrainRecord::decode(grains[0].value)->is_released);
+  CHECK(grains[1].value == grain_on("other", "kind/moved"));
 }
 
 TEST_CASE("a record that was removed for a spawn on a Go node returns, unless the actor runs") {

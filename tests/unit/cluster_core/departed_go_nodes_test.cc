@@ -72,7 +72,7 @@ TEST_CASE("a Go node that was never seen has left after some time") {
 
 TEST_CASE("the actors that a Go node has sent before it left are written once it is gone") {
   DepartedGoNodes nodes;
-  nodes.add(kGo, {record("a", true), record("b", true), "garbage"});
+  nodes.add(kGo, {record("a", true), record("b", true), "garbage"}, {});
   CHECK(nodes.update({}, {kGo}, TimePoint(1h)).empty());
   // Another member runs b already.
   const std::vector<StoreEntry> records = {entry("b", record("b", true, kOther))};
@@ -103,7 +103,7 @@ TEST_CASE("what a Go leader has not relocated is changed after a minute") {
 
 TEST_CASE("members that do not lead forget the actors of a Go node when it has left") {
   DepartedGoNodes nodes;
-  nodes.add(kGo, {record("a", true)});
+  nodes.add(kGo, {record("a", true)}, {});
   nodes.forget_departed({kGo, kOther});
   nodes.forget_departed({kOther});
   CHECK(nodes.update({}, {kOther}, TimePoint(1h)).empty());

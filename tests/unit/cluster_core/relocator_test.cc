@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/relocator.h"
 
+#include "goakt/base/host_port.h"
+#include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "tests/unit/cluster_core/memory_store.h"
@@ -9,8 +11,10 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <internal/grain.pb.h>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,7 +27,16 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// The relocator of a:1, whose only peer is b:1. Requests to start actors wait for the test.
+std::string grain(const std::string& id, bool is_eager, const std::string& host = "gone") {
+  internalpb::Grain record;
+  record.mutable_grain_id()->set_value(id);
+  record.set_host(host);
+  record.set_port(1);
+  record.set_eager_relocation(is_eager);
+  return record.SerializeAsString();
+}
+
+// The relocator of a:1, whose only goaktd peer is b:1. Requests to start actors wait for the test.
 struct Leader final : Peers {
   Leader() {
     for (const char* node : {"a:1", "b:1"})
@@ -33,6 +46,7 @@ struct Leader final : Peers {
     RelocatorOptions options;
     options.view = [this] { return view; };
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
+    options.departed_go_nodes = departed_go_nodes;
     options.on_relocated = [this](const auto& name, const auto&) { relocated.push_back(name); };
     const auto post = [this](Duration delay, std::function<void()> task) {
       tasks.emplace(clock.now() + delay, std::move(task));
@@ -63,6 +77,58 @@ struct Leader final : Peers {
   void spawn_on_go_node(const NodeAddress&, const std::string&, bool, Duration,
                         Callback<void>) override {}
 
+  // As GoAkt does, it removes the record of each grain before it tries to activate it.
+  void activate_grains(const NodeAddress& node, const NodeAddress& departed,
+                       const std::vector<std::string>& records, Duration,
+                       Callback<std::vector<Failure>> done) override {
+    if (silent.contains(node)) return done(fail(ErrorCode::unreachable));
+    std::vector<Failure> failures;
+    for (const std::string& record : records) {
+      const std::string id = GrainRecord::decode(record)->id;
+      const std::string key = std::string(kGrainPrefix) + id;
+      const StoreEntry stored = get(key);
+      if (stored.version != 0 && GrainRecord::decode(stored.value)->node != departed) continue;
+      store.remove(key, stored.version, [](const auto&) {});
+      if (without_grains.contains(node)) {
+        failures.push_back({id, "grain type is not registered"});
+      } else {
+        put(key, grain(id, true, parse_host_port(node.text())->host));
+        activated.insert(id + " on " + node.text());
+      }
+    }
+    done(std::move(failures));
+  }
+
+  void go_actors(const NodeAddress& node, Duration, Callback<std::vector<Address>> done) override {
+    if (silent.contains(node)) return done(fail(ErrorCode::unreachable));
+    on_listing();
+    done(running[node]);
+  }
+
+  void add_go_nodes(const std::vector<std::string>& nodes) {
+    for (const std::string& node : nodes)
+      view.members.push_back(
+          {.host = {.status = {.id = node, .remoting = NodeAddress(node)}, .is_goaktd = false}});
+  }
+
+  void lose_last_member() {
+    run_for(1s);
+    view.members.back().is_present = false;
+    relocator->wake();
+    run_for(1ms);
+  }
+
+  StoreEntry get(const std::string& key) {
+    StoreEntry entry;
+    store.get(key, [&](const auto& found) { entry = found->value_or(StoreEntry()); });
+    return entry;
+  }
+
+  void put(const std::string& key, const std::string& value) {
+    store.remove(key, get(key).version, [](const auto&) {});
+    store.create(key, value, {}, [](const auto&) {});
+  }
+
   // Writes the record of an actor whose node has failed.
   void abandon(const std::string& name) {
     const ActorRecord record{.address = *Address::parse("goakt://sys@gone:1/" + name),
@@ -88,6 +154,12 @@ struct Leader final : Peers {
   std::multimap<TimePoint, std::function<void()>> tasks;
   std::vector<Callback<std::vector<Failure>>> requests;
   std::vector<std::string> relocated;
+  std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
+  // The Go nodes.
+  std::set<NodeAddress> silent, without_grains;
+  std::map<NodeAddress, std::vector<Address>> running;
+  std::function<void()> on_listing = [] {};
+  std::multiset<std::string> activated;
   std::unique_ptr<Relocator> relocator;
 };
 
@@ -148,6 +220,82 @@ TEST_CASE("a relocator that is closed ignores late responses") {
   leader.run_for(1min);
   CHECK(leader.relocated.empty());
   CHECK(leader.tasks.empty());
+}
+
+TEST_CASE("the Go nodes share the eager grains of one that has crashed or left") {
+  Leader leader;
+  leader.add_go_nodes({"g:1", "h:1", "gone:1"});
+  const std::vector grains{grain("k/a", true), grain("k/b", true), grain("k/lazy", false)};
+  SUBCASE("it crashes") {
+    for (const StoreEntry& entry : DepartedGoNodes::entries_of({}, grains))
+      leader.put(entry.key, entry.value);
+  }
+  SUBCASE("it leaves") {
+    leader.departed_go_nodes->add("gone:1", {}, grains);
+  }
+  leader.lose_last_member();
+  const std::multiset<std::string> expected{"k/a on h:1", "k/b on g:1"};
+  CHECK(leader.activated == expected);
+  CHECK(leader.get("grains::k/lazy").version == 0);
+  leader.run_for(5min);
+  CHECK(leader.activated == expected);
+}
+
+TEST_CASE("an eager grain waits for a Go node that responds and has its kind") {
+  Leader leader;
+  leader.add_go_nodes({"g:1", "h:1", "gone:1"});
+  for (const std::string id : {"k/a", "k/b"}) leader.put("grains::" + id, grain(id, true));
+  leader.silent = {"g:1", "h:1"};
+  leader.lose_last_member();
+  CHECK(leader.activated.empty());
+  leader.silent.clear();
+  leader.without_grains = {"g:1"};
+  leader.run_for(1s);
+  CHECK(leader.activated == std::multiset<std::string>{"k/a on h:1", "k/b on h:1"});
+}
+
+TEST_CASE("a released grain stays on its node if that has returned") {
+  Leader leader;
+  leader.add_go_nodes({"gone:1", "g:1"});
+  for (const std::string id : {"k/a", "k/b"})
+    leader.put("grains::" + id, GrainRecord::released(grain(id, true)));
+  leader.run_for(1s);
+  CHECK(leader.activated == std::multiset<std::string>{"k/a on gone:1", "k/b on gone:1"});
+}
+
+TEST_CASE("an actor that runs on a Go node gets its name back from a goaktd") {
+  Leader leader;
+  leader.add_go_nodes({"g:1", "h:1"});
+  leader.silent = {"h:1"};
+  const NodeSession goaktd{"b:1", 5};
+  leader.put(session_key(goaktd), "b:1");
+  const auto address = [](const std::string& node, const std::string& name) {
+    return *Address::parse("goakt://sys@" + node + "/" + name);
+  };
+  const auto write = [&](const std::string& name, const NodeSession& owner) {
+    const ActorRecord record{address(owner.node.text(), name), "kind", owner, true};
+    leader.put(actor_key(name), record.encode());
+  };
+  const auto owner_of = [&](const std::string& name) {
+    return ActorRecord::decode(leader.get(actor_key(name)).value)->owner;
+  };
+  write("twice", goaktd);
+  write("ours", goaktd);
+  write("theirs", {"h:1"});
+  write("moves", {"g:1"});
+  leader.abandon("waiting");
+  for (const char* name : {"twice", "theirs", "moves", "waiting", "stops"})
+    leader.running["g:1"].push_back(address("g:1", name));
+  // The response is outdated when it arrives.
+  leader.on_listing = [&] { write("moves", goaktd); };
+  leader.run_for(kBusyRelocatorInterval);
+  CHECK(owner_of("twice") == NodeSession{"g:1"});
+  CHECK(owner_of("waiting") == NodeSession{"g:1"});
+  CHECK(leader.requests.empty());
+  CHECK(owner_of("ours") == goaktd);
+  CHECK(owner_of("moves") == goaktd);
+  CHECK(owner_of("theirs") == NodeSession{"h:1"});
+  CHECK(leader.get(actor_key("stops")).version == 0);
 }
 
 }  // namespace relocator_test

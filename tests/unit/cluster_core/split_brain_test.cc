@@ -12,6 +12,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -44,8 +45,9 @@ class Members {
     const auto send = [this, id](const std::string& address, const std::string& bytes,
                                  const std::function<void()>& on_refused) {
       const std::size_t to = std::stoul(address);
-      if (cuts.contains({id, to}) || cuts.contains({to, id})) return;
+      if (is_cut(id, to)) return;
       if (killed.contains(to)) return in_flight_.push_back(on_refused);
+      if (go_.contains(to)) return;
       in_flight_.push_back([this, to, bytes] { resolvers_[to].on_message(bytes); });
     };
     resolvers_.emplace_back(clock_, SplitBrainOptions{.strategy = strategy}, etcd_);
@@ -56,11 +58,27 @@ class Members {
                          [send](const auto& to, const auto& bytes, const auto& on_refused) {
                            send(to.address, bytes, on_refused);
                          },
-                         [](const auto&) {}});
+                         [](const auto&) {},
+                         [this, id](const auto& address, const auto& on_connected) {
+                           const std::size_t to = std::stoul(address);
+                           if (!is_cut(id, to) && !killed.contains(to))
+                             in_flight_.push_back(on_connected);
+                         }});
     report({id}, others, Presence::present);
     resolvers_[id].start({.use_of = [id](const std::string& name, Version version) {
       return name == "on-" + std::to_string(id) && version < 7 ? NameUse::held : NameUse::none;
     }});
+  }
+
+  // Starts a member for each letter. A "g" is a GoAkt (Go) node, which ignores heartbeats.
+  explicit Members(std::string_view kinds) {
+    Ids all;
+    for (const char kind : kinds) {
+      if (kind == 'g') go_.insert(all.size());
+      add({kind == 'g' ? Kind::off : Kind::keep_majority}, all);
+      all.push_back(all.size());
+    }
+    run_for(3s);
   }
 
   static MemberProcess process(std::size_t id) {
@@ -71,14 +89,18 @@ class Members {
   void report(const Ids& one, const Ids& other, Presence presence) {
     for (const std::size_t a : one)
       for (const std::size_t b : other) {
-        resolvers_[a].on_member(process(b), presence, true);
-        resolvers_[b].on_member(process(a), presence, true);
+        resolvers_[a].on_member(process(b), presence, !go_.contains(b));
+        resolvers_[b].on_member(process(a), presence, !go_.contains(a));
       }
   }
 
-  void split(const Ids& one, const Ids& other) {
+  void cut(const Ids& one, const Ids& other) {
     for (const std::size_t a : one)
       for (const std::size_t b : other) cuts.insert({a, b});
+  }
+
+  void split(const Ids& one, const Ids& other) {
+    cut(one, other);
     report(one, other, Presence::failed);
   }
 
@@ -114,6 +136,11 @@ class Members {
   bool drops_packets = false;
 
  private:
+  bool is_cut(std::size_t a, std::size_t b) const {
+    return cuts.contains({a, b}) || cuts.contains({b, a});
+  }
+
+  std::set<std::size_t> go_;
   FakeClock clock_;
   std::shared_ptr<Store> etcd_ = std::make_shared<MemoryStore>(clock_);
   std::deque<SplitBrainResolver> resolvers_;
@@ -309,12 +336,50 @@ TEST_CASE("heartbeats use connections if the network drops packets") {
   CHECK(members.run_for(10s) == "aaa");
 }
 
-TEST_CASE("a member whose resolver is off counts while gossip reports it, and never stops") {
+TEST_CASE("a member whose resolver is off counts while it accepts connections, and never stops") {
   Members members(2);
   members.add({Kind::off}, {0, 1});
   members.run_for(2s);
   members.split({0}, {1, 2});
   CHECK(members.run_for(30s) == "dao");
+}
+
+TEST_CASE(
+    "beside Go members, the losing side pauses in time whenever gossip reports the failures") {
+  // The members 0 and 1 win, because one of them is the oldest.
+  for (const std::string_view kinds : {"ggcc", "gcgc", "cggc", "ccgc"})
+    for (const std::size_t first : {0, 1})
+      for (const Duration gap : {0ms, 2700ms, 30'000ms}) {
+        CAPTURE(kinds);
+        CAPTURE(first);
+        CAPTURE(gap.count());
+        const auto expected = [&](char winners, char losers) {
+          std::string states{winners, winners, losers, losers};
+          for (std::size_t i = 0; i < states.size(); ++i)
+            if (kinds[i] == 'g') states[i] = 'o';
+          return states;
+        };
+        Members members(kinds);
+        members.cut({0, 1}, {2, 3});
+        CHECK(members.run_for(4400ms) == expected('a', 'p'));
+        members.report({first}, {2, 3}, Presence::failed);
+        members.run_for(gap);
+        members.report({1 - first}, {2, 3}, Presence::failed);
+        CHECK(members.run_for(30s) == expected('a', 'd'));
+        members.heal({0, 1}, {2, 3});
+        CHECK(members.run_for(12s) == expected('a', 'a'));
+      }
+}
+
+TEST_CASE("the crash of a Go member is no split, even before gossip reports it") {
+  Members members("gc");
+  members.killed = {0};
+  CHECK(members.run_for(30s) == "oa");
+  // If a firewall has refused the connections, the member counts again afterwards.
+  members.killed.clear();
+  members.run_for(2s);
+  members.cut({0}, {1});
+  CHECK(members.run_for(5s) == "op");
 }
 
 TEST_CASE("members with another strategy are reported") {

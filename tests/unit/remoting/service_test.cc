@@ -353,6 +353,7 @@ TEST_CASE("the records of a Go node are released before its actors are relocated
   actor.set_relocatable(true);
   batch.add_actors()->set_owner_birthdate(1);
   batch.add_grains()->mutable_grain_id()->set_value("kind/g");
+  batch.mutable_grains(0)->set_eager_relocation(true);
   Journal calls;
   ServiceOptions options;
   options.kinds = [] { return std::vector<std::string>(); };
@@ -361,12 +362,13 @@ TEST_CASE("the records of a Go node are released before its actors are relocated
     return fail(ErrorCode::type_not_registered);
   };
   options.release_go_records = [&](const auto& node, const auto& actors, const auto& grains) {
-    calls.write(node + " " + std::to_string(actors.size()) + " " + grains.at(0));
+    CHECK(grains == std::vector{batch.grains(0).SerializeAsString()});
+    calls.write(node + " " + std::to_string(actors.size()));
     return Status();
   };
   Fixture f(std::move(options));
   const auto response = f.call<internalpb::RelocateBatchResponse>(batch);
-  CHECK(calls.read() == "10.0.0.9:1 1 kind/g spawn");
+  CHECK(calls.read() == "10.0.0.9:1 1 spawn");
   REQUIRE(response.failures_size() == 1);
   CHECK(response.failures(0).id() == "a");
 }

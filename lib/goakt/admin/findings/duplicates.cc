@@ -3,10 +3,17 @@
 #include "goakt/actor/move.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/peer.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -22,27 +29,52 @@ constexpr std::size_t kNamesPerPage = 20'000;
 // The names that several members have, with the ids of those.
 using SharedNames = std::map<std::string, std::set<std::string>>;
 
-// Adds a finding to `failures` for each member that does not list its names.
-SharedNames find_shared_names(Request request, const std::vector<cluster::MemberInfo>& members,
-                              const Router& here, node::Node& node, Findings& failures) {
+using OnName = std::function<void(std::string name)>;
+
+// These two return the reason if the member does not list all of its names.
+std::optional<std::string> list_goaktd_names(Request request, const cluster::MemberInfo& member,
+                                             const Router& here, node::Node& node,
+                                             const OnName& on_name) {
   request.path = "/v1/cluster/names";
+  for (std::string cursor = "0"; !cursor.empty();) {
+    request.query = {{"cursor", cursor}};
+    const Response response =
+        member.self ? here.dispatch(request) : ask_member(request, member, node);
+    const Json page = Json::parse(response.body).value_or(Json());
+    if (response.status != 200) return page.text("detail");
+    for (const Json& name : page.items("items")) on_name(name.text());
+    cursor = page.text("next");
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::Node& node,
+                                         const OnName& on_name) {
+  const remoting::Peer peer(*node.remoting()->probe_client(/*is_goaktd=*/false), member.host,
+                            member.remoting_port, cluster::kProbeTimeout);
+  const auto actors =
+      await_call<std::vector<Address>>([&](auto done) { peer.go_actors(std::move(done)); });
+  if (!actors) return errors::in_one_line(actors.error().message());
+  for (const Address& actor : *actors) on_name(std::string(actor.name()));
+  return std::nullopt;
+}
+
+// Adds a finding to `failures` for each member that does not list its names.
+SharedNames find_shared_names(const Request& request,
+                              const std::vector<cluster::MemberInfo>& members, const Router& here,
+                              node::Node& node, Findings& failures) {
   std::unordered_map<std::string, const cluster::MemberInfo*> hosts;
   SharedNames shared;
   for (const cluster::MemberInfo& member : members) {
-    for (std::string cursor = "0"; !cursor.empty();) {
-      request.query = {{"cursor", cursor}};
-      const Response response =
-          member.self ? here.dispatch(request) : ask_member(request, member, node);
-      const Json page = Json::parse(response.body).value_or(Json());
-      if (response.status != 200)
-        failures.push_back({FindingKind::responds, member.id,
-                            member.id + " does not list its actors: " + page.text("detail")});
-      for (const Json& name : page.items("items")) {
-        const auto& [known, host] = *hosts.try_emplace(name.text(), &member).first;
-        if (host != &member) shared[known].insert({host->id, member.id});
-      }
-      cursor = page.text("next");
-    }
+    const auto add = [&](std::string name) {
+      const auto& [known, host] = *hosts.try_emplace(std::move(name), &member).first;
+      if (host != &member) shared[known].insert({host->id, member.id});
+    };
+    const bool is_go = member.node && !member.node->goaktd;
+    if (const auto reason = is_go ? list_go_names(*member.node, node, add)
+                                  : list_goaktd_names(request, member, here, node, add))
+      failures.push_back(
+          {FindingKind::responds, member.id, member.id + " does not list its actors: " + *reason});
   }
   return shared;
 }

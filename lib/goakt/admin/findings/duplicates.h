@@ -17,7 +17,7 @@ namespace goakt::admin {
 // Handles GET /v1/cluster/names: a page of the top-level actors that handle messages on this node.
 HandlerResult list_running_names(const Request& request, node::Node& node);
 
-// Compares the names of these members, which must be goaktd nodes, on behalf of `request`. Blocks.
+// Compares the names of these members, goaktd or GoAkt (Go), on behalf of `request`. Blocks.
 Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
                          const Router& here, node::Node& node);
 

@@ -107,20 +107,23 @@ HandlerResult check_cluster(const Request& request, const Router& here, node::No
   report.add(*unmet, node.id());
 
   // GoAkt (Go) members have no findings of their own, but the others probe them.
-  std::vector<cluster::MemberInfo> asked = present_members(node);
-  std::erase_if(asked, [](const auto& member) { return !member.self && !is_goaktd(member); });
+  std::vector<cluster::MemberInfo> asked, compared;
+  for (const cluster::MemberInfo& member : present_members(node))
+    if (member.self || is_goaktd(member))
+      asked.push_back(member);
+    else if (member.node && member.node->remoting_port != 0)
+      compared.push_back(member);
   Request question = request;
   question.method = "GET";
   question.path = "/v1/cluster/findings";
   question.query.clear();
   MemberResponses responses(question, asked, here, node);
-  std::vector<cluster::MemberInfo> responding;
   for (const cluster::MemberInfo& member : asked) {
     const Response response = responses.next();
     const Json document = Json::parse(response.body).value_or(Json());
     for (const Json& finding : document.items("items")) report.add(finding, member.id);
     if (response.status == 200) {
-      responding.push_back(member);
+      compared.push_back(member);
       continue;
     }
     const Finding silence{FindingKind::responds, member.id,
@@ -128,7 +131,7 @@ HandlerResult check_cluster(const Request& request, const Router& here, node::No
     report.add(silence.to_json(), node.id());
   }
   if (node.store() != nullptr)
-    report.add(find_duplicates(question, responding, here, node), node.id());
+    report.add(find_duplicates(question, compared, here, node), node.id());
   return json_response(report.to_json());
 }
 

@@ -1,11 +1,10 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 
-#include "goakt/base/host_port.h"
+#include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 
-#include <internal/grain.pb.h>
 #include <utility>
 
 namespace goakt::cluster {
@@ -18,18 +17,35 @@ constexpr std::int64_t kEndedSession = 1;
 // A node that never leaves must not fill the memory.
 constexpr std::size_t kMaxLeaving = 100;
 
-std::string with_ended_session(ActorRecord record) {
-  record.owner.birthdate = kEndedSession;
-  return record.encode();
+// Returns the node that the record of an actor or grain names.
+NodeAddress node_in(std::string_view key, const std::string& value) {
+  if (!key.starts_with(kGrainPrefix)) {
+    const auto record = ActorRecord::decode(value);
+    return record ? record->owner.node : NodeAddress();
+  }
+  const auto grain = GrainRecord::decode(value);
+  return grain ? grain->node : NodeAddress();
 }
 
 }  // namespace
 
+std::vector<StoreEntry> DepartedGoNodes::entries_of(const std::vector<std::string>& actors,
+                                                    const std::vector<std::string>& grains) {
+  std::vector<StoreEntry> entries;
+  for (const std::string& actor : actors)
+    if (const auto record = ActorRecord::decode(actor); record && record->relocatable)
+      entries.push_back({actor_key(std::string(record->address.name())), actor, 0});
+  for (const std::string& grain : grains)
+    if (const auto record = GrainRecord::decode(grain))
+      entries.push_back({std::string(kGrainPrefix) + record->id, grain, 0});
+  return entries;
+}
+
 std::optional<NodeAddress> DepartedGoNodes::owner_of(const StoreEntry& entry) {
   if (entry.key.starts_with(kGrainPrefix)) {
-    internalpb::Grain grain;
-    if (!grain.ParseFromString(entry.value) || grain.host().empty()) return std::nullopt;
-    return NodeAddress(join_host_port(grain.host(), grain.port()));
+    const auto grain = GrainRecord::decode(entry.value);
+    if (!grain || grain->is_released) return std::nullopt;
+    return grain->node;
   }
   const auto record = ActorRecord::decode(entry.value);
   if (!record || record->owner.birthdate != 0) return std::nullopt;
@@ -37,17 +53,26 @@ std::optional<NodeAddress> DepartedGoNodes::owner_of(const StoreEntry& entry) {
 }
 
 DepartedGoNodes::Change DepartedGoNodes::release(const StoreEntry& entry) {
-  auto record =
-      entry.key.starts_with(kActorPrefix) ? ActorRecord::decode(entry.value) : std::nullopt;
-  // GoAkt would keep the names of other actors for ever.
-  const bool is_kept = record && record->relocatable;
-  return {entry.key, is_kept ? with_ended_session(*std::move(record)) : "", entry.version};
+  // GoAkt would keep the names of actors that are not relocatable for ever.
+  Change change{.key = entry.key, .version = entry.version};
+  if (entry.key.starts_with(kGrainPrefix)) {
+    if (const auto grain = GrainRecord::decode(entry.value); grain && grain->is_eager)
+      change.value = GrainRecord::released(entry.value);
+  } else if (auto record = ActorRecord::decode(entry.value); record && record->relocatable) {
+    record->owner.birthdate = kEndedSession;
+    change.value = record->encode();
+  }
+  return change;
 }
 
-void DepartedGoNodes::add(const NodeAddress& node, std::vector<std::string> records) {
+void DepartedGoNodes::add(const NodeAddress& node, const std::vector<std::string>& actors,
+                          const std::vector<std::string>& grains) {
+  std::vector<Change> changes;
+  for (const StoreEntry& entry : entries_of(actors, grains))
+    if (Change change = release(entry); !change.value.empty()) changes.push_back(std::move(change));
   MutexLock lock(mutex_);
   if (leaving_.size() >= kMaxLeaving) leaving_.clear();
-  leaving_[node] = std::move(records);
+  leaving_[node] = std::move(changes);
 }
 
 std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
@@ -62,9 +87,9 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
 
   is_waiting_ = false;
   std::vector<Change> changes;
-  std::unordered_map<std::string_view, std::string_view> values;
+  std::unordered_map<std::string_view, const std::string*> values;
   for (const StoreEntry& entry : records) {
-    values.emplace(entry.key, entry.value);
+    values.emplace(entry.key, &entry.value);
     const auto owner = owner_of(entry);
     if (!owner || present_.contains(*owner)) continue;
     if (now - absent_.try_emplace(*owner, now).first->second < kUnknownGoNodeGrace + delay)
@@ -72,23 +97,18 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
     else
       changes.push_back(release(entry));
   }
-  for (auto& [node, actors] : leaving_) {
+  for (auto& [node, sent] : leaving_) {
     if (present_.contains(node)) continue;
     if (now - absent_.try_emplace(node, now).first->second >
         kUnknownGoNodeGrace + kGoRecordRewriteTime)
-      actors.clear();
-    std::erase_if(actors, [&, &departed = node](const std::string& actor) {
-      auto record = ActorRecord::decode(actor);
-      if (!record) return true;
-      std::string key = std::string(kActorPrefix) + std::string(record->address.name());
-      if (const auto value = values.find(key); value != values.end()) {
-        const auto stored = ActorRecord::decode(value->second);
-        return !stored || stored->owner.node != departed;
-      }
-      changes.push_back({std::move(key), with_ended_session(*std::move(record))});
+      sent.clear();
+    std::erase_if(sent, [&, &departed = node](const Change& change) {
+      if (const auto stored = values.find(change.key); stored != values.end())
+        return node_in(change.key, *stored->second) != departed;
+      changes.push_back(change);
       return false;
     });
-    is_waiting_ = is_waiting_ || !actors.empty();
+    is_waiting_ = is_waiting_ || !sent.empty();
   }
   std::erase_if(leaving_, [](const auto& item) { return item.second.empty(); });
   return changes;

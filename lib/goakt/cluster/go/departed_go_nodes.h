@@ -21,7 +21,9 @@ namespace goakt::cluster {
 //
 // These nodes have no sessions, and one that is shut down removes the records of its actors after
 // it has sent them to other members. This class finds the records that must be written so that
-// Relocation treats the actors like those of a goaktd: they get a session that has ended.
+// Relocation treats the actors like those of a goaktd: they get a session that has ended. The
+// record of an eager grain is marked for activate_eager_grains(), and that of another grain is
+// removed, so that its next message activates it.
 //
 // Thread-safe.
 class GOAKT_API DepartedGoNodes {
@@ -33,13 +35,18 @@ class GOAKT_API DepartedGoNodes {
     Version version = 0;     // of the entry; 0: create it
   };
 
-  // Returns the GoAkt node that has the actor or grain; nothing for other entries.
+  // Returns the entries for the encoded records of relocatable actors and of grains, without
+  // versions.
+  static std::vector<StoreEntry> entries_of(const std::vector<std::string>& actors,
+                                            const std::vector<std::string>& grains);
+  // Returns the GoAkt node that has the actor or grain; nothing for other and released entries.
   static std::optional<NodeAddress> owner_of(const StoreEntry& entry);
   // Returns the change that frees the name in an entry of a node that has left.
   static Change release(const StoreEntry& entry);
 
-  // `node` is about to leave, and has sent the encoded records of its relocatable actors.
-  void add(const NodeAddress& node, std::vector<std::string> records);
+  // `node` is about to leave, and has sent the encoded records of its actors and grains.
+  void add(const NodeAddress& node, const std::vector<std::string>& actors,
+           const std::vector<std::string>& grains);
 
   // For the oldest goaktd. Takes the records of the store and the remoting addresses of all members
   // that are present. Returns the changes to make, once a node has been gone for `delay`. What a
@@ -57,8 +64,8 @@ class GOAKT_API DepartedGoNodes {
 
  private:
   Mutex mutex_;
-  // What nodes have sent that are about to leave.
-  std::map<NodeAddress, std::vector<std::string>> leaving_ GOAKT_GUARDED_BY(mutex_);
+  // The entries to create for nodes that are about to leave.
+  std::map<NodeAddress, std::vector<Change>> leaving_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_set<NodeAddress> present_ GOAKT_GUARDED_BY(mutex_);
   // Since when nodes that have records are absent.
   std::unordered_map<NodeAddress, TimePoint> absent_ GOAKT_GUARDED_BY(mutex_);

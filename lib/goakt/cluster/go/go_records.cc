@@ -9,6 +9,7 @@
 #include <internal/actor.pb.h>
 #include <optional>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 
 namespace goakt::cluster {
@@ -46,13 +47,7 @@ coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains) {
   // A node that was shut down has removed its records, so those of the batch stand in for them.
-  std::vector<StoreEntry> sent;
-  for (const std::string& actor : actors)
-    if (const auto record = ActorRecord::decode(actor); record && record->relocatable)
-      sent.push_back({std::string(kActorPrefix).append(record->address.name()), actor, 0});
-  for (const std::string& grain : grains)
-    sent.push_back({std::string(kGrainPrefix) + grain, {}, 0});
-
+  const std::vector<StoreEntry> sent = DepartedGoNodes::entries_of(actors, grains);
   std::vector<coro::Pending<Result<std::optional<StoreEntry>>>> reads;
   for (const StoreEntry& entry : sent) reads.push_back(store.get(entry.key));
   std::vector<DepartedGoNodes::Change> changes;
@@ -60,10 +55,30 @@ coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
     auto& read = reads[i];
     GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await read);
     const StoreEntry& entry = stored ? *stored : sent[i];
-    if (DepartedGoNodes::owner_of(entry) == departed)
-      changes.push_back(DepartedGoNodes::release(entry));
+    if (DepartedGoNodes::owner_of(entry) != departed) continue;
+    if (auto change = DepartedGoNodes::release(entry); stored || !change.value.empty())
+      changes.push_back(std::move(change));
   }
   co_return co_await write_changes(store, std::move(changes));
+}
+
+std::vector<DepartedGoNodes::Change> yield_to_go_actors(const std::vector<StoreEntry>& records,
+                                                        const std::vector<Address>& running) {
+  std::unordered_map<std::string, const Address*> go_actors;
+  for (const Address& actor : running)
+    go_actors.emplace(actor_key(std::string(actor.name())), &actor);
+  std::vector<DepartedGoNodes::Change> changes;
+  for (const StoreEntry& entry : records) {
+    const auto rival = go_actors.find(entry.key);
+    if (rival == go_actors.end()) continue;
+    auto record = ActorRecord::decode(entry.value);
+    if (!record || !record->owner.is_goaktd()) continue;
+    // GoAkt does not tell the incarnation, and accepts a record without one.
+    record->address = *rival->second;
+    record->owner = {NodeAddress::of(record->address)};
+    changes.push_back({entry.key, record->encode(), entry.version});
+  }
+  return changes;
 }
 
 coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,

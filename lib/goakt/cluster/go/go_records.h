@@ -18,14 +18,22 @@ namespace goakt::cluster {
 // Makes each change, unless its entry has changed since it was read.
 coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes::Change> changes);
 
-// For a batch that a Go leader has sent: the encoded records of actors, and the ids of grains, of
-// the node `departed`. The actors get a session that has ended, so this node can claim their names,
-// and Relocator finds another member for those that it cannot run. The records of the grains are
-// removed, so their next message activates them on a Go node. Records that name another node by now
-// remain.
+// For a batch that a Go leader has sent: the encoded records of actors and grains of the node
+// `departed`. The actors get a session that has ended, so this node can claim their names, and
+// Relocator finds another member for those that it cannot run, and for the eager grains. Records
+// that name another node by now remain.
 coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains);
+
+// Returns the changes that give each name in `records` to the actor of a Go node that runs under
+// it, if the record is that of a goaktd. Both can run after a split, and GoAkt would neither
+// register its actor again nor stop it. A goaktd stops its own when it finds the new record.
+//
+// `running` must have been listed after `records` were read. A record that is still unchanged has
+// then existed while the Go actor ran, so the name has not just passed from one to the other.
+std::vector<DepartedGoNodes::Change> yield_to_go_actors(const std::vector<StoreEntry>& records,
+                                                        const std::vector<Address>& running);
 
 // Sends the request that lets a Go node spawn an actor.
 using GoSpawn = std::function<void(Store::Callback<void>)>;

@@ -168,6 +168,16 @@ void SplitBrainResolver::on_message(std::string_view bytes) {
   decide();
 }
 
+void SplitBrainResolver::on_connected(ProcessKey process, TimePoint sent) {
+  const StateChange change(mutex_, calls_);
+  Voter* const voter = begin_input() ? voters_.find(process) : nullptr;
+  if (voter == nullptr || !voter->is_present()) return;
+  // A firewall may have refused an earlier connection.
+  voter->standing = Voter::Standing::member;
+  voter->contact = std::max(voter->contact, sent);
+  decide();
+}
+
 void SplitBrainResolver::on_refused(ProcessKey process) {
   const StateChange change(mutex_, calls_);
   Voter* const voter = begin_input() ? voters_.find(process) : nullptr;
@@ -217,8 +227,6 @@ bool SplitBrainResolver::begin_input() {
   now_ = clock_.now();
   if (!is_open_ || state_ == ResolverState::off || state_ == ResolverState::left) return false;
   has_lease_ = lease_.is_held(now_);
-  for (Voter& voter : voters_)
-    if (!voter.has_resolver && voter.is_present()) voter.contact = now_;
   // This precedes the input, because a response must not hide that the previous ones have expired.
   if (state_ == ResolverState::active && !has_support()) set_state(ResolverState::paused);
   return true;
@@ -286,7 +294,7 @@ void SplitBrainResolver::fence_absent_members() {
     const auto is_recent = responded_within(interval_ / 2);
     const auto confirms = [&](const Voter& witness) {
       const auto& silent = witness.response.silent;
-      if (!witness.has_resolver) return witness.is_present();
+      if (!witness.has_resolver) return is_recent(witness) && witness.is_present();
       return is_recent(witness) && std::count(silent.begin(), silent.end(), absent.key) != 0;
     };
     if (voters_.wins(options_.strategy, has_lease_, confirms))
@@ -393,6 +401,14 @@ void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const Adm
   send(voter.process, message);
 }
 
+void SplitBrainResolver::probe(const Voter& voter, bool is_repeated) {
+  // The repetition uses the other port, in case only one is closed.
+  calls_.add([this, address = is_repeated ? voter.process.address : voter.process.id,
+              process = voter.key, sent = now_] {
+    transport_.connect(address, [this, process, sent] { on_connected(process, sent); });
+  });
+}
+
 void SplitBrainResolver::send_heartbeats() {
   const bool is_round = std::exchange(is_round_due_, false) || last_round_ <= now_ - interval_;
   if (!is_round && (has_repeated_ || last_round_ > now_ - interval_ / 2)) return;
@@ -400,9 +416,11 @@ void SplitBrainResolver::send_heartbeats() {
   if (is_round) last_round_ = now_;
   for (const Voter& voter : voters_) {
     if (voter.reported == Presence::present) {
-      // The repetition uses a connection, in case the network drops packets only.
-      if (voter.has_resolver && (is_round || voter.contact < last_round_))
-        request(voter, !is_round);
+      if (!is_round && voter.contact >= last_round_) continue;
+      if (!voter.has_resolver) probe(voter, !is_round);
+      // The repetition uses a connection, in case the network drops packets only or the process has
+      // ended.
+      if (voter.has_resolver || !is_round) request(voter, !is_round);
     } else if (voter.is_member() && is_round) {
       // A connection also shows whether the process has ended.
       request(voter, true);

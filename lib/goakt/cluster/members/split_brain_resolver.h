@@ -76,6 +76,10 @@ class GOAKT_API SplitBrainResolver {
         send_reliably;
     // Lets gossip contact a member that it has missed or lost.
     std::function<void(const std::string& address)> join;
+    // Opens and closes a connection, which is the heartbeat of a member that has no resolver. Also
+    // gets the id of that member, which is the address of its map.
+    std::function<void(const std::string& address, std::function<void()> on_connected)> connect =
+        [](const std::string&, const std::function<void()>&) {};
   };
 
   struct Actors {
@@ -166,10 +170,12 @@ class GOAKT_API SplitBrainResolver {
   void send(const MemberProcess& to, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
   void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr)
       GOAKT_REQUIRES(mutex_);
+  void probe(const Voter& voter, bool is_repeated) GOAKT_REQUIRES(mutex_);
   void send_heartbeats() GOAKT_REQUIRES(mutex_);
   void take_state(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
   void on_request(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
   void on_response(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  void on_connected(ProcessKey process, TimePoint sent);
   void on_refused(ProcessKey process);
 
   void continue_admissions() GOAKT_REQUIRES(mutex_);

@@ -33,7 +33,7 @@ struct Voter {
   ProcessKey key = 0;
   TimePoint known_since{};
   Standing standing = Standing::member;
-  // False for the nodes of GoAkt, and for the strategy "off". Gossip replaces their responses.
+  // False for GoAkt nodes, and for the strategy "off". They vote by accepting connections.
   bool has_resolver = true;
   // It was fenced, and the members have not agreed on a view with it since.
   bool is_returning = false;

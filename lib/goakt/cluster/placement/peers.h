@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/names/moving_name.h"
@@ -63,6 +64,16 @@ class Peers {
   // `may_run_elsewhere`.
   virtual void spawn_on_go_node(const NodeAddress& node, const std::string& record,
                                 bool may_run_elsewhere, Duration timeout, Callback<void> done) = 0;
+  // Lets a GoAkt (Go) node activate grains of the node `departed` from their encoded records. A
+  // grain whose record names another node by now counts as activated. The failures have the grains'
+  // ids.
+  virtual void activate_grains(const NodeAddress& node, const NodeAddress& departed,
+                               const std::vector<std::string>& records, Duration timeout,
+                               Callback<std::vector<Failure>> done) = 0;
+  // Gets the top-level actors and singletons that run on a GoAkt (Go) node. That takes two
+  // requests, each with the timeout.
+  virtual void go_actors(const NodeAddress& node, Duration timeout,
+                         Callback<std::vector<Address>> done) = 0;
 };
 
 }  // namespace goakt::cluster

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/relocator.h"
 
 #include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/placement/eager_grains.h"
 #include "goakt/cluster/placement/ended_sessions.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -116,6 +117,12 @@ bool Relocator::is_goaktd(const NodeAddress& node) const {
   });
 }
 
+std::vector<NodeAddress> Relocator::present_go_nodes() const {
+  std::vector<NodeAddress> nodes = present_nodes();
+  std::erase_if(nodes, std::bind_front(&Relocator::is_goaktd, this));
+  return nodes;
+}
+
 std::string Relocator::id_of(const NodeAddress& node) const {
   const auto member = std::ranges::find(view_.members, node, &KnownMember::address);
   return member == view_.members.end() ? node.text() : member->host.id();
@@ -177,6 +184,7 @@ coro::Task<Status> Relocator::read_records() {
   GOAKT_CO_CHECK(co_await recovery_.recover(view_.members));
   GOAKT_CO_TRY(auto records, co_await store_.list(kActorPrefix));
   GOAKT_CO_CHECK(co_await adopt_go_actors(records));
+  GOAKT_CO_CHECK(co_await register_go_actors(records));
   // Again, because an owner's session may have begun after the first list.
   GOAKT_CO_TRY(sessions_, co_await store_.list(kSessionPrefix));
   const auto were_quarantined = relocation_.quarantined();
@@ -200,14 +208,51 @@ coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) 
   const bool has_go_leader = !is_goaktd(present_.front());
   if (has_go_leader) options_.departed_go_nodes->forget_departed(present_);
   // Only GoAkt nodes have grains.
-  std::vector<StoreEntry> with_grains;
-  if (!std::ranges::all_of(present_, std::bind_front(&Relocator::is_goaktd, this))) {
-    GOAKT_CO_TRY(with_grains, co_await store_.list(kGrainPrefix));
+  const bool has_go_nodes = !present_go_nodes().empty();
+  std::vector<StoreEntry> grains, with_grains;
+  if (has_go_nodes) {
+    GOAKT_CO_TRY(grains, co_await store_.list(kGrainPrefix));
+    with_grains = grains;
     with_grains.insert(with_grains.end(), records.begin(), records.end());
   }
   auto changes = options_.departed_go_nodes->update(
-      with_grains.empty() ? records : with_grains, present_, strand_->now(),
+      has_go_nodes ? with_grains : records, present_, strand_->now(),
       has_go_leader ? kGoLeaderTime : Duration::zero());
+  if (!changes.empty()) {
+    GOAKT_CO_CHECK(co_await write_changes(store_, std::move(changes)));
+    GOAKT_CO_TRY(records, co_await store_.list(kActorPrefix));
+    if (has_go_nodes) {
+      GOAKT_CO_TRY(grains, co_await store_.list(kGrainPrefix));
+    }
+  }
+  if (!grains.empty() && !is_activating_grains_)
+    strand_->start(activate_grains(std::move(grains), present_go_nodes()));
+  co_return Status();
+}
+
+coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
+                                        std::vector<NodeAddress> go_nodes) {
+  is_activating_grains_ = true;
+  const auto failures = co_await activate_eager_grains(
+      *strand_, peers_, std::move(grains), std::move(go_nodes), options_.max_batch_bytes);
+  is_activating_grains_ = false;
+  for (const auto& [id, reason] : failures)
+    options_.log.warn("an eager grain of a node that has left could not be activated",
+                      {{"grain", id}, {"reason", reason}});
+}
+
+coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {
+  std::vector<coro::Pending<Result<std::vector<Address>>>> lists;
+  for (const NodeAddress& node : present_go_nodes())
+    lists.push_back(strand_->call<std::vector<Address>>(
+        std::bind_front(&Peers::go_actors, &peers_, node, kSurveyTimeout)));
+  if (lists.empty()) co_return Status();
+  // A node that does not respond is asked again with the next read.
+  std::vector<Address> running;
+  for (auto& list : lists)
+    if (const auto actors = co_await list)
+      running.insert(running.end(), actors->begin(), actors->end());
+  auto changes = yield_to_go_actors(records, running);
   if (changes.empty()) co_return Status();
   GOAKT_CO_CHECK(co_await write_changes(store_, std::move(changes)));
   GOAKT_CO_TRY(records, co_await store_.list(kActorPrefix));

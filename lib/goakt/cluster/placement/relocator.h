@@ -65,7 +65,8 @@ struct RelocatorOptions {
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
 // failed on other members, while this node is the oldest goaktd and the quorum is present. The
 // leader of the cluster can be a GoAkt (Go) node, which then does this for the other nodes of
-// GoAkt; what it has left after a minute is done here.
+// GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to register an
+// actor again whose name a goaktd has taken during a split.
 //
 // On every node, it also reports the singletons to the other members.
 //
@@ -106,6 +107,7 @@ class Relocator {
   bool is_responsible() const;
   std::vector<NodeAddress> present_nodes() const;
   bool is_goaktd(const NodeAddress& node) const;
+  std::vector<NodeAddress> present_go_nodes() const;
   std::string id_of(const NodeAddress& node) const;
 
   // Lets the records be read at once, and at short intervals again.
@@ -117,8 +119,12 @@ class Relocator {
   // Removes the sessions that have ended according to gossip.
   coro::Task<> end_sessions(const std::vector<StoreEntry>& sessions);
   coro::Task<Status> read_records();
-  // Lets the actors of GoAkt nodes that have left be relocated like all others.
+  // Lets the actors of GoAkt nodes that have left be relocated like all others, and begins to
+  // activate their eager grains.
   coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
+  coro::Task<> activate_grains(std::vector<StoreEntry> grains, std::vector<NodeAddress> go_nodes);
+  // Gives the names of actors that run on GoAkt nodes to these.
+  coro::Task<Status> register_go_actors(std::vector<StoreEntry>& records);
 
   // Sends the requests that are due. Does not wait for their responses.
   coro::Task<> start_missing();
@@ -144,6 +150,7 @@ class Relocator {
   coro::Wakeup wakeup_;
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
+  bool is_activating_grains_ = false;
   // They wait for the next step, because records that are being read may be older than they are.
   std::vector<Response> responses_;
 

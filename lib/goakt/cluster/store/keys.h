@@ -10,8 +10,8 @@ namespace goakt::cluster {
 
 // Followed by the name of an actor, as in GoAkt. The value is an ActorRecord.
 inline constexpr std::string_view kActorPrefix = "actors::";
-// Followed by KIND/NAME of a grain, as in GoAkt. A grain is activated by its next message, so the
-// relocator reads these keys only to remove those that a GoAkt (Go) node has left.
+// Followed by KIND/NAME of a grain, as in GoAkt. Only GoAkt (Go) nodes have grains; the relocator
+// reads these keys to find those of a node that has left.
 inline constexpr std::string_view kGrainPrefix = "grains::";
 // Followed by a NodeSession. The entry exists while that session lasts.
 inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";

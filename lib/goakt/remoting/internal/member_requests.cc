@@ -65,9 +65,12 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
         std::vector<std::string> records;
         for (const auto& [address, record] : leaving.actors())
           records.push_back(record.SerializeAsString());
+        std::vector<std::string> grains;
+        for (const auto& [id, grain] : leaving.grains())
+          grains.push_back(grain.SerializeAsString());
         node.options.on_leaving(
             join_host_port(leaving.host(), static_cast<std::uint16_t>(leaving.remoting_port())),
-            std::move(records));
+            records, grains);
         return PersistPeerStateResponse();
       });
 }

@@ -164,7 +164,7 @@ Status release_go_records(const LocalNode& node, const RelocateBatchRequest& que
   std::vector<std::string> grains;
   for (const internalpb::Actor& record : query.actors())
     if (record.owner_birthdate() == 0) actors.push_back(record.SerializeAsString());
-  for (const Grain& grain : query.grains()) grains.push_back(grain.grain_id().value());
+  for (const Grain& grain : query.grains()) grains.push_back(grain.SerializeAsString());
   if (!node.options.release_go_records || (actors.empty() && grains.empty())) return {};
   return node.options.release_go_records(query.departed_node(), actors, grains);
 }
@@ -174,10 +174,9 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
   if (const Status released = release_go_records(node, query); !released)
     return reject(RemoteCode::unavailable, released.error());
   RelocateBatchResponse response;
-  const auto refuse = [&](std::string id, bool is_grain, std::string reason) {
+  const auto refuse = [&](std::string id, std::string reason) {
     RelocationFailure& failure = *response.add_failures();
     failure.set_id(std::move(id));
-    failure.set_grain(is_grain);
     failure.set_message(std::move(reason));
   };
   std::vector<std::string> names;
@@ -188,9 +187,9 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
     std::string name(address->name());
     // A spawn would wait for the end of that start, and the whole batch with it.
     if (node.runtime.find_starting(name))
-      return refuse(std::move(name), false, "an actor of that name is still starting");
+      return refuse(std::move(name), "an actor of that name is still starting");
     auto actor = prepare_relocated(node, record);
-    if (!actor) return refuse(std::move(name), false, actor.error().message);
+    if (!actor) return refuse(std::move(name), actor.error().message);
     actor->recipe.arrival = std::move(arrival);
     names.push_back(std::move(name));
     prepared.push_back(*std::move(actor));
@@ -215,12 +214,8 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
     const bool is_moving = i >= first_moving;
     if (spawned[i] && is_moving) response.add_moved(names[i]);
     if (!spawned[i] && (is_moving || !spawned[i].error().is(ErrorCode::actor_already_exists)))
-      refuse(names[i], false, spawned[i].error().message());
+      refuse(names[i], spawned[i].error().message());
   }
-  for (const Grain& grain : query.grains())
-    if (grain.eager_relocation())
-      refuse(grain.grain_id().value(), true,
-             std::string(error_text(ErrorCode::grain_not_registered)));
   return response;
 }
 

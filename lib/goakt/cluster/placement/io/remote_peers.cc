@@ -12,6 +12,19 @@
 
 namespace goakt::cluster {
 
+namespace {
+
+auto as_failures(Peers::Callback<std::vector<Peers::Failure>> done) {
+  return [done = std::move(done)](Result<std::vector<remoting::Peer::NotRelocated>> refused) {
+    if (!refused) return done(unexpected(std::move(refused).error()));
+    std::vector<Peers::Failure> failures;
+    for (auto& [name, reason] : *refused) failures.push_back({std::move(name), std::move(reason)});
+    done(std::move(failures));
+  };
+}
+
+}  // namespace
+
 remoting::Peer peer_at(remoting::Client& client, const NodeAddress& node, Duration timeout) {
   const HostPort address = parse_host_port(node.text()).value_or(HostPort());
   return remoting::Peer(client, address.host, address.port, timeout);
@@ -33,14 +46,7 @@ void RemotePeers::kinds(const NodeAddress& node, Duration timeout,
 void RemotePeers::relocate(const NodeAddress& node, const NodeAddress& departed,
                            const std::vector<std::string>& records, Duration timeout,
                            Callback<std::vector<Failure>> done) {
-  peer_at(client_, node, timeout)
-      .relocate(departed.text(), records, [done = std::move(done)](auto refused) {
-        if (!refused) return done(unexpected(std::move(refused).error()));
-        std::vector<Failure> failures;
-        for (auto& [name, reason] : *refused)
-          failures.push_back({std::move(name), std::move(reason)});
-        done(std::move(failures));
-      });
+  peer_at(client_, node, timeout).relocate(departed.text(), records, as_failures(std::move(done)));
 }
 
 void RemotePeers::take_over(const NodeAddress& node, const std::vector<MovingActor>& actors,
@@ -66,6 +72,18 @@ void RemotePeers::report_singletons(const NodeAddress& node, const std::string& 
 void RemotePeers::spawn_on_go_node(const NodeAddress& node, const std::string& record,
                                    bool may_run_elsewhere, Duration timeout, Callback<void> done) {
   peer_at(client_, node, timeout).spawn_again(record, may_run_elsewhere, std::move(done));
+}
+
+void RemotePeers::activate_grains(const NodeAddress& node, const NodeAddress& departed,
+                                  const std::vector<std::string>& records, Duration timeout,
+                                  Callback<std::vector<Failure>> done) {
+  peer_at(client_, node, timeout)
+      .activate_grains(departed.text(), records, as_failures(std::move(done)));
+}
+
+void RemotePeers::go_actors(const NodeAddress& node, Duration timeout,
+                            Callback<std::vector<Address>> done) {
+  peer_at(client_, node, timeout).go_actors(std::move(done));
 }
 
 std::vector<Host> RemotePeers::survey(std::vector<KnownMember> members, Duration timeout) {

@@ -37,6 +37,11 @@ class RemotePeers final : public Peers {
                          Callback<void> done) override;
   void spawn_on_go_node(const NodeAddress& node, const std::string& record, bool may_run_elsewhere,
                         Duration timeout, Callback<void> done) override;
+  void activate_grains(const NodeAddress& node, const NodeAddress& departed,
+                       const std::vector<std::string>& records, Duration timeout,
+                       Callback<std::vector<Failure>> done) override;
+  void go_actors(const NodeAddress& node, Duration timeout,
+                 Callback<std::vector<Address>> done) override;
 
   // As survey_hosts(), but blocks.
   std::vector<Host> survey(std::vector<KnownMember> members, Duration timeout);

@@ -38,6 +38,13 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
   transport.join = [this](const std::string& address) {
     with_service(address, [](auto& service, const auto& to) { service.join({to}); });
   };
+  transport.connect = [this](const std::string& address, std::function<void()> on_connected) {
+    with_service(address, [&](auto& service, const auto& to) {
+      service.try_connect(to, kProbeTimeout, [on_connected](const Status& reached) {
+        if (reached) on_connected();
+      });
+    });
+  };
   resolver_->open(std::move(self), std::move(transport));
 }
 
