@@ -53,6 +53,10 @@ std::size_t Connection::unsent() const noexcept {
   return core_->unsent();
 }
 
+void Connection::start_compression(Compression compression) {
+  core_->start_compression(compression);
+}
+
 void Connection::pause() {
   core_->pause();
 }

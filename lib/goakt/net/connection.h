@@ -112,6 +112,11 @@ class GOAKT_API Connection {
   // The number of queued bytes that the kernel has not accepted yet.
   std::size_t unsent() const noexcept;
 
+  // Compresses all bytes that are sent from now on, and decompresses all that have not been
+  // consumed, for protocols that agree on the codec first. Call at most once, on a connection
+  // without compression that has never been paused: before start(), or in on_data().
+  void start_compression(Compression compression);
+
   // Stops reading until resume(), so that TCP applies back-pressure to the peer.
   void pause();
   void resume();

@@ -64,6 +64,16 @@ void ConnectionCore::start(std::shared_ptr<ConnectionHandler> handler) {
   schedule();
 }
 
+void ConnectionCore::start_compression(Compression compression) {
+  compressor_ = Compressor::make(compression);
+  decompressor_ = Decompressor::make(compression);
+  while (compressor_ && !output_.empty()) {
+    const std::string_view plain = output_.front();
+    wire_.append(plain);
+    output_.remove(plain.size());
+  }
+}
+
 void ConnectionCore::pause() {
   is_paused_ = true;
   idle_deadline_.reset();
@@ -156,9 +166,13 @@ void ConnectionCore::redeliver_input() {
 }
 
 std::size_t ConnectionCore::deliver(std::string_view bytes) {
+  const bool was_compressed = decompressor_ != nullptr;
   const std::size_t consumed = std::min(handler_->on_data(bytes), bytes.size());
   if (consumed > 0 && !is_paused_) idle_deadline_ = after(now_, options_.idle_timeout);
-  return consumed;
+  if (was_compressed || !decompressor_) return consumed;
+  // The handler has started compression, so the rest is the beginning of the compressed stream.
+  if (consumed < bytes.size()) raw_.append(bytes.substr(consumed));
+  return bytes.size();
 }
 
 void ConnectionCore::read_turn() {

@@ -40,6 +40,7 @@ class ConnectionCore final : public LoopResource,
   void start(std::shared_ptr<ConnectionHandler> handler);
   template <class Data>
   Status send(Data&& data, std::size_t size);
+  void start_compression(Compression compression);
   void pause();
   void resume();
   void close();
