@@ -35,7 +35,7 @@ set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNIT
 # This program replaces malloc.
 unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)
 
-unit_tests(test_unit_network CONCURRENT FOLDERS net remoting gossip_io dmap_io discovery
+unit_tests(test_unit_network CONCURRENT FOLDERS net duplex remoting gossip_io dmap_io discovery
            LINK adapters node protobuf::libprotobuf OpenSSL::SSL)
 
 unit_tests(test_unit_cluster_core FOLDERS cluster_core LINK cluster/placement protobuf::libprotobuf)

@@ -1,0 +1,56 @@
+#include "goakt/duplex/tables.h"
+
+#include "goakt/duplex/frame.h"
+#include "goakt/duplex/internal/cursor.h"
+
+namespace goakt::duplex {
+
+namespace {
+
+// Longer texts get no id, so that full tables stay within the limit of the peer.
+constexpr std::size_t kMaxTextSize = 1024;
+static_assert(2 * kTableSize * kMaxTextSize <= InboundTables::kMaxBytes);
+
+}  // namespace
+
+std::uint64_t OutboundTables::id_of(TableKind kind, std::string_view text, wire::Buffer& out) {
+  if (!is_enabled_ || text.empty() || text.size() > kMaxTextSize) return 0;
+  auto& ids = ids_[static_cast<std::size_t>(kind)];
+  if (const auto found = ids.find(text); found != ids.end()) return found->second;
+  if (ids.size() == kTableSize) return 0;
+  const std::uint64_t id = ids.size() + 1;
+  ids.emplace(text, id);
+  wire::Buffer body;
+  *body.extend(1) = static_cast<char>(kind);
+  append_varint(body, id);
+  append_text(body, text);
+  append_frame(out, {.type = FrameType::table, .lane = lane_}, body.view());
+  return id;
+}
+
+Status InboundTables::add(std::string_view body) {
+  Cursor cursor(body);
+  const auto kind = cursor.big_endian<std::uint8_t>();
+  const std::uint64_t id = cursor.varint();
+  const std::string_view text = cursor.text();
+  if (!cursor.is_complete() || kind >= texts_.size() || id == 0 || text.empty())
+    return malformed("invalid table entry");
+  auto& texts = texts_[kind];
+  if (const auto found = texts.find(id); found != texts.end()) {
+    if (found->second != text) return malformed("a table entry has changed");
+    return {};
+  }
+  if (texts.size() == kTableSize || bytes_ + text.size() > kMaxBytes)
+    return malformed("a table is full");
+  texts.emplace(id, text);
+  bytes_ += text.size();
+  return {};
+}
+
+std::string_view InboundTables::find(TableKind kind, std::uint64_t id) const {
+  const auto& texts = texts_[static_cast<std::size_t>(kind)];
+  const auto found = texts.find(id);
+  return found == texts.end() ? std::string_view() : found->second;
+}
+
+}  // namespace goakt::duplex
