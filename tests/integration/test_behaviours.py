@@ -356,7 +356,8 @@ def _(place):
 @contextlib.contextmanager
 def places(folder):
     compile_proto(folder)
-    flags = (*LONG_LEASES, f"--plugins.proto-dir={folder}/proto", "--system.actor-init-max-retries=1", "--system.actor-init-timeout=1m")
+    flags = (*LONG_LEASES, "--remoting.protocol=auto",
+             f"--plugins.proto-dir={folder}/proto", "--system.actor-init-max-retries=1", "--system.actor-init-timeout=1m")
     with contextlib.ExitStack() as stack:
         etcd = stack.enter_context(EtcdPlane(folder))
         sites = [Site(folder, stack, etcd, "fra", 2, *flags, plugin="behaviours_plugin"),

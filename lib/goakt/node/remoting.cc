@@ -8,6 +8,7 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/config/remoting.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
@@ -39,6 +40,15 @@ net::Compression compression_of(const config::Settings& settings) {
       .value_or(net::Compression::none);
 }
 
+remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
+  remoting::ProtocolOptions options;
+  if (settings.text("remoting.protocol") == "auto")
+    options.protocol = remoting::Protocol::automatic;
+  if (settings.text("remoting.protocol") == "duplex") options.protocol = remoting::Protocol::duplex;
+  options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
+  return options;
+}
+
 bool is_dependency(const Kinds& kinds, std::string_view name) {
   const auto types = kinds.dependencies();
   return std::any_of(types.begin(), types.end(), [name](const DependencyType* type) {
@@ -66,6 +76,7 @@ remoting::ClientOptions client_options(const config::Settings& settings) {
   options.max_idle_connections =
       static_cast<std::size_t>(settings.number("remoting.max-idle-conns"));
   options.idle_timeout = settings.duration("remoting.idle-timeout");
+  options.protocols = protocols_of(settings);
   options.watch_timeout = settings.duration("system.remote-watch-timeout");
   return options;
 }
@@ -190,8 +201,10 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
   remoting::ClientOptions client = client_options(parts_->settings);
   parts_->client = std::make_shared<remoting::Client>(system, dialer, client);
   client.max_idle_connections = 0;
+  if (client.protocols.protocol == remoting::Protocol::automatic) client.protocols = {};
   parts_->unpooled_client = std::make_shared<remoting::Client>(system, dialer, client);
   remoting::ServiceOptions options;
+  options.protocols = protocols_of(parts_->settings);
   options.datacenter = datacenter_id(parts_->settings);
   options.make_actor = [&kinds](std::string_view name,
                                 SpawnOptions& defaults) -> Result<internal::ActorRecipe> {

@@ -1,2 +1,2 @@
 find_package(Protobuf REQUIRED)
-goakt_component(NAME remoting DEPENDS actor wire net EXTERNAL protobuf::libprotobuf)
+goakt_component(NAME remoting DEPENDS actor duplex wire net EXTERNAL protobuf::libprotobuf)

@@ -9,6 +9,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/net/function.h"
+#include "goakt/remoting/protocol.h"
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/frame.h"
 #include "goakt/wire/metadata.h"
@@ -43,6 +44,7 @@ struct ClientOptions {
   Duration call_timeout = std::chrono::seconds(5);  // of lookup()
   std::size_t max_idle_connections = 32;            // per node
   Duration idle_timeout = std::chrono::seconds(1200);
+  ProtocolOptions protocols = {};
 };
 
 // What a Client has sent since its creation.
@@ -50,7 +52,7 @@ struct ClientStats {
   std::uint64_t tells = 0;
   std::uint64_t failed_tells = 0;      // not acknowledged, and therefore dead letters
   std::uint64_t pending_tells = 0;     // queued or in flight now
-  std::uint64_t requests = 0;          // asks and others that have a connection of their own
+  std::uint64_t requests = 0;          // asks and others that wait for a response
   std::uint64_t failed_requests = 0;   // without a response
   std::uint64_t lost_connections = 0;  // of tells
 };

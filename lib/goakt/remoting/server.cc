@@ -1,6 +1,7 @@
 #include "goakt/remoting/server.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/duplex/frame.h"
 #include "goakt/remoting/internal/socket_transport.h"
 #include "goakt/wire/frame.h"
 
@@ -15,8 +16,7 @@ net::ListenOptions listen_options(const ServerOptions& options) {
   listen.endpoint = options.endpoint;
   listen.max_connections = options.max_connections;
   listen.tls = options.tls;
-  listen.connection.compression = options.compression;
-  listen.connection.read_limit = wire::kLargestMaxFrameSize;
+  listen.connection.read_limit = duplex::kHeaderSize + wire::kLargestMaxFrameSize;
   listen.connection.idle_timeout = options.idle_timeout;
   listen.connection.read_timeout = options.read_timeout;
   listen.connection.write_timeout = options.write_timeout;
@@ -48,13 +48,11 @@ class Server::ServiceSlot {
 
 Result<Server> Server::open(net::Loops& loops, const ServerOptions& options) {
   auto slot = std::make_shared<ServiceSlot>();
-  const auto accept = [slot](net::Connection connection, net::Loop&) {
+  const auto accept = [slot, codec = options.compression](net::Connection connection, net::Loop&) {
     const auto service = slot->get();
     if (!service) return;
     const net::Endpoint peer = connection.remote();
-    auto transport = socket_transport(std::move(connection));
-    Transport& started = *transport;
-    started.start(service->open(std::move(transport), peer));
+    service->accept(socket_transport(std::move(connection), codec), peer);
   };
   const auto failure = [logger = options.logger](const Error& error) {
     logger.warn("cannot accept a remoting connection", {{"reason", error.message()}});

@@ -1,6 +1,7 @@
 #include "goakt/remoting/service.h"
 
 #include "goakt/remoting/internal/local_node.h"
+#include "goakt/remoting/internal/protocol_detector.h"
 
 #include <utility>
 
@@ -24,6 +25,16 @@ Service::~Service() {
 
 Handlers& Service::handlers() {
   return *handlers_;
+}
+
+void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer) {
+  Transport& started = *transport;
+  if (node_->options.protocols.protocol != Protocol::legacy)
+    return started.start(std::make_shared<ProtocolDetector>(
+        node_->runtime, handlers_, std::move(transport),
+        DuplexSession::Options{node_->options.protocols, node_->options.max_frame_size, peer}));
+  started.start_compression(started.compression());
+  started.start(open(std::move(transport), peer));
 }
 
 std::shared_ptr<Session> Service::open(std::unique_ptr<Transport> transport,

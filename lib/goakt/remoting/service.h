@@ -7,6 +7,7 @@
 #include "goakt/message/context.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/remoting/client.h"
+#include "goakt/remoting/protocol.h"
 #include "goakt/remoting/request.h"
 #include "goakt/remoting/session.h"
 #include "goakt/wire/metadata.h"
@@ -68,6 +69,7 @@ struct ServiceOptions {
   std::uint32_t max_frame_size = wire::kLargestMaxFrameSize;
   // The id of this node's datacenter. Lookups that are meant for another one are rejected.
   std::string datacenter = {};
+  ProtocolOptions protocols = {};
 };
 
 // Handles the requests of other nodes about the actors of a system. Requests must name the system's
@@ -82,7 +84,9 @@ class GOAKT_API Service {
 
   // For the request handlers of other folders. Set them before the first session.
   Handlers& handlers();
-  // Creates the session of a connection that `peer` has opened.
+  // Serves a connection that `peer` has opened, in the protocol that its first byte selects.
+  void accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer = {});
+  // Creates the session of a legacy connection, without starting the transport.
   std::shared_ptr<Session> open(std::unique_ptr<Transport> transport,
                                 const net::Endpoint& peer = {});
   // Rejects all further requests, and pending asks, with remoting_disabled.

@@ -1,5 +1,6 @@
 #include "goakt/remoting/socket_dialer.h"
 
+#include "goakt/duplex/frame.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/resolve.h"
 #include "goakt/remoting/internal/socket_transport.h"
@@ -17,22 +18,22 @@ void SocketDialer::dial(const std::string& host, std::uint16_t port,
   net::ConnectOptions connect;
   connect.timeout = options_.timeout;
   connect.tls = options_.tls;
-  connect.connection.compression = options_.compression;
   connect.connection.keep_alive = options_.keep_alive;
   connect.connection.read_timeout = options_.read_timeout;
-  connect.connection.read_limit = wire::kLargestMaxFrameSize;
+  connect.connection.read_limit = duplex::kHeaderSize + wire::kLargestMaxFrameSize;
   const net::Loop& loop = loops_.next();
   net::resolve(loop, host, port,
-               [&loop, connect,
+               [&loop, connect, codec = options_.compression,
                 done = std::move(done)](Result<std::vector<net::Endpoint>> endpoints) mutable {
                  if (!endpoints) return done(unexpected(std::move(endpoints).error()));
-                 net::connect(loop, endpoints->front(), connect,
-                              [done = std::move(done)](Result<net::Connection> made) mutable {
-                                if (made)
-                                  done(socket_transport(*std::move(made)));
-                                else
-                                  done(unexpected(std::move(made).error()));
-                              })
+                 net::connect(
+                     loop, endpoints->front(), connect,
+                     [codec, done = std::move(done)](Result<net::Connection> made) mutable {
+                       if (made)
+                         done(socket_transport(*std::move(made), codec));
+                       else
+                         done(unexpected(std::move(made).error()));
+                     })
                      .detach();
                });
 }

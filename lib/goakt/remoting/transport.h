@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/net/bytes.h"
+#include "goakt/net/compression/compression.h"
 #include "goakt/net/connection.h"
 #include "goakt/net/function.h"
 
@@ -30,6 +31,13 @@ class Transport {
   virtual Status send(net::Bytes bytes) = 0;
   // Returns true while the peer reads more slowly than this side writes.
   virtual bool is_congested() const = 0;
+
+  // The codec that this node is configured to use. The stream is plain until start_compression().
+  virtual net::Compression compression() const { return net::Compression::none; }
+
+  // See net::Connection::start_compression.
+  virtual void start_compression(net::Compression /*codec*/) {}
+
   // Stops reading until resume(), which passes all bytes that were not consumed to the handler
   // again.
   virtual void pause() = 0;

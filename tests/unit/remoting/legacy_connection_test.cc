@@ -1,8 +1,8 @@
-#include "goakt/remoting/internal/client_connection.h"
+#include "goakt/remoting/internal/legacy_connection.h"
 
 #include "tests/unit/remoting/support.h"
 
-namespace client_connection_test {
+namespace legacy_connection_test {
 
 using namespace goakt;
 using namespace goakt::remoting;
@@ -40,7 +40,7 @@ TEST_CASE("a failed send closes the connection, unless it fails by back-pressure
   for (const auto why : {ErrorCode::connection_lost, ErrorCode::remote_send_backpressure}) {
     const bool is_end = why == ErrorCode::connection_lost;
     const auto connection =
-        ClientConnection::start(RemoteAccess(**system), std::make_unique<FailingTransport>(why));
+        LegacyConnection::start(RemoteAccess(**system), std::make_unique<FailingTransport>(why));
     std::string calls;
     connection->on_closed([&calls] { calls += "closed "; });
     connection->send(net::Bytes::constant("frame"), TimePoint(),
@@ -54,4 +54,4 @@ TEST_CASE("a failed send closes the connection, unless it fails by back-pressure
   }
 }
 
-}  // namespace client_connection_test
+}  // namespace legacy_connection_test

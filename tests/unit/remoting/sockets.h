@@ -32,10 +32,13 @@ class SocketNode {
     REQUIRE(made);
     system = *std::move(made);
     REQUIRE(system->start());
-    client = std::make_shared<Client>(*system,
-                                      std::make_shared<SocketDialer>(loops, SocketDialerOptions{}),
-                                      std::move(client_options));
-    server->serve(std::make_shared<Service>(*system, ServiceOptions{.client = client}));
+    client = std::make_shared<Client>(
+        *system,
+        std::make_shared<SocketDialer>(
+            loops, SocketDialerOptions{.compression = server_options.compression}),
+        client_options);
+    server->serve(std::make_shared<Service>(
+        *system, ServiceOptions{.client = client, .protocols = client_options.protocols}));
   }
 
   ~SocketNode() {

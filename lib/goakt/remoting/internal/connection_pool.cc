@@ -42,7 +42,7 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
   call->frame = std::move(frame);
   call->deadline = deadline;
   call->on_response = std::move(on_response);
-  const auto send = [self, call](const std::shared_ptr<ClientConnection>& connection) {
+  const auto send = [self, call](const std::shared_ptr<LegacyConnection>& connection) {
     connection->send(std::move(call->frame), call->deadline,
                      [self, call, connection](Result<std::string_view> response) {
                        // First, so that the next request of the caller can use the connection.
@@ -63,10 +63,10 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
     self->dialer_->dial(self->host_, self->port_, [=](Result<std::unique_ptr<Transport>> dialed) {
       if (call->has_waited.exchange(true)) {
         // Under load, connections that come too late for one call must serve the next ones.
-        if (dialed) self->keep_idle(ClientConnection::start(self->runtime_, *std::move(dialed)));
+        if (dialed) self->keep_idle(LegacyConnection::start(self->runtime_, *std::move(dialed)));
         return;
       }
-      if (dialed) return send(ClientConnection::start(self->runtime_, *std::move(dialed)));
+      if (dialed) return send(LegacyConnection::start(self->runtime_, *std::move(dialed)));
       ++self->failed_requests_;
       call->on_response(unexpected(std::move(dialed).error()));
     });
@@ -81,9 +81,9 @@ void ConnectionPool::call(net::Bytes frame, TimePoint deadline,
   if (!is_posted) dial_and_send();
 }
 
-std::shared_ptr<ClientConnection> ConnectionPool::take_idle() {
+std::shared_ptr<LegacyConnection> ConnectionPool::take_idle() {
   std::vector<IdleConnection> expired;
-  std::shared_ptr<ClientConnection> taken;
+  std::shared_ptr<LegacyConnection> taken;
   {
     MutexLock lock(mutex_);
     const TimePoint now = runtime_.clock().now();
@@ -106,7 +106,7 @@ std::shared_ptr<ClientConnection> ConnectionPool::take_idle() {
 }
 
 // Called on the connection's thread.
-void ConnectionPool::keep_idle(std::shared_ptr<ClientConnection> connection) {
+void ConnectionPool::keep_idle(std::shared_ptr<LegacyConnection> connection) {
   if (!connection->is_open()) return;
   {
     MutexLock lock(mutex_);

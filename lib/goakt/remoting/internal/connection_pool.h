@@ -3,7 +3,7 @@
 #include "goakt/actor/remote.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/internal/client_connection.h"
+#include "goakt/remoting/internal/legacy_connection.h"
 #include "goakt/remoting/transport.h"
 
 #include <atomic>
@@ -14,8 +14,8 @@
 
 namespace goakt::remoting {
 
-// Connections to one node for requests that wait for a response of their own. Each request has a
-// connection to itself until the response arrives: an idle one, or a new one. Thread-safe.
+// Legacy connections to one node for requests that wait for a response of their own. Each request
+// has a connection to itself until the response arrives: an idle one, or a new one. Thread-safe.
 class ConnectionPool final : public std::enable_shared_from_this<ConnectionPool> {
  public:
   ConnectionPool(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer,
@@ -33,12 +33,12 @@ class ConnectionPool final : public std::enable_shared_from_this<ConnectionPool>
 
  private:
   struct IdleConnection {
-    std::shared_ptr<ClientConnection> connection;
+    std::shared_ptr<LegacyConnection> connection;
     TimePoint since;
   };
 
-  std::shared_ptr<ClientConnection> take_idle();
-  void keep_idle(std::shared_ptr<ClientConnection> connection);
+  std::shared_ptr<LegacyConnection> take_idle();
+  void keep_idle(std::shared_ptr<LegacyConnection> connection);
 
   const RemoteAccess runtime_;
   const std::shared_ptr<Dialer> dialer_;

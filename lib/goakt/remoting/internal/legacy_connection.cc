@@ -1,4 +1,4 @@
-#include "goakt/remoting/internal/client_connection.h"
+#include "goakt/remoting/internal/legacy_connection.h"
 
 #include "goakt/wire/frame.h"
 
@@ -6,19 +6,20 @@
 
 namespace goakt::remoting {
 
-std::shared_ptr<ClientConnection> ClientConnection::start(const RemoteAccess& runtime,
+std::shared_ptr<LegacyConnection> LegacyConnection::start(const RemoteAccess& runtime,
                                                           std::unique_ptr<Transport> transport) {
   Transport& started = *transport;
-  auto connection = std::make_shared<ClientConnection>(runtime, std::move(transport));
+  auto connection = std::make_shared<LegacyConnection>(runtime, std::move(transport));
+  started.start_compression(started.compression());
   started.start(connection);
   return connection;
 }
 
-ClientConnection::ClientConnection(const RemoteAccess& runtime,
+LegacyConnection::LegacyConnection(const RemoteAccess& runtime,
                                    std::unique_ptr<Transport> transport)
     : runtime_(runtime), transport_(std::move(transport)) {}
 
-void ClientConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) {
+void LegacyConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) {
   if (!is_open_) return on_response(fail(ErrorCode::connection_lost));
   if (Status sent = transport_->send(std::move(frame)); !sent) {
     const Error why = std::move(sent).error();
@@ -31,11 +32,11 @@ void ClientConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandle
   schedule_timeout();
 }
 
-void ClientConnection::schedule_timeout() {
+void LegacyConnection::schedule_timeout() {
   if (in_flight_.empty() || timer_at_ <= in_flight_.front().deadline) return;
   timer_at_ = in_flight_.front().deadline;
   runtime_.at(timer_at_, [weak = weak_from_this(), at = timer_at_] {
-    const auto self = weak.lock();
+    const auto self = std::static_pointer_cast<LegacyConnection>(weak.lock());
     if (!self) return;
     self->transport_->post([self, at] {
       if (self->timer_at_ != at) return;
@@ -49,7 +50,7 @@ void ClientConnection::schedule_timeout() {
   });
 }
 
-std::size_t ClientConnection::on_data(std::string_view bytes) {
+std::size_t LegacyConnection::on_data(std::string_view bytes) {
   const auto self = shared_from_this();
   std::size_t consumed = 0;
   while (is_open_ && consumed < bytes.size()) {
@@ -68,20 +69,20 @@ std::size_t ClientConnection::on_data(std::string_view bytes) {
   return is_open_ ? consumed : bytes.size();
 }
 
-void ClientConnection::on_close(Status why) {
+void LegacyConnection::on_close(Status why) {
   end(why ? Error(ErrorCode::connection_lost) : std::move(why).error());
 }
 
-void ClientConnection::close() {
-  on_closed_ = {};
+void LegacyConnection::close() {
+  on_closed({});
   if (is_open_) transport_->close();
   end(Error(ErrorCode::connection_lost));
 }
 
-void ClientConnection::end(const Error& why) {
+void LegacyConnection::end(const Error& why) {
   const auto self = shared_from_this();
   is_open_ = false;
-  if (auto callback = std::exchange(on_closed_, {})) callback();
+  report_closed();
   for (InFlightRequest& request : std::exchange(in_flight_, {}))
     request.on_response(unexpected(why.clone()));
 }

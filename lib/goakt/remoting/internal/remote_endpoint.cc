@@ -98,11 +98,13 @@ void lock_with_yield(Mutex& mutex) GOAKT_ACQUIRE(mutex) {
 RemoteEndpoint::RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer,
                                ClientOptions options, std::string host, std::uint16_t port)
     : runtime_(runtime),
-      dialer_(std::move(dialer)),
       options_(std::move(options)),
       host_(std::move(host)),
       port_(port),
-      pool_(std::make_shared<ConnectionPool>(runtime_, dialer_, options_, host_, port_)),
+      pool_(std::make_shared<ConnectionPool>(runtime_, dialer, options_, host_, port_)),
+      connector_(std::make_shared<Connector>(runtime_, std::move(dialer), options_, host_, port_)),
+      asks_(std::make_shared<Lane>(runtime_, Traffic::asks, connector_, pool_)),
+      requests_(std::make_shared<Lane>(runtime_, Traffic::requests, connector_, pool_)),
       outbox_(limits_of(options_)) {}
 
 Status RemoteEndpoint::deliver(const Address& to, Envelope* envelope) {
@@ -157,19 +159,23 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
 bool RemoteEndpoint::should_flush() const {
   if (link_ != LinkState::up || is_flushing_) return false;
   if (frames_in_flight_ == 0) return !outbox_.is_empty();
-  return frames_in_flight_ < options_.max_frames_in_flight && outbox_.full_frames() != 0;
+  return frames_in_flight_ < options_.max_frames_in_flight && outbox_.full_frames() != 0 &&
+         !is_outdated();
+}
+
+bool RemoteEndpoint::is_outdated() const {
+  return !connector_->is_legacy() && !connection_->is_duplex();
 }
 
 void RemoteEndpoint::dial() {
-  dialer_->dial(host_, port_,
-                [self = shared_from_this()](Result<std::unique_ptr<Transport>> transport) {
-                  self->connected(std::move(transport));
-                });
+  connector_->connect(Traffic::tells, [self = shared_from_this()](Result<ConnectionPtr> made) {
+    self->connected(std::move(made));
+  });
 }
 
-void RemoteEndpoint::connected(Result<std::unique_ptr<Transport>> transport) {
-  if (!transport) return dead_letter_queued(transport.error());
-  const auto connection = ClientConnection::start(runtime_, *std::move(transport));
+void RemoteEndpoint::connected(Result<ConnectionPtr> made) {
+  if (!made) return dead_letter_queued(made.error());
+  const ConnectionPtr connection = *std::move(made);
   connection->on_closed([self = shared_from_this()] { self->disconnected(); });
   std::vector<Call> calls;
   {
@@ -185,6 +191,7 @@ void RemoteEndpoint::connected(Result<std::unique_ptr<Transport>> transport) {
 
 void RemoteEndpoint::disconnected() {
   ++lost_connections_;
+  if (connector_->is_legacy()) connector_->on_legacy_failure();
   {
     MutexLock lock(mutex_);
     connection_.reset();
@@ -213,10 +220,18 @@ void RemoteEndpoint::flush(ClientConnection& connection) {
       if (&connection != connection_.get()) return;
       is_flushing_ = false;
       if (!should_flush()) return;
+      if (frames_in_flight_ == 0 && is_outdated()) {
+        // Nothing is in flight, so the tells keep their order across the change of protocols.
+        is_flushing_ = true;
+        lock.unlock();
+        connection.close();
+        return disconnected();
+      }
       frame = outbox_.take();
       is_flushing_ = true;
       ++frames_in_flight_;
     }
+    if (!connection.is_duplex()) connector_->on_legacy_use();
     // The connection calls its handlers, so it exists then.
     auto on_response = [self = shared_from_this(), &connection,
                         frame](Result<std::string_view> response) mutable {
@@ -316,30 +331,31 @@ Status RemoteEndpoint::deliver_or_return(const Address& to, Message& message,
   // Without `on_missing`, the message is not needed while the ask is in flight.
   const std::uint64_t origin = message.get()->origin;
   Message kept = on_missing ? std::move(message) : Message();
-  call(net::Bytes::own(std::move(frame)), deadline + kGracePeriod,
-       [runtime = runtime_, serializers = options_.serializers, to, origin, limit,
-        kept = std::move(kept),
-        on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
-         if (!response)
-           return RemoteAccess::answer(
-               origin, unexpected(errors::remote_send_failure(std::move(response).error())));
-         Result<Message> reply = first_reply(*serializers, *response);
-         // The asker notices its own timeout, and records the dead letter as for a local actor.
-         if (!reply && reply.error().code() == ErrorCode::request_timeout && limit &&
-             runtime.clock().now() >= *limit)
-           return;
-         if (reply || !reports_missing_actor(*response))
-           return RemoteAccess::answer(origin, std::move(reply));
-         Error missing = note_missing_actor(runtime, to);
-         if (on_missing) return on_missing(std::move(kept));
-         RemoteAccess::answer(origin, unexpected(std::move(missing)));
-       });
+  asks_->call(net::Bytes::own(std::move(frame)), deadline + kGracePeriod,
+              [runtime = runtime_, serializers = options_.serializers, to, origin, limit,
+               kept = std::move(kept),
+               on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
+                if (!response)
+                  return RemoteAccess::answer(
+                      origin, unexpected(errors::remote_send_failure(std::move(response).error())));
+                Result<Message> reply = first_reply(*serializers, *response);
+                // The asker notices its own timeout, and records the dead letter as for a local
+                // actor.
+                if (!reply && reply.error().code() == ErrorCode::request_timeout && limit &&
+                    runtime.clock().now() >= *limit)
+                  return;
+                if (reply || !reports_missing_actor(*response))
+                  return RemoteAccess::answer(origin, std::move(reply));
+                Error missing = note_missing_actor(runtime, to);
+                if (on_missing) return on_missing(std::move(kept));
+                RemoteAccess::answer(origin, unexpected(std::move(missing)));
+              });
   return {};
 }
 
 void RemoteEndpoint::call(net::Bytes frame, TimePoint deadline,
                           ClientConnection::ResponseHandler on_response) {
-  pool_->call(std::move(frame), deadline, std::move(on_response));
+  requests_->call(std::move(frame), deadline, std::move(on_response));
 }
 
 void RemoteEndpoint::call_with_tells(net::Bytes frame,
@@ -449,6 +465,8 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
 
 void RemoteEndpoint::add_stats(ClientStats& sums) {
   pool_->add_stats(sums);
+  asks_->add_stats(sums);
+  requests_->add_stats(sums);
   sums.failed_tells += failed_tells_;
   sums.lost_connections += lost_connections_;
   MutexLock lock(mutex_);
@@ -458,6 +476,8 @@ void RemoteEndpoint::add_stats(ClientStats& sums) {
 
 void RemoteEndpoint::close(TimePoint deadline) {
   pool_->close();
+  asks_->close();
+  requests_->close();
   ConnectionPtr connection;
   {
     MutexLock lock(mutex_);

@@ -6,6 +6,8 @@
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/internal/connection_pool.h"
+#include "goakt/remoting/internal/connector.h"
+#include "goakt/remoting/internal/lane.h"
 #include "goakt/remoting/internal/outbox.h"
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/serializers.h"
@@ -30,8 +32,8 @@ struct Metadata;
 namespace goakt::remoting {
 
 // The outbound side of remoting for one peer. Tells share one connection and keep their order; up
-// to ClientOptions::max_frames_in_flight frames are in flight. Other requests use a pooled
-// connection until their response arrives.
+// to ClientOptions::max_frames_in_flight frames are in flight. Asks share a second
+// connection and other requests a third; with a legacy peer, each takes one from a pool.
 //
 // A frame that is not acknowledged is not sent again, because the peer may have delivered it. Its
 // messages become dead letters.
@@ -52,7 +54,7 @@ class RemoteEndpoint final : public RemoteRoute,
   void command(const Address& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) override;
 
-  // See ConnectionPool::call.
+  // See Lane::call.
   void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response);
   // The same on the connection of tells, with their timeout. The peer must respond at once.
   void call_with_tells(net::Bytes frame, ClientConnection::ResponseHandler on_response);
@@ -88,8 +90,10 @@ class RemoteEndpoint final : public RemoteRoute,
 
   // Returns true if a frame should be sent now.
   bool should_flush() const GOAKT_REQUIRES(mutex_);
+  // Returns true if the peer has been found to speak duplex since the connection was opened.
+  bool is_outdated() const GOAKT_REQUIRES(mutex_);
   void dial();
-  void connected(Result<std::unique_ptr<Transport>> transport);
+  void connected(Result<ConnectionPtr> made);
   void disconnected();
   // Call these on the thread of `connection`. The one that replaces it may have another thread.
   void send(ClientConnection& connection, Call call) const;
@@ -104,11 +108,13 @@ class RemoteEndpoint final : public RemoteRoute,
   void dead_letter_frame(const TellFrame& frame, const Error& why);
 
   const RemoteAccess runtime_;
-  const std::shared_ptr<Dialer> dialer_;
   const ClientOptions options_;
   const std::string host_;
   const std::uint16_t port_;
   const std::shared_ptr<ConnectionPool> pool_;
+  const std::shared_ptr<Connector> connector_;
+  const std::shared_ptr<Lane> asks_;
+  const std::shared_ptr<Lane> requests_;
   std::atomic<std::uint64_t> lost_connections_{0};
   std::atomic<std::uint64_t> failed_tells_{0};
 

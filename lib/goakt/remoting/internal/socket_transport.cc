@@ -8,7 +8,8 @@ namespace {
 
 class SocketTransport final : public Transport {
  public:
-  explicit SocketTransport(net::Connection connection) : connection_(std::move(connection)) {}
+  SocketTransport(net::Connection connection, net::Compression compression)
+      : connection_(std::move(connection)), compression_(compression) {}
 
   void start(std::shared_ptr<net::ConnectionHandler> handler) override {
     connection_.start(std::move(handler));
@@ -17,6 +18,10 @@ class SocketTransport final : public Transport {
   Status send(net::Bytes bytes) override { return connection_.send(std::move(bytes)); }
 
   bool is_congested() const override { return connection_.is_congested(); }
+
+  net::Compression compression() const override { return compression_; }
+
+  void start_compression(net::Compression codec) override { connection_.start_compression(codec); }
 
   void pause() override { connection_.pause(); }
 
@@ -28,12 +33,14 @@ class SocketTransport final : public Transport {
 
  private:
   net::Connection connection_;
+  const net::Compression compression_;
 };
 
 }  // namespace
 
-std::unique_ptr<Transport> socket_transport(net::Connection connection) {
-  return std::make_unique<SocketTransport>(std::move(connection));
+std::unique_ptr<Transport> socket_transport(net::Connection connection,
+                                            net::Compression compression) {
+  return std::make_unique<SocketTransport>(std::move(connection), compression);
 }
 
 }  // namespace goakt::remoting

@@ -8,6 +8,7 @@
 namespace goakt::remoting {
 
 // Returns a transport that uses the connection.
-std::unique_ptr<Transport> socket_transport(net::Connection connection);
+std::unique_ptr<Transport> socket_transport(net::Connection connection,
+                                            net::Compression compression);
 
 }  // namespace goakt::remoting

@@ -1,0 +1,79 @@
+#include "goakt/remoting/internal/connector.h"
+
+#include "goakt/remoting/internal/legacy_connection.h"
+
+#include <chrono>
+#include <utility>
+
+namespace goakt::remoting {
+
+namespace {
+
+constexpr std::chrono::seconds kProbeInterval{30};
+
+using Connected = Result<std::shared_ptr<ClientConnection>>;
+
+}  // namespace
+
+Connector::Connector(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer,
+                     const ClientOptions& options, std::string host, std::uint16_t port)
+    : runtime_(runtime),
+      dialer_(std::move(dialer)),
+      protocols_(options.protocols),
+      max_silence_(options.tell_timeout),
+      host_(std::move(host)),
+      port_(port),
+      is_legacy_(protocols_.protocol == Protocol::legacy) {}
+
+void Connector::connect_duplex(Traffic traffic, Done done) {
+  const auto self = shared_from_this();
+  Done opened = [self, done = std::move(done)](Connected made) mutable {
+    if (made && !*made && self->protocols_.protocol == Protocol::duplex)
+      return done(fail(ErrorCode::connection_lost, "the peer does not speak the duplex protocol"));
+    if (made) {
+      self->next_probe_ = *made ? TimePoint::max() : self->runtime_.clock().now() + kProbeInterval;
+      self->is_legacy_ = !*made;
+    }
+    done(std::move(made));
+  };
+  dialer_->dial(host_, port_,
+                [self, traffic,
+                 opened = std::move(opened)](Result<std::unique_ptr<Transport>> dialed) mutable {
+                  if (!dialed) return opened(unexpected(std::move(dialed).error()));
+                  DuplexConnection::start(
+                      self->runtime_, *std::move(dialed),
+                      {traffic, self->protocols_.allow_duplex_with_goakt, self->max_silence_},
+                      std::move(opened));
+                });
+}
+
+void Connector::connect(Traffic traffic, Done done) {
+  const auto self = shared_from_this();
+  auto or_legacy = [self, done = std::move(done)](Connected made) mutable {
+    if (!made || *made) return done(std::move(made));
+    self->dialer_->dial(
+        self->host_, self->port_,
+        [self, done = std::move(done)](Result<std::unique_ptr<Transport>> dialed) mutable {
+          if (dialed) return done(LegacyConnection::start(self->runtime_, *std::move(dialed)));
+          self->on_legacy_failure();
+          done(unexpected(std::move(dialed).error()));
+        });
+  };
+  if (is_legacy()) return or_legacy(std::shared_ptr<ClientConnection>());
+  connect_duplex(traffic, std::move(or_legacy));
+}
+
+void Connector::on_legacy_use() {
+  TimePoint due = next_probe_;
+  const TimePoint now = runtime_.clock().now();
+  if (now < due || !next_probe_.compare_exchange_strong(due, now + kProbeInterval)) return;
+  connect_duplex(Traffic::requests, [](const Connected& made) {
+    if (made && *made) (*made)->close();
+  });
+}
+
+void Connector::on_legacy_failure() {
+  if (protocols_.protocol == Protocol::automatic) is_legacy_ = false;
+}
+
+}  // namespace goakt::remoting

@@ -1,0 +1,46 @@
+#pragma once
+
+#include "goakt/actor/remote.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/internal/duplex_connection.h"
+#include "goakt/remoting/transport.h"
+
+#include <atomic>
+#include <memory>
+#include <string>
+
+namespace goakt::remoting {
+
+// Opens connections to one peer, and remembers whether it speaks only the legacy protocol.
+// Thread-safe.
+class Connector final : public std::enable_shared_from_this<Connector> {
+ public:
+  using Done = DuplexConnection::Opened;
+
+  Connector(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer,
+            const ClientOptions& options, std::string host, std::uint16_t port);
+
+  // These call `done` once, on the new connection's thread. The first one passes null if the peer
+  // has turned out not to speak duplex.
+  void connect_duplex(Traffic traffic, Done done);
+  void connect(Traffic traffic, Done done);
+
+  bool is_legacy() const { return is_legacy_.load(std::memory_order_relaxed); }
+
+  // Call these when the legacy protocol is used, and when a connection of it has failed. The peer
+  // may have been replaced by one that speaks duplex, which is tested in the background.
+  void on_legacy_use();
+  void on_legacy_failure();
+
+ private:
+  const RemoteAccess runtime_;
+  const std::shared_ptr<Dialer> dialer_;
+  const ProtocolOptions protocols_;
+  const Duration max_silence_;
+  const std::string host_;
+  const std::uint16_t port_;
+  std::atomic<bool> is_legacy_;
+  std::atomic<TimePoint> next_probe_{TimePoint::max()};
+};
+
+}  // namespace goakt::remoting

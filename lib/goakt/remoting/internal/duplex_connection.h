@@ -1,0 +1,93 @@
+#pragma once
+
+#include "goakt/actor/remote.h"
+#include "goakt/duplex/channel.h"
+#include "goakt/remoting/internal/client_connection.h"
+#include "goakt/remoting/transport.h"
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace goakt::remoting {
+
+// What a duplex connection carries. The values are its lane in the protocol.
+enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
+
+// The client side of a duplex connection, on which any number of requests are in flight.
+//
+// A request that times out affects no other one. Tells have no deadline, because a peer whose
+// mailbox is full acknowledges them late. Instead, the peer must answer pings while anything is in
+// flight. If it does not, a connection of tells is closed; others take no further requests.
+class DuplexConnection final : public ClientConnection, private duplex::Receiver {
+ public:
+  struct Options {
+    Traffic traffic;
+    bool allow_goakt;
+    Duration max_silence;  // also of the handshake
+  };
+
+  // Gets the connection after the handshake, or null if the peer does not speak duplex.
+  using Opened = net::Function<void(Result<std::shared_ptr<ClientConnection>>)>;
+
+  static void start(const RemoteAccess& runtime, std::unique_ptr<Transport> transport,
+                    const Options& options, Opened opened);
+
+  // Use start(); public for std::make_shared.
+  DuplexConnection(const RemoteAccess& runtime, std::unique_ptr<Transport> transport,
+                   const Options& options, Opened opened);
+
+  void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
+
+  bool is_duplex() const override { return true; }
+
+  bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
+
+  void close() override;
+
+  // Like send(), but the request is written by the next flush(), together with others.
+  void enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response);
+  void flush();
+  // Closes the connection when the requests in flight have ended.
+  void retire();
+
+  std::size_t on_data(std::string_view bytes) override;
+
+  void on_drained() override { flush(); }
+
+  void on_close(Status why) override;
+
+ private:
+  enum class State : std::uint8_t { handshaking, open, retired, closed };
+
+  struct InFlightRequest {
+    TimePoint deadline;
+    ResponseHandler on_response;
+  };
+
+  std::size_t handshake(std::string_view bytes);
+  void on_message(const duplex::Message& reply, std::size_t cost) override;
+  void on_error(std::uint64_t correlation, const wire::RemoteError& error) override;
+  void complete(std::uint64_t correlation, Result<std::string_view> response);
+  void wake_at(TimePoint time);
+  void check_deadlines();
+  void tick();
+  // Reports a peer that does not speak duplex, unless the handshake has ended.
+  void fall_back();
+  void end(const Error& why);
+
+  const RemoteAccess runtime_;
+  const std::unique_ptr<Transport> transport_;
+  const Options options_;
+  Opened opened_;
+  State state_ = State::handshaking;
+  std::optional<duplex::Channel> channel_;              // after the handshake
+  std::map<std::uint64_t, InFlightRequest> in_flight_;  // by correlation
+  // Tells to GoAkt, which acknowledges none. They count as delivered when they have been written.
+  std::vector<std::uint64_t> unwritten_tells_;
+  TimePoint silent_since_;  // the peer was last heard, or the first request in flight was sent
+  TimePoint timer_at_ = TimePoint::max();
+};
+
+}  // namespace goakt::remoting

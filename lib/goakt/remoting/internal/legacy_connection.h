@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/actor/remote.h"
+#include "goakt/base/clock.h"
+#include "goakt/net/bytes.h"
+#include "goakt/net/connection.h"
+#include "goakt/net/function.h"
+#include "goakt/remoting/internal/client_connection.h"
+#include "goakt/remoting/transport.h"
+
+#include <deque>
+#include <memory>
+#include <string_view>
+
+namespace goakt::remoting {
+
+// The client side of a legacy connection: sends request frames and matches the responses to them by
+// their order. Any error closes the connection, because after it the order is lost.
+class LegacyConnection final : public ClientConnection {
+ public:
+  static std::shared_ptr<LegacyConnection> start(const RemoteAccess& runtime,
+                                                 std::unique_ptr<Transport> transport);
+
+  // Use start(); public for std::make_shared.
+  LegacyConnection(const RemoteAccess& runtime, std::unique_ptr<Transport> transport);
+
+  // If there is no response by `deadline`, the connection is closed.
+  void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
+
+  bool is_open() const noexcept { return is_open_; }
+
+  bool is_duplex() const override { return false; }
+
+  bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
+
+  void close() override;
+
+  std::size_t on_data(std::string_view bytes) override;
+  void on_close(Status why) override;
+
+ private:
+  struct InFlightRequest {
+    TimePoint deadline;
+    ResponseHandler on_response;
+  };
+
+  void end(const Error& why);
+  void schedule_timeout();
+
+  const RemoteAccess runtime_;
+  const std::unique_ptr<Transport> transport_;
+  std::deque<InFlightRequest> in_flight_;  // in the order in which they were sent
+  bool is_open_ = true;
+  // When the next timer fires, which may have been set for an earlier request.
+  TimePoint timer_at_ = TimePoint::max();
+};
+
+}  // namespace goakt::remoting

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstdint>
+
+namespace goakt::remoting {
+
+// The protocols that a node speaks on the remoting port. See docs/protocols/duplex.md.
+enum class Protocol : std::uint8_t {
+  legacy,
+  automatic,  // duplex with the peers that speak it, and legacy with the others
+  duplex,
+};
+
+// Which protocol is used with which peer.
+struct ProtocolOptions {
+  Protocol protocol = Protocol::legacy;
+  // Otherwise, only peers that identify themselves as goaktd count as speaking duplex.
+  bool allow_duplex_with_goakt = false;
+};
+
+}  // namespace goakt::remoting
