@@ -94,7 +94,7 @@ TEST_CASE("tells are acknowledged and keep their order, with duplex and after a 
     std::atomic<int> next = 0;
     const SocketNode near = node_with(Protocol::automatic);
     const SocketNode far = node_with(protocol);
-    REQUIRE(far.system->spawn<Sequence>("sequence", &next));
+    REQUIRE(far.system->spawn<Sequence>("sequence", SpawnOptions(), &next));
     const Pid pid = near.pid(far.endpoint().port(), "sequence");
     for (int i = 0; i < 5000; ++i) REQUIRE(pid.tell(words(std::to_string(i))));
     CHECK(eventually([&] { return next == 5000 && near.client->stats().pending_tells == 0; }));
