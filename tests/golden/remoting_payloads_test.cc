@@ -84,9 +84,9 @@ void check_payload(const std::string& name, std::string_view payload, golden::Su
   // Bytes after the inner length are ignored and not written again.
   const bool has_tail = name.find("inner_trailing_bytes") != std::string::npos;
   CHECK(again->to_string() == payload.substr(0, has_tail ? again->size() : payload.size()));
-  summary.add(message == nullptr              ? "sentinel"
-              : message->is<UnknownMessage>() ? "protobuf"
-                                              : "registered");
+  summary.add(message == nullptr                      ? "sentinel"
+              : Serializers::decode_protobuf(payload) ? "protobuf"
+                                                      : "registered");
 }
 
 // Checks the payloads of a frame.

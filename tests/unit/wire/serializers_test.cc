@@ -71,16 +71,17 @@ TEST_CASE("a protobuf type is decoded before the program has used it for the fir
   CHECK(std::get<Message>(*incoming).is<google::protobuf::UInt32Value>());
 }
 
-TEST_CASE("messages of a protobuf type without a handler are validated and kept as bytes") {
+TEST_CASE(
+    "messages of a protobuf type that the program never uses are validated and kept as bytes") {
   const Serializers serializers;
-  const auto payload = frame("google.protobuf.Int64Value", "\x08\x05");
+  const auto payload = frame("google.protobuf.UInt64Value", "\x08\x05");
   const auto incoming = serializers.decode(payload);
   REQUIRE(incoming);
   const auto& message = std::get<Message>(*incoming);
   REQUIRE(message.is<UnknownMessage>());
-  CHECK(message.type_name() == "google.protobuf.Int64Value");
+  CHECK(message.type_name() == "google.protobuf.UInt64Value");
   CHECK(serializers.encode(message)->to_string() == payload);
-  CHECK(!serializers.decode(frame("google.protobuf.Int64Value", "\x08")));
+  CHECK(!serializers.decode(frame("google.protobuf.UInt64Value", "\x08")));
 }
 
 TEST_CASE("a registered type is sent in its format and with its name") {
