@@ -83,7 +83,7 @@ class GOAKT_API Channel {
   // messages. It is empty if there are none, or if they wait for credit.
   wire::Buffer take_output(std::size_t budget);
 
-  // The size of the messages that take_output() has not returned completely.
+  // The memory of the messages that take_output() has not returned completely.
   std::size_t queued_bytes() const noexcept { return queue_.bytes(); }
 
  private:

@@ -15,7 +15,7 @@
 //   u8 version | u8 type | u8 flags | u8 lane | u32 body length | u64 correlation | body
 namespace goakt::duplex {
 
-// The first byte of every frame. No frame of the legacy protocol begins with it.
+// The first byte of every frame. No uncompressed legacy frame begins with it.
 inline constexpr char kVersion = 2;
 inline constexpr std::size_t kHeaderSize = 16;
 

@@ -13,6 +13,9 @@ namespace {
 // Grants beyond this are ignored, so that the sum cannot overflow.
 constexpr std::int64_t kMaxCredit = std::int64_t{1} << 60;
 
+// The memory of a queued message beyond its frame, in bytes.
+constexpr std::size_t kItemOverhead = 640;
+
 std::size_t usable_chunk_size(const Hello& limits, std::size_t wanted) {
   if (limits.revision < kChunksRevision) return std::numeric_limits<std::size_t>::max();
   // A receiver keeps up to a quarter of the window, so a frame near its size could wait for ever.
@@ -38,7 +41,7 @@ SendQueue::SendQueue(const Hello& limits, std::size_t chunk_size)
       credit_(static_cast<std::int64_t>(limits.window)) {}
 
 void SendQueue::push(Item item, Order order) {
-  bytes_ += item.size();
+  bytes_ += item.size() + kItemOverhead;
   // Each sequence has at most one group open.
   const bool may_be_passed =
       item.size() > chunk_size_ && order == Order::any && limits_.max_chunk_groups > 1;
@@ -62,7 +65,7 @@ bool SendQueue::write_next(Sequence& sequence, wire::Buffer& out) {
   const std::size_t size = sequence.items.front().size();
   if (!(size > chunk_size_ ? write_chunk(sequence, out) : write_whole(sequence, out))) return false;
   if (sequence.written == size) {
-    bytes_ -= size;
+    bytes_ -= size + kItemOverhead;
     sequence.items.pop_front();
     sequence.written = 0;
     sequence.next_chunk = 0;

@@ -41,7 +41,7 @@ class GOAKT_API SendQueue {
   // Appends frames until `out` has `budget` bytes, or the queue or the credit is exhausted.
   void write(wire::Buffer& out, std::size_t budget);
 
-  // The bytes of all messages that have not been written completely.
+  // The memory of all messages that have not been written completely.
   std::size_t bytes() const noexcept { return bytes_; }
 
  private:

@@ -7,9 +7,8 @@ namespace goakt::duplex {
 
 namespace {
 
-// Longer texts get no id, so that full tables stay within the limit of the peer.
-constexpr std::size_t kMaxTextSize = 1024;
-static_assert(2 * kTableSize * kMaxTextSize <= InboundTables::kMaxBytes);
+// Longer texts get no id. The limit bounds the tables, and how much a short message can expand.
+constexpr std::size_t kMaxTextSize = 4096;
 
 }  // namespace
 
@@ -33,17 +32,16 @@ Status InboundTables::add(std::string_view body) {
   const auto kind = cursor.big_endian<std::uint8_t>();
   const std::uint64_t id = cursor.varint();
   const std::string_view text = cursor.text();
-  if (!cursor.is_complete() || kind >= texts_.size() || id == 0 || text.empty())
+  if (!cursor.is_complete() || kind >= texts_.size() || id == 0 || text.empty() ||
+      text.size() > kMaxTextSize)
     return malformed("invalid table entry");
   auto& texts = texts_[kind];
   if (const auto found = texts.find(id); found != texts.end()) {
     if (found->second != text) return malformed("a table entry has changed");
     return {};
   }
-  if (texts.size() == kTableSize || bytes_ + text.size() > kMaxBytes)
-    return malformed("a table is full");
+  if (texts.size() == kTableSize) return malformed("a table is full");
   texts.emplace(id, text);
-  bytes_ += text.size();
   return {};
 }
 

@@ -44,9 +44,6 @@ class GOAKT_API OutboundTables {
 // The texts that the peer has announced.
 class GOAKT_API InboundTables {
  public:
-  // Limits the memory of both tables together, which the protocol does not.
-  static constexpr std::size_t kMaxBytes = 32 * 1024 * 1024;
-
   // Adds the entry in the body of a TABLE frame. Error: invalid_remote_message.
   [[nodiscard]] Status add(std::string_view body);
   // Returns an empty view if the id is unknown. Other views live as long as this object.
@@ -54,7 +51,6 @@ class GOAKT_API InboundTables {
 
  private:
   std::array<std::unordered_map<std::uint64_t, std::string>, 2> texts_;
-  std::size_t bytes_ = 0;
 };
 
 }  // namespace goakt::duplex

@@ -199,6 +199,7 @@ TEST_CASE("violations of the protocol close the connection") {
   CHECK(reaction(raw_frame({}, unhex("01 02 03 00"))) == "error");
   for (const char* entry : {"01 00 01 78", "01 01 00", "01 01 02 61"})
     CHECK(reaction(raw_frame({.type = FrameType::table}, unhex(entry))) == "error");
+  CHECK(reaction(raw_frame({.type = FrameType::table}, unhex("01 01 8827") + kLarge)) == "error");
   for (const char* chunk : {"01 05 61", "00 00", "00 01 6161"})
     CHECK(reaction(raw_frame({FrameType::chunk, kFirstChunk, 0, 1}, unhex(chunk))) == "error");
   CHECK(reaction(raw_frame({.type = FrameType::credit}, unhex("80"))) == "open");

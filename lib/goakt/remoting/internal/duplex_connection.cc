@@ -80,6 +80,7 @@ std::size_t DuplexConnection::on_data(std::string_view bytes) {
     return hello + on_data(bytes.substr(hello));
   }
   silent_since_ = runtime_.clock().now();
+  is_answer_due_ = false;
   const auto consumed = channel_->receive(bytes, *this);
   flush();
   if (!consumed) end(consumed.error());
@@ -126,11 +127,12 @@ void DuplexConnection::enqueue(net::Bytes frame, TimePoint deadline, ResponseHan
   if (!queued) return on_response(unexpected(std::move(queued).error()));
   if (message->correlation == 0) unwritten_tells_.push_back(correlation);
   if (is_tell) deadline = TimePoint::max();
-  if (in_flight_.empty()) silent_since_ = runtime_.clock().now();
+  if (!is_waiting()) silent_since_ = runtime_.clock().now();
+  is_answer_due_ = true;
   in_flight_.emplace_hint(in_flight_.end(), correlation,
                           InFlightRequest{deadline, std::move(on_response)});
-  wake_at(in_flight_.size() == 1 ? std::min(deadline, silent_since_ + options_.max_silence / 2)
-                                 : deadline);
+  wake_at(deadline);
+  if (in_flight_.size() == 1) wake_at(silent_since_ + options_.max_silence / 2);
 }
 
 void DuplexConnection::flush() {
@@ -169,7 +171,7 @@ void DuplexConnection::wake_at(TimePoint time) {
 void DuplexConnection::check_deadlines() {
   timer_at_ = TimePoint::max();
   if (state_ == State::handshaking) return end(Error(ErrorCode::request_timeout));
-  if (in_flight_.empty()) return;
+  if (state_ == State::closed || !is_waiting()) return;
   const TimePoint now = runtime_.clock().now();
   TimePoint next = silent_since_ + options_.max_silence / 2;
   if (now >= silent_since_ + options_.max_silence) {

@@ -70,6 +70,9 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   void on_message(const duplex::Message& reply, std::size_t cost) override;
   void on_error(std::uint64_t correlation, const wire::RemoteError& error) override;
   void complete(std::uint64_t correlation, Result<std::string_view> response);
+
+  bool is_waiting() const { return is_answer_due_ || !in_flight_.empty(); }
+
   void wake_at(TimePoint time);
   void check_deadlines();
   void tick();
@@ -87,6 +90,8 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   // Tells to GoAkt, which acknowledges none. They count as delivered when they have been written.
   std::vector<std::uint64_t> unwritten_tells_;
   TimePoint silent_since_;  // the peer was last heard, or the first request in flight was sent
+  // Nothing has been received since the last request, which may have timed out.
+  bool is_answer_due_ = false;
   TimePoint timer_at_ = TimePoint::max();
 };
 

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/duplex_session.h"
 
+#include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/remoting/internal/duplex_stream.h"
 #include "goakt/wire/payload.h"
@@ -12,8 +13,9 @@ namespace goakt::remoting {
 namespace {
 
 constexpr std::size_t kMaxOpenRequests = 65'536;
-// Credit does not limit tells that arrive in chunks. Beyond this, the connection is not read.
-constexpr std::size_t kMaxHeldBytes = 64 * 1024 * 1024;
+// Credit does not limit tells that arrive in chunks. Beyond this, the connection is not read. A
+// goaktd never has that much in flight.
+constexpr std::size_t kMaxHeldBytes = 160 * 1024 * 1024;
 
 // Writes the legacy request that has the same effect as the messages, and returns its body.
 Result<std::string_view> write_batch(wire::Buffer& out, std::string_view type,
@@ -157,6 +159,8 @@ void DuplexSession::handle_batch(const wire::Batch& batch, std::string_view meta
     if (is_ask)
       channel_->send_error(origin.correlation,
                            {wire::RemoteCode::invalid_argument, body.error().message()});
+    else
+      log_dropped_tells(body.error().message());
     return;
   }
   if (is_ask) return handle(wire::kAskType, metadata, *body, origin);
@@ -164,18 +168,21 @@ void DuplexSession::handle_batch(const wire::Batch& batch, std::string_view meta
 }
 
 void DuplexSession::handle_tells(std::string_view metadata, std::string_view body, Origin origin) {
+  if (!is_open_) return;
   // Usually the previous tells have been delivered, and these need not be copied.
   if (is_delivering_) send_responses();
   if (!std::exchange(is_delivering_, true)) return handle(wire::kTellType, metadata, body, origin);
   held_.push_back({origin, std::string(metadata), std::string(body)});
   held_bytes_ += sizeof(HeldTells) + metadata.size() + body.size();
   if (held_bytes_ > kMaxHeldBytes) transport_->pause();
+  // Table entries can expand the bytes of a single read to this size.
+  if (held_bytes_ > 2 * kMaxHeldBytes) close();
 }
 
 void DuplexSession::handle(std::string_view type, std::string_view metadata, std::string_view body,
                            Origin origin) {
   using enum wire::RemoteCode;
-  if (++open_requests_ > kMaxOpenRequests)
+  if (++open_requests_ > kMaxOpenRequests && origin.kind != Kind::tells)
     return reject(origin, resource_exhausted, "too many requests are in flight");
   const Handler* handler = handlers_->find(type);
   if (handler == nullptr) return reject(origin, invalid_argument, "unknown request type");
@@ -194,8 +201,14 @@ void DuplexSession::handle(std::string_view type, std::string_view metadata, std
 }
 
 void DuplexSession::reject(Origin origin, wire::RemoteCode code, std::string why) {
+  if (origin.correlation == 0) log_dropped_tells(why);
   Responder(std::make_shared<Writer>(shared_from_this(), origin))
       .fail({.code = code, .message = std::move(why)});
+}
+
+void DuplexSession::log_dropped_tells(std::string_view why) const {
+  runtime_.options().logger.warn("dropped messages from another node",
+                                 {{"peer", options_.peer.to_string()}, {"reason", why}});
 }
 
 // -- responses
@@ -226,7 +239,8 @@ void DuplexSession::send_responses() {
 }
 
 void DuplexSession::send(Response response) {
-  if (!is_open_) return;
+  // A goaktd records its unacknowledged tells as dead letters. Those of GoAkt are still delivered.
+  if (!is_open_ && channel_->agreed().is_goaktd) return;
   --open_requests_;
   const Origin origin = response.origin;
   if (origin.correlation != 0) {

@@ -76,6 +76,7 @@ class DuplexSession final : public net::ConnectionHandler,
   void handle(std::string_view type, std::string_view metadata, std::string_view body,
               Origin origin);
   void reject(Origin origin, wire::RemoteCode code, std::string why);
+  void log_dropped_tells(std::string_view why) const;
 
   // Thread-safe.
   void respond(Response response);
