@@ -85,8 +85,10 @@ def test_only_go_nodes_keep_duplicates_after_a_split_and_the_check_reports_them(
 
         def look():
             running = {node: node.running() for node in nodes}
-            places = {name: [node for node in nodes if name in running[node]] for name in names}
-            twice = {name for name in names if len(places[name]) > 1}
+            # The Go nodes have actors of their own, which are relocated too.
+            known = {*names, *(name for listed in running.values() for name in listed if name.startswith(("echo-", "watcher-")))}
+            places = {name: [node for node in nodes if name in running[node]] for name in known}
+            twice = {name for name in known if len(places[name]) > 1}
             on_goaktd = {name for name in twice if set(places[name]) & set(ours)}
             lost = {name for name in names if not places[name]}
             found = findings(ours[0])
