@@ -85,6 +85,9 @@ void Node::open_resolver() {
   transport.join = [this](const std::string& to) {
     member_.gossip().join(clock_.now(), {machine_at(to)});
   };
+  transport.connect = [](const std::string& to, const auto&) {
+    throw Violation("protocol", to + " is probed, although all members have a resolver");
+  };
   resolver_.open({birthdate(), address_of(id_), address_of(id_)}, std::move(transport));
 }
 

@@ -413,7 +413,7 @@ TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no h
   FakeClock clock;
   SplitBrainResolver resolver(clock, {});
   const auto ignore = [](const auto&...) {};
-  resolver.open(Members::process(0), {ignore, ignore, ignore});
+  resolver.open(Members::process(0), {ignore, ignore, ignore, ignore});
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     // Earlier versions do not send the options and the name's version, which are two bytes here.
     CHECK(Heartbeat::decode(bytes.substr(0, i)).has_value() == (i >= bytes.size() - 2));

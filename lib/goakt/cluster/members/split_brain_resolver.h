@@ -78,8 +78,7 @@ class GOAKT_API SplitBrainResolver {
     std::function<void(const std::string& address)> join;
     // Opens and closes a connection, which is the heartbeat of a member that has no resolver. Also
     // gets the id of that member, which is the address of its map.
-    std::function<void(const std::string& address, std::function<void()> on_connected)> connect =
-        [](const std::string&, const std::function<void()>&) {};
+    std::function<void(const std::string& address, std::function<void()> on_connected)> connect;
   };
 
   struct Actors {
