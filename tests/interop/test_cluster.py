@@ -1,7 +1,6 @@
 """Tests clusters of goaktd and GoAkt (Go) nodes, whichever is the leader."""
 import json
 import signal
-import socket
 import subprocess
 import time
 
@@ -14,6 +13,7 @@ from support.certificates import make_certificate, tls_flags
 from support.cluster import events, members, wait_for_markers
 from support.findings import check_says, check_says_healthy, findings
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
+from support.map_client import MapClient
 from support.node import Node
 from support.ports import free_ports
 from support.waiting import DEADLINE, eventually, until_it_passes
@@ -68,15 +68,17 @@ def test_a_go_member_with_tls_is_probed_as_goakt_does_it_and_by_the_check(folder
         check_says_healthy(node)
 
 
+def remove_record(node, name):
+    [leader] = [key for key, one in members(node).items() if one.get("leader")]
+    with MapClient(int(leader.rsplit(":", 1)[1])) as client:
+        client.ask("dm.del", "goakt.dmap", f"actors::{name}")
+
+
 def test_a_goaktd_stops_its_duplicate_of_a_go_actor_and_the_check_reports_those_between_go_nodes(folder):
     with mixed_cluster(folder, "goaktd") as (node, go), GoMember(go.seed, *free_ports(1)) as other:
-        [own_id] = [key for key, one in members(node).items() if one.get("leader")]
-
         def spawn_again(name, spawn):
             """Removes the record first, which the other side of a split would not have."""
-            with socket.create_connection(own_id.split(":"), timeout=DEADLINE) as connection:
-                connection.sendall(f"*3\r\n$6\r\ndm.del\r\n$10\r\ngoakt.dmap\r\n${8 + len(name)}\r\nactors::{name}\r\n".encode())
-                connection.recv(1024)
+            remove_record(node, name)
             spawn()
 
         eventually("all have joined", lambda: len(members(node)) == 3)
@@ -92,6 +94,25 @@ def test_a_goaktd_stops_its_duplicate_of_a_go_actor_and_the_check_reports_those_
         assert until_it_passes(lambda: string(node, "ours", "hi")) == "re:hi"
         check_says(node, {"duplicate": "the actor theirs runs on"})
         assert [one["subject"] for one in findings(node) if one["check"] == "duplicate"] == ["theirs"]
+
+
+def test_the_check_reports_go_actors_without_a_record_until_their_node_is_shut_down(folder):
+    with mixed_cluster(folder, "goaktd") as (node, go):
+        names = [f"a{i:02}" for i in range(12)]
+        for name in names:
+            until_it_passes(lambda name=name: go.finds(name) or go.asks("spawn", name))
+        check_says_healthy(node)
+
+        def reports_after_removing(removed, expected):
+            # GoAkt 4.2.13 writes its records again after a node has joined.
+            for name in removed:
+                remove_record(node, name)
+            assert [(one["check"], one["subject"]) for one in findings(node)] == [("unregistered", subject) for subject in expected]
+        until_it_passes(lambda: reports_after_removing(names[:1], names[:1]))
+        until_it_passes(lambda: reports_after_removing(names, ["", *names[:10]]))
+        go.asks("leave", "all")
+        for name in names:
+            assert until_it_passes(lambda name=name: string(node, name, "hi")) == "re:hi"
 
 
 def names_stored_by(node):

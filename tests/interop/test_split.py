@@ -22,6 +22,12 @@ SPLIT = 70
 HEAL = 150
 # The time for which the result must not change, because GoAkt may still be relocating.
 STABLE = 20
+NOT_FOUND = 3
+
+
+def subjects_for(names):
+    """The check names ten actors, and adds a finding without a subject if there are more."""
+    return {*sorted(names)[:10], *([""] if len(names) > 10 else [])}
 
 
 class Go(GoMember):
@@ -93,12 +99,16 @@ def test_only_go_nodes_keep_duplicates_after_a_split_and_the_check_reports_them(
             lost = {name for name in names if not places[name]}
             found = findings(ours[0])
             reported = {one["subject"] for one in found if one["check"] == "duplicate"}
+            unregistered = {one["subject"] for one in found if one["check"] == "unregistered"}
             state = (f"{len(twice)} run twice, {len(on_goaktd)} of them on a goaktd; {len(lost)} lost; {len(reported)} duplicate findings; "
-                     f"the goaktd nodes have stopped: {stopped}")
+                     f"unregistered: {sorted(unregistered)}; the goaktd nodes have stopped: {stopped}")
             assert not on_goaktd and not lost, state
-            # The check names ten of them, and counts all in a finding without a subject.
-            assert reported - {""} == set(sorted(twice)[:10]) and ("" in reported) == (len(twice) > 10), state
-            for name in names:
+            assert reported == subjects_for(twice), state
+            # A Go node that is told to relocate an actor that it runs itself removes the record, and writes no new one.
+            nameless = {name for name in known if ours[0].try_ctl("actor", "get", name).returncode == NOT_FOUND}
+            assert not any(node in ours for name in nameless for node in places[name]), state
+            assert unregistered == subjects_for({name for name in nameless if places[name]}), state
+            for name in set(names) - nameless:
                 assert string(ours[0], name, "hi") == "re:hi"
             return state
         until_it_passes(look, HEAL)

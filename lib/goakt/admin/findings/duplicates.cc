@@ -5,7 +5,9 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/peer.h"
@@ -30,6 +32,10 @@ constexpr std::size_t kNamesPerPage = 20'000;
 using SharedNames = std::map<std::string, std::set<std::string>>;
 
 using OnName = std::function<void(std::string name)>;
+
+bool is_go(const cluster::MemberInfo& member) {
+  return member.node && !member.node->goaktd;
+}
 
 // These two return the reason if the member does not list all of its names.
 std::optional<std::string> list_goaktd_names(Request request, const cluster::MemberInfo& member,
@@ -59,6 +65,18 @@ std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::
   return std::nullopt;
 }
 
+// Returns the names of the actors on the Go members, each with the id of a member that has it.
+std::map<std::string, std::string> find_go_names(const std::vector<cluster::MemberInfo>& members,
+                                                 node::Node& node) {
+  std::map<std::string, std::string> names;
+  for (const cluster::MemberInfo& member : members) {
+    const auto add = [&](std::string name) { names.try_emplace(std::move(name), member.id); };
+    // find_duplicates() reports a member that does not respond.
+    if (is_go(member)) list_go_names(*member.node, node, add);
+  }
+  return names;
+}
+
 // Adds a finding to `failures` for each member that does not list its names.
 SharedNames find_shared_names(const Request& request,
                               const std::vector<cluster::MemberInfo>& members, const Router& here,
@@ -70,9 +88,8 @@ SharedNames find_shared_names(const Request& request,
       const auto& [known, host] = *hosts.try_emplace(std::move(name), &member).first;
       if (host != &member) shared[known].insert({host->id, member.id});
     };
-    const bool is_go = member.node && !member.node->goaktd;
-    if (const auto reason = is_go ? list_go_names(*member.node, node, add)
-                                  : list_goaktd_names(request, member, here, node, add))
+    if (const auto reason = is_go(member) ? list_go_names(*member.node, node, add)
+                                          : list_goaktd_names(request, member, here, node, add))
       failures.push_back(
           {FindingKind::responds, member.id, member.id + " does not list its actors: " + *reason});
   }
@@ -120,6 +137,39 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
     for (const std::string& id : ids) detail += (id == *ids.begin() ? "" : " and ") + id;
     findings.push_back({FindingKind::duplicate, name, std::move(detail)});
   }
+  return findings;
+}
+
+Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node::Node& node) {
+  auto suspects = find_go_names(members, node);
+  if (suspects.empty()) return {};
+  // A store that fails is a finding of its own.
+  const auto records = await_call<std::vector<cluster::StoreEntry>>(
+      [&](auto done) { node.store()->list(std::string(cluster::kActorPrefix), std::move(done)); });
+  if (!records) return {};
+  for (const cluster::StoreEntry& record : *records)
+    suspects.erase(record.key.substr(cluster::kActorPrefix.size()));
+
+  Findings findings;
+  for (const auto& [name, id] : suspects) {
+    // A list can omit the entries that the map is moving.
+    const auto record = await_call<std::optional<cluster::StoreEntry>>(
+        [&, key = cluster::actor_key(name)](auto done) {
+          node.store()->get(key, std::move(done));
+        });
+    if (!record || findings.size() > kNamedActors) break;
+    if (!*record)
+      findings.push_back(
+          {FindingKind::unregistered, name,
+           "the actor " + name + " runs on " + id + ", but is not found by its name"});
+  }
+  if (findings.empty()) return findings;
+  // An actor that has stopped since the first list needs no record.
+  const auto running = find_go_names(members, node);
+  std::erase_if(findings, [&](const Finding& one) { return !running.contains(one.subject); });
+  if (findings.size() > kNamedActors)
+    findings.back() = {
+        FindingKind::unregistered, {}, "further actors are not found by their names"};
   return findings;
 }
 

@@ -21,4 +21,8 @@ HandlerResult list_running_names(const Request& request, node::Node& node);
 Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
                          const Router& here, node::Node& node);
 
+// Finds the actors of the GoAkt (Go) members among these that have no record. Unlike a goaktd, such
+// a member does not check its records, and no other node knows the options to write one. Blocks.
+Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node::Node& node);
+
 }  // namespace goakt::admin

@@ -38,6 +38,8 @@ namespace goakt::admin {
     "check the network to the remoting ports of that datacenter, and its members")                 \
   X(duplicate, "duplicate",                                                                        \
     "if it remains for 30 s, stop one instance: goaktctl kill NAME --node ID")                     \
+  X(unregistered, "unregistered",                                                                  \
+    "if it remains for a minute, shut that Go node down gracefully, and start it again")           \
   X(members, "members", "start more nodes")                                                        \
   X(drains, "drains", "wait for the drain, or run goaktctl node drain-cancel ID")                  \
   X(settled, "settled", "wait, and check again")                                                   \

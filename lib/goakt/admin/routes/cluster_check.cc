@@ -40,6 +40,12 @@ class ClusterReport {
     for (const Finding& finding : findings) add(finding.to_json(), observer);
   }
 
+  bool has(FindingKind kind) const {
+    return std::ranges::any_of(findings_, [kind](const auto& item) {
+      return std::get<0>(item.first) == static_cast<std::ptrdiff_t>(kind);
+    });
+  }
+
   Json to_json() const {
     Json findings = Json::array();
     for (const auto& [key, finding] : findings_) findings.push_back(finding);
@@ -130,8 +136,12 @@ HandlerResult check_cluster(const Request& request, const Router& here, node::No
                           member.id + " does not report its findings: " + document.text("detail")};
     report.add(silence.to_json(), node.id());
   }
-  if (node.store() != nullptr)
+  if (node.store() != nullptr) {
     report.add(find_duplicates(question, compared, here, node), node.id());
+    // Waiting for the same timeouts again would exceed that of the client.
+    if (!report.has(FindingKind::responds) && !report.has(FindingKind::store))
+      report.add(find_unregistered(compared, node), node.id());
+  }
   return json_response(report.to_json());
 }
 
