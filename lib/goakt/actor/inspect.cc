@@ -87,6 +87,13 @@ std::vector<Pid> some_children(const Pid& parent, std::size_t limit, std::size_t
   return children;
 }
 
+Status tell_in_order(const Pid& pid, Message message) {
+  GOAKT_CHECK(pid.tell(std::move(message)));
+  if (Cell* const cell = cell_of(pid); cell != nullptr && internal::this_thread.worker == nullptr)
+    cell->system->dispatcher.normal().flush_lane();
+  return {};
+}
+
 Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
   Cell* const cell = cell_of(pid);
   if (cell == nullptr) return fail(ErrorCode::dead);

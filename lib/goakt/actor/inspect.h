@@ -51,6 +51,10 @@ GOAKT_API std::uint32_t activity_clock_ms(const ActorSystem& system);
 // Pid::children, it does not copy a million of them.
 GOAKT_API std::vector<Pid> some_children(const Pid& parent, std::size_t limit, std::size_t& total);
 
+// As Pid::tell, but a message that another thread sends afterwards cannot overtake this one. For
+// servers that handle the requests of one client on different threads.
+[[nodiscard]] GOAKT_API Status tell_in_order(const Pid& pid, Message message);
+
 // Passivates the actor and waits until it has stopped. Errors: dead, shutdown_forbidden,
 // request_timeout.
 [[nodiscard]] GOAKT_API Status

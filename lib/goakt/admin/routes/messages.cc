@@ -1,4 +1,5 @@
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/inspect.h"
 #include "goakt/actor/remote.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/message_body.h"
@@ -116,7 +117,7 @@ Prepared tell_actor(const Request& request, const Pid& pid, const KindOf& kind, 
       "actor.send", std::string(request.param("name")),
       "would send a " + std::string(sent->message->type_name()) + " to " + std::string(pid.name()),
       [pid, message = sent->message]() -> HandlerResult {
-        if (const Status taken = pid.tell(std::move(*message)); !taken)
+        if (const Status taken = tell_in_order(pid, std::move(*message)); !taken)
           return problem(taken.error());
         Json json;
         json.set("accepted", 1);
@@ -295,7 +296,7 @@ class Batch {
     auto outgoing = read(text);
     if (!outgoing) return problem(std::move(outgoing).error());
     if (!outgoing->timeout) {
-      if (const Status sent = outgoing->to.tell(std::move(outgoing->message)); !sent)
+      if (const Status sent = tell_in_order(outgoing->to, std::move(outgoing->message)); !sent)
         return problem(sent.error());
       return std::nullopt;
     }
