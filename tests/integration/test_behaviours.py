@@ -283,6 +283,16 @@ def _(place):
     return place.journal(target, 5)
 
 
+@row("an ask after a tell", list(range(1, 201)))
+def _(place):
+    target = place.target()
+    lengths = []
+    for _ in range(200):
+        place.send(target, "a")
+        lengths.append(len(place.ask(target, "journal")["reply"].get("text", "").split()))
+    return lengths
+
+
 @row("the result of a tell that is refused", [error("suspended", "actor is suspended"), problem(409, "wrong-state", "actor is suspended")],
      remote=[{}, 202])
 def _(place):
@@ -356,8 +366,7 @@ def _(place):
 @contextlib.contextmanager
 def places(folder):
     compile_proto(folder)
-    flags = (*LONG_LEASES, "--remoting.protocol=auto",
-             f"--plugins.proto-dir={folder}/proto", "--system.actor-init-max-retries=1", "--system.actor-init-timeout=1m")
+    flags = (*LONG_LEASES, f"--plugins.proto-dir={folder}/proto", "--system.actor-init-max-retries=1", "--system.actor-init-timeout=1m")
     with contextlib.ExitStack() as stack:
         etcd = stack.enter_context(EtcdPlane(folder))
         sites = [Site(folder, stack, etcd, "fra", 2, *flags, plugin="behaviours_plugin"),

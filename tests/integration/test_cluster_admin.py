@@ -60,7 +60,8 @@ def test_a_singleton_that_is_stopping_for_another_node_is_not_reported_as_missin
 
 def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
     cluster = Cluster(folder, 2)
-    with cluster.start(0) as first, cluster.start(1, "--remoting.compression=zstd") as second:
+    # The duplex protocol would agree on no compression.
+    with cluster.start(0) as first, cluster.start(1, "--remoting.protocol=legacy", "--remoting.compression=zstd") as second:
         first.ready(), second.ready()
         wait_for_members(first, [cluster.id(0), cluster.id(1)])
         assert f"{cluster.id(1)} does not respond to remoting" in first.ctl("cluster", "check", code=11)

@@ -42,8 +42,7 @@ net::Compression compression_of(const config::Settings& settings) {
 
 remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
   remoting::ProtocolOptions options;
-  if (settings.text("remoting.protocol") == "auto")
-    options.protocol = remoting::Protocol::automatic;
+  if (settings.text("remoting.protocol") == "legacy") options.protocol = remoting::Protocol::legacy;
   if (settings.text("remoting.protocol") == "duplex") options.protocol = remoting::Protocol::duplex;
   options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
   return options;
@@ -201,7 +200,8 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
   remoting::ClientOptions client = client_options(parts_->settings);
   parts_->client = std::make_shared<remoting::Client>(system, dialer, client);
   client.max_idle_connections = 0;
-  if (client.protocols.protocol == remoting::Protocol::automatic) client.protocols = {};
+  if (client.protocols.protocol == remoting::Protocol::automatic)
+    client.protocols.protocol = remoting::Protocol::legacy;
   parts_->unpooled_client = std::make_shared<remoting::Client>(system, dialer, client);
   remoting::ServiceOptions options;
   options.protocols = protocols_of(parts_->settings);

@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/first_result.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 #include "goakt/remoting/internal/response.h"
@@ -10,7 +11,6 @@
 
 #include <google/protobuf/message_lite.h>
 
-#include <atomic>
 #include <internal/remoting.pb.h>
 #include <limits>
 #include <utility>
@@ -27,21 +27,15 @@ ClientOptions complete(ClientOptions options) {
 // The callback of a request. Only the first result counts. If it is destroyed without one, which
 // happens to all callbacks when the loops stop, it gets the error system_shutting_down.
 // Thread-safe.
-class CallbackCall {
+class CallbackCall : FirstResult<std::string> {
  public:
-  explicit CallbackCall(std::function<void(Result<std::string>)> done) : done_(std::move(done)) {}
+  using FirstResult::FirstResult;
 
   ~CallbackCall() { set(fail(ErrorCode::system_shutting_down)); }
 
   void set(Result<std::string_view> response) {
-    if (is_set_.exchange(true)) return;
-    if (response) return done_(std::string(*response));
-    done_(unexpected(std::move(response).error()));
+    report(std::move(response).map([](std::string_view frame) { return std::string(frame); }));
   }
-
- private:
-  const std::function<void(Result<std::string>)> done_;
-  std::atomic<bool> is_set_{false};
 };
 
 }  // namespace
@@ -71,7 +65,9 @@ Result<RemoteActor> Client::remote_actor(const Address& address) {
 std::shared_ptr<RemoteEndpoint> Client::endpoint_of(const std::string& host, std::uint16_t port) {
   MutexLock lock(mutex_);
   auto& found = endpoints_[host + ':' + std::to_string(port)];
-  if (!found) found = std::make_shared<RemoteEndpoint>(runtime_, dialer_, options_, host, port);
+  if (found) return found;
+  found = std::make_shared<RemoteEndpoint>(runtime_, dialer_, options_, host, port);
+  if (is_closed_) found->close(runtime_.clock().now());
   return found;
 }
 

@@ -70,7 +70,8 @@ class GOAKT_API Client {
   // The connection that a request takes.
   enum class Connection : std::uint8_t {
     own,
-    // A response then shows that tells reach the node. Only for requests that it answers at once.
+    // A response then shows that tells reach the node, if not yet their mailboxes. Only for
+    // requests that it answers at once.
     of_tells,
   };
 

@@ -13,7 +13,7 @@ enum class Protocol : std::uint8_t {
 
 // Which protocol is used with which peer.
 struct ProtocolOptions {
-  Protocol protocol = Protocol::legacy;
+  Protocol protocol = Protocol::automatic;
   // Otherwise, only peers that identify themselves as goaktd count as speaking duplex.
   bool allow_duplex_with_goakt = false;
 };

@@ -31,7 +31,7 @@ struct Request {
   bool is_from_goaktd = false;
 };
 
-// Writes the response of one request to its connection. Call exactly one of the methods, once.
+// Writes the response of one request to its connection. Call write() or abort(), once.
 // Thread-safe.
 class ResponseWriter {
  public:
@@ -43,6 +43,9 @@ class ResponseWriter {
   virtual void write(net::Bytes frame) = 0;
   // Closes the connection after the responses to earlier requests have been written.
   virtual void abort() = 0;
+
+  // Returns true if the peer has given up the request, and counts it as failed.
+  virtual bool is_abandoned() const { return false; }
 };
 
 // Responds to one request, at once or later, from any thread. Only the first call has an effect. If
@@ -62,6 +65,9 @@ class GOAKT_API Responder {
   void fail(const wire::RemoteError& error);
   // Closes the connection without a response, because the request is malformed.
   void abort();
+
+  // See ResponseWriter::is_abandoned.
+  bool is_abandoned() const { return writer_ && writer_->is_abandoned(); }
 
  private:
   std::shared_ptr<ResponseWriter> writer_;

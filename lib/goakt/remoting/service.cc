@@ -1,7 +1,7 @@
 #include "goakt/remoting/service.h"
 
+#include "goakt/remoting/internal/acceptor.h"
 #include "goakt/remoting/internal/local_node.h"
-#include "goakt/remoting/internal/protocol_detector.h"
 
 #include <utility>
 
@@ -28,11 +28,11 @@ Handlers& Service::handlers() {
 }
 
 void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer) {
+  const ServiceOptions& options = node_->options;
+  if (options.protocols.protocol != Protocol::legacy)
+    return Acceptor::start(node_->runtime, handlers_, std::move(transport),
+                           {options.protocols, {options.max_frame_size, peer}});
   Transport& started = *transport;
-  if (node_->options.protocols.protocol != Protocol::legacy)
-    return started.start(std::make_shared<ProtocolDetector>(
-        node_->runtime, handlers_, std::move(transport),
-        DuplexSession::Options{node_->options.protocols, node_->options.max_frame_size, peer}));
   started.start_compression(started.compression());
   started.start(open(std::move(transport), peer));
 }

@@ -52,6 +52,9 @@ struct Batch {
 inline constexpr std::string_view kTellType = "internalpb.RemoteTellRequest";
 inline constexpr std::string_view kAskType = "internalpb.RemoteAskRequest";
 inline constexpr std::string_view kAskResponseType = "internalpb.RemoteAskResponse";
+// The frame of an empty RemoteTellResponse, which acknowledges almost every RemoteTellRequest.
+inline constexpr std::string_view kEmptyTellResponse(
+    "\0\0\0\x25\0\0\0\x1dinternalpb.RemoteTellResponse", 37);
 
 // Parse the complete body of a frame into `into`, which is cleared first; reuse it to avoid
 // allocations. On an error it is empty, so a corrupt batch has no effect. Error:

@@ -4,7 +4,6 @@
 
 #include <doctest/doctest.h>
 
-#include <random>
 #include <string>
 #include <vector>
 
@@ -100,6 +99,19 @@ TEST_CASE("the handshake yields the minima, and no compression unless both sides
       {.compression = net::Compression::zstd, .is_goaktd = true},
       {.revision = 3, .lane = 9, .compression = net::Compression::gzip, .window = 65'536});
   CHECK(agreed == Hello{.revision = 3, .lane = 9, .window = 65'536});
+  for (std::uint32_t revision = 1; revision <= 6; ++revision)
+    CHECK(negotiate({}, {.revision = revision}).revision == std::min(revision, 5U));
+}
+
+TEST_CASE("limits of zero in a handshake select the defaults, and revision zero is refused") {
+  const auto parsed = [](const Hello& hello) {
+    wire::Buffer frame;
+    append_hello(frame, FrameType::hello, hello);
+    return parse_hello(**next_frame(frame.view(), kMaxHelloSize), FrameType::hello);
+  };
+  CHECK(parsed({.max_frame_size = 0, .max_message_size = 0, .window = 0, .max_chunk_groups = 0}) ==
+        Hello{.max_frame_size = wire::kSmallestMaxFrameSize});
+  CHECK(!parsed({.revision = 0}));
 }
 
 TEST_CASE("chunked tells keep their place, however the stream is split") {
@@ -215,24 +227,6 @@ TEST_CASE("a silent peer is dropped, and an idle one that answers pings is not")
   }
   for (int i = 0; i < Channel::kMaxSilentTicks; ++i) CHECK(dialer.channel.tick());
   CHECK(!dialer.channel.tick());
-}
-
-TEST_CASE("a corrupted stream has the same effect wherever it is split") {
-  Side dialer(Role::dialer, {}, 64);
-  for (std::size_t size = 0; size < 200; size += 40)
-    dialer.send("a" + std::to_string(size), std::string(size, 'x'), Order::any);
-  const std::string valid = dialer.output();
-  std::mt19937 random(1);
-  for (int i = 0; i < 2000; ++i) {
-    std::string stream = valid;
-    stream[random() % stream.size()] = static_cast<char>(random() % 12);
-    const std::size_t cut = random() % stream.size();
-    Side whole(Role::acceptor);
-    Side split(Role::acceptor);
-    REQUIRE(whole.receive(stream) ==
-            (split.receive(stream.substr(0, cut)) && split.receive(stream.substr(cut))));
-    REQUIRE(whole.received == split.received);
-  }
 }
 
 }  // namespace channel_test

@@ -81,7 +81,7 @@ TEST_CASE("no message of an incomplete frame is delivered") {
 TEST_CASE("an ask fails if its response is incomplete, and the next one succeeds") {
   for (const auto end : {FakeNode::End::close, FakeNode::End::reset}) {
     const FakeNode far(fail_first(end));
-    const SocketNode node;
+    const SocketNode node({}, {.protocols = kFakeNodeProtocol});
     const Pid pid = node.pid(far.port(), "actor");
     const auto none = pid.ask<StringValue>(words("x"), kTimeout);
     REQUIRE(!none);
@@ -96,7 +96,7 @@ TEST_CASE(
     "tells become dead letters if their acknowledgement is incomplete, and later ones arrive") {
   for (const auto end : {FakeNode::End::close, FakeNode::End::reset}) {
     const FakeNode far(fail_first(end));
-    const SocketNode node;
+    const SocketNode node({}, {.protocols = kFakeNodeProtocol});
     const Pid pid = node.pid(far.port(), "actor");
     CHECK(pid.tell(words("x")));
     CHECK(eventually([&] { return node.system->dead_letters_count(pid.path()) == 1; }));
@@ -114,7 +114,7 @@ TEST_CASE(
     peer.read(100'000);
     return FakeNode::End::reset;
   });
-  const SocketNode node;
+  const SocketNode node({}, {.protocols = kFakeNodeProtocol});
   const Pid pid = node.pid(far.port(), "actor");
   CHECK(pid.tell(words(std::string(8'000'000, 'x'))));
   CHECK(eventually([&] { return node.system->dead_letters_count(pid.path()) == 1; }));

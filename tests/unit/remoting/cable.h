@@ -88,9 +88,7 @@ class Cable final : public Dialer {
       far->peer = near;
       ends_.push_back(near);
       ends_.push_back(far);
-      auto transport = std::make_unique<QueueTransport>(far);
-      Transport& started = *transport;
-      started.start(service->open(std::move(transport)));
+      service->accept(std::make_unique<QueueTransport>(far));
       done(std::make_unique<QueueTransport>(near));
     });
   }

@@ -78,7 +78,8 @@ TEST_CASE("the thread of a connection that has been replaced does not use the ne
   const auto system = ActorSystem::create("sys", {}).value_or(nullptr);
   REQUIRE(system->start());
   const auto dialer = std::make_shared<ManualDialer>();
-  Client client(*system, dialer, {.tell_timeout = std::chrono::hours(1)});
+  Client client(*system, dialer,
+                {.tell_timeout = std::chrono::hours(1), .protocols = {Protocol::legacy}});
   const Pid far = *client.pid_of(*Address::parse("goakt://sys@127.0.0.1:9002/far"));
 
   REQUIRE(far.tell(words("first")));

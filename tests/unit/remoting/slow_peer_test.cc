@@ -68,6 +68,7 @@ TEST_CASE("tells to a slow node fail by back-pressure, and all accepted ones arr
       kReceiveBuffer);
   ClientOptions options;
   options.tell_timeout = kNever;
+  options.protocols = kFakeNodeProtocol;
   const SocketNode node({}, options);
   const Pid pid = node.pid(far.port(), "actor");
 

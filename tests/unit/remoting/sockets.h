@@ -22,11 +22,12 @@ inline constexpr auto kNever = std::chrono::hours(1);
 // A node with a server on 127.0.0.1.
 class SocketNode {
  public:
-  explicit SocketNode(const ServerOptions& server_options = {}, ClientOptions client_options = {}) {
+  explicit SocketNode(const ServerOptions& server_options = {}, ClientOptions client_options = {},
+                      SystemOptions options = {},
+                      std::shared_ptr<net::TlsContext> client_tls = {}) {
     auto opened = Server::open(loops, server_options);
     REQUIRE(opened);
     server = std::make_unique<Server>(*std::move(opened));
-    SystemOptions options;
     options.port = server->local().port();
     auto made = ActorSystem::create("sys", std::move(options));
     REQUIRE(made);
@@ -35,7 +36,8 @@ class SocketNode {
     client = std::make_shared<Client>(
         *system,
         std::make_shared<SocketDialer>(
-            loops, SocketDialerOptions{.compression = server_options.compression}),
+            loops, SocketDialerOptions{.compression = server_options.compression,
+                                       .tls = std::move(client_tls)}),
         client_options);
     server->serve(std::make_shared<Service>(
         *system, ServiceOptions{.client = client, .protocols = client_options.protocols}));
@@ -74,6 +76,8 @@ class SocketNode {
   std::unique_ptr<ActorSystem> system;
   std::shared_ptr<Client> client;
 };
+
+inline constexpr ProtocolOptions kFakeNodeProtocol{Protocol::legacy};
 
 // A server on 127.0.0.1 that replaces a node. A function of the test handles each connection, on a
 // thread of its own.

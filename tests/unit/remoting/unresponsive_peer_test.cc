@@ -22,6 +22,7 @@ struct Echo final : Actor {
 ClientOptions with_short_timeout() {
   ClientOptions options;
   options.tell_timeout = 50ms;
+  options.protocols = kFakeNodeProtocol;
   return options;
 }
 
@@ -87,7 +88,7 @@ TEST_CASE("an ask to an unresponsive node times out, and the next one succeeds")
   FakeNode far([&](const RawSocket& peer, int number) {
     return number == 0 ? far.wait_for_the_end() : respond_to_all(peer);
   });
-  const SocketNode node;
+  const SocketNode node({}, {.protocols = kFakeNodeProtocol});
   const Pid pid = node.pid(far.port(), "actor");
   const auto none = pid.ask<StringValue>(words("x"), 50ms);
   REQUIRE(!none);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/cell.h"
 #include "goakt/actor/move.h"
+#include "goakt/base/first_result.h"
 
 #include <atomic>
 #include <cstdint>
@@ -15,26 +16,6 @@
 //     finish_move → the cell forwards its messages (forwarders.h)
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
-
-// A callback for which an actor and a timer compete. Thread-safe.
-template <class T>
-class FirstResult {
- public:
-  explicit FirstResult(std::function<void(Result<T>)> done) : done_(std::move(done)) {}
-
-  // Calls the function. Returns false if that has been done before.
-  bool report(Result<T> result) {
-    if (is_reported_.exchange(true)) return false;
-    std::exchange(done_, nullptr)(std::move(result));
-    return true;
-  }
-
-  bool is_reported() const { return is_reported_; }
-
- private:
-  std::atomic<bool> is_reported_{false};
-  std::function<void(Result<T>)> done_;
-};
 
 struct Departure : FirstResult<ActorSnapshot> {
   using FirstResult::FirstResult;

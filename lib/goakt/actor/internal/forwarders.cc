@@ -40,9 +40,7 @@ class Forwarder final : public Actor {
     if (envelope->type->is_control || envelope->type == &message_type<PostStart>()) return;
     next_ = Message(std::exchange(envelope, nullptr));
     ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
-    // An ask takes another connection and would overtake the tells before it.
-    const bool could_overtake = has_tell_in_flight_ && RemoteAccess::is_ask(*next_.get());
-    if (in_flight_ < kWindow && !could_overtake) return send_next();
+    if (in_flight_ < kWindow) return send_next();
     cell_.masked |= kMaskDeparting;
     command(RemoteCommand::flush, [self = pid_of(cell_)](const Status&) {
       post(self, [](Cell& cell) { of(cell).on_flushed(); });
@@ -69,14 +67,12 @@ class Forwarder final : public Actor {
   void on_flushed() {
     cell_.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
     in_flight_ = 0;
-    has_tell_in_flight_ = false;
     send_next();
     for (auto& done : std::exchange(flushes_, {})) flush(std::move(done));
   }
 
   void send_next() {
     ++in_flight_;
-    if (!RemoteAccess::is_ask(*next_.get())) has_tell_in_flight_ = true;
     cell_.system->forwarders.note_message(next_.get()->origin);
     static_cast<void>(
         route_or_dead_letter(*cell_.system, *route_, address_, next_.release(), true));
@@ -86,7 +82,6 @@ class Forwarder final : public Actor {
   const Address address_;
   const std::shared_ptr<RemoteRoute> route_;
   std::size_t in_flight_ = 0;
-  bool has_tell_in_flight_ = false;
   // The message that waits until those in flight have arrived, and the flushes behind it.
   Message next_;
   std::vector<std::function<void(Status)>> flushes_;

@@ -91,8 +91,8 @@ ProblemDetails no_response(const std::string& node, const Error& error) {
     return std::move(details).with_hint(
         "check that the node runs, and that remoting is enabled on it (remoting.enabled)");
   return std::move(details).with_hint(
-      "check that both nodes have the same version and the same remoting.compression and tls "
-      "settings");
+      "check that both nodes have the same version and the same remoting.protocol, "
+      "remoting.compression and tls settings");
 }
 
 bool is_goaktd(const cluster::MemberInfo& member) {

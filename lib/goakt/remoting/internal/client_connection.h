@@ -36,6 +36,11 @@ class ClientConnection : public net::ConnectionHandler,
   virtual void close() = 0;
 
  protected:
+  struct InFlightRequest {
+    TimePoint deadline;
+    ResponseHandler on_response;
+  };
+
   void report_closed() {
     if (auto callback = std::exchange(on_closed_, {})) callback();
   }

@@ -23,7 +23,7 @@ Connector::Connector(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer
       max_silence_(options.tell_timeout),
       host_(std::move(host)),
       port_(port),
-      is_legacy_(protocols_.protocol == Protocol::legacy) {}
+      protocol_(protocols_.protocol) {}
 
 void Connector::connect_duplex(Traffic traffic, Done done) {
   const auto self = shared_from_this();
@@ -32,7 +32,7 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
       return done(fail(ErrorCode::connection_lost, "the peer does not speak the duplex protocol"));
     if (made) {
       self->next_probe_ = *made ? TimePoint::max() : self->runtime_.clock().now() + kProbeInterval;
-      self->is_legacy_ = !*made;
+      self->protocol_ = *made ? Protocol::duplex : Protocol::legacy;
     }
     done(std::move(made));
   };
@@ -73,7 +73,8 @@ void Connector::on_legacy_use() {
 }
 
 void Connector::on_legacy_failure() {
-  if (protocols_.protocol == Protocol::automatic) is_legacy_ = false;
+  Protocol legacy = Protocol::legacy;
+  protocol_.compare_exchange_strong(legacy, protocols_.protocol);
 }
 
 }  // namespace goakt::remoting

@@ -11,7 +11,7 @@
 
 namespace goakt::remoting {
 
-// Opens connections to one peer, and remembers whether it speaks only the legacy protocol.
+// Opens connections to one peer, and remembers which protocol it speaks.
 // Thread-safe.
 class Connector final : public std::enable_shared_from_this<Connector> {
  public:
@@ -25,7 +25,10 @@ class Connector final : public std::enable_shared_from_this<Connector> {
   void connect_duplex(Traffic traffic, Done done);
   void connect(Traffic traffic, Done done);
 
-  bool is_legacy() const { return is_legacy_.load(std::memory_order_relaxed); }
+  // Both are false while the protocol is unknown.
+  bool is_legacy() const { return protocol_.load(std::memory_order_relaxed) == Protocol::legacy; }
+
+  bool is_duplex() const { return protocol_.load(std::memory_order_relaxed) == Protocol::duplex; }
 
   // Call these when the legacy protocol is used, and when a connection of it has failed. The peer
   // may have been replaced by one that speaks duplex, which is tested in the background.
@@ -39,7 +42,7 @@ class Connector final : public std::enable_shared_from_this<Connector> {
   const Duration max_silence_;
   const std::string host_;
   const std::uint16_t port_;
-  std::atomic<bool> is_legacy_;
+  std::atomic<Protocol> protocol_;  // `automatic` while it is unknown
   std::atomic<TimePoint> next_probe_{TimePoint::max()};
 };
 

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/duplex_connection.h"
 
+#include "goakt/remoting/internal/call_at.h"
 #include "goakt/remoting/internal/duplex_stream.h"
 #include "goakt/wire/payload.h"
 
@@ -13,8 +14,8 @@ namespace {
 // Nothing may pass a tell, so cutting it into small chunks would only copy it.
 constexpr std::size_t kTellChunkSize = 4 * 1024 * 1024;
 constexpr std::string_view kEmptyMetadata("\0\0\0\0\0\0\0\0\0\0", 10);
-constexpr std::string_view kEmptyTellResponse("\0\0\0\x25\0\0\0\x1dinternalpb.RemoteTellResponse",
-                                              37);
+// Each check of the deadlines reads all requests, so it is not repeated more often than this.
+constexpr std::chrono::milliseconds kMinCheckInterval{10};
 
 // Converts the frame of a legacy request. The result has views into it.
 Result<duplex::Message> message_of(std::string_view request) {
@@ -104,8 +105,7 @@ std::size_t DuplexConnection::handshake(std::string_view bytes) {
       duplex::Role::dialer, agreed,
       options_.traffic == Traffic::tells ? kTellChunkSize : duplex::Channel::kChunkSize);
   state_ = State::open;
-  call_at(runtime_, runtime_.clock().now() + duplex::Channel::kTickInterval, *this,
-          &DuplexConnection::tick);
+  schedule_tick();
   std::exchange(opened_, {})(shared_from_this());
   return (*frame)->size();
 }
@@ -140,7 +140,7 @@ void DuplexConnection::flush() {
   if (Status written = write_output(*channel_, *transport_); !written) return end(written.error());
   if (channel_->queued_bytes() == 0)
     for (const std::uint64_t tells : std::exchange(unwritten_tells_, {}))
-      complete(tells, kEmptyTellResponse);
+      complete(tells, wire::kEmptyTellResponse);
   if (state_ == State::retired && in_flight_.empty()) close();
 }
 
@@ -191,18 +191,22 @@ void DuplexConnection::check_deadlines() {
     else
       next = std::min(next, request.deadline);
   }
-  wake_at(next);
+  wake_at(std::max(next, now + kMinCheckInterval));
   for (const std::uint64_t correlation : expired)
     complete(correlation, fail(ErrorCode::request_timeout));
   flush();
+}
+
+void DuplexConnection::schedule_tick() {
+  call_at(runtime_, runtime_.clock().now() + duplex::Channel::kTickInterval, *this,
+          &DuplexConnection::tick);
 }
 
 void DuplexConnection::tick() {
   if (state_ == State::closed) return;
   if (!channel_->tick()) return end(Error(ErrorCode::request_timeout));
   flush();
-  call_at(runtime_, runtime_.clock().now() + duplex::Channel::kTickInterval, *this,
-          &DuplexConnection::tick);
+  schedule_tick();
 }
 
 void DuplexConnection::retire() {

@@ -61,11 +61,6 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
  private:
   enum class State : std::uint8_t { handshaking, open, retired, closed };
 
-  struct InFlightRequest {
-    TimePoint deadline;
-    ResponseHandler on_response;
-  };
-
   std::size_t handshake(std::string_view bytes);
   void on_message(const duplex::Message& reply, std::size_t cost) override;
   void on_error(std::uint64_t correlation, const wire::RemoteError& error) override;
@@ -75,6 +70,7 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
 
   void wake_at(TimePoint time);
   void check_deadlines();
+  void schedule_tick();
   void tick();
   // Reports a peer that does not speak duplex, unless the handshake has ended.
   void fall_back();

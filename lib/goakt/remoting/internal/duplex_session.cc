@@ -2,10 +2,11 @@
 
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/remoting/internal/call_at.h"
 #include "goakt/remoting/internal/duplex_stream.h"
 #include "goakt/wire/payload.h"
 
-#include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace goakt::remoting {
@@ -13,6 +14,7 @@ namespace goakt::remoting {
 namespace {
 
 constexpr std::size_t kMaxOpenRequests = 65'536;
+constexpr std::size_t kMaxOpenBytes = 256 * 1024 * 1024;
 // Credit does not limit tells that arrive in chunks. Beyond this, the connection is not read. A
 // goaktd never has that much in flight.
 constexpr std::size_t kMaxHeldBytes = 160 * 1024 * 1024;
@@ -60,62 +62,43 @@ class DuplexSession::Writer final : public ResponseWriter {
 
   void abort() override { write({}); }
 
+  bool is_abandoned() const override { return session_->is_abandoned(); }
+
  private:
   const std::shared_ptr<DuplexSession> session_;
   const Origin origin_;
 };
 
+std::shared_ptr<DuplexSession> DuplexSession::start(const RemoteAccess& runtime,
+                                                    std::shared_ptr<const Handlers> handlers,
+                                                    std::unique_ptr<Transport> transport,
+                                                    const duplex::Hello& agreed,
+                                                    const Options& options) {
+  auto session = std::make_shared<DuplexSession>(runtime, std::move(handlers), std::move(transport),
+                                                 agreed, options);
+  session->schedule_tick();
+  return session;
+}
+
 DuplexSession::DuplexSession(const RemoteAccess& runtime, std::shared_ptr<const Handlers> handlers,
-                             std::unique_ptr<Transport> transport, const Options& options)
+                             std::unique_ptr<Transport> transport, const duplex::Hello& agreed,
+                             const Options& options)
     : runtime_(runtime),
       handlers_(std::move(handlers)),
       transport_(std::move(transport)),
-      options_(options) {}
+      options_(options),
+      channel_(duplex::Role::acceptor, agreed) {}
 
 std::size_t DuplexSession::on_data(std::string_view bytes) {
   if (!is_open_) return bytes.size();
-  if (!channel_) {
-    const std::size_t hello = handshake(bytes);
-    if (!is_open_) return bytes.size();
-    // With compression, the transport passes the rest again.
-    if (!channel_ || channel_->agreed().compression != net::Compression::none) return hello;
-    return hello + on_data(bytes.substr(hello));
-  }
   {
     MutexLock lock(mutex_);
     is_send_due_ = true;  // handlers that respond at once need not post a task
   }
-  const auto consumed = channel_->receive(bytes, *this);
+  const auto consumed = channel_.receive(bytes, *this);
   send_responses();
   if (!consumed) close();
   return is_open_ ? *consumed : bytes.size();
-}
-
-std::size_t DuplexSession::handshake(std::string_view bytes) {
-  const auto frame = duplex::next_frame(bytes, duplex::kMaxHelloSize);
-  if (!frame) return refuse({wire::RemoteCode::failed_precondition, frame.error().message()});
-  if (!*frame) return 0;
-  const auto theirs = duplex::parse_hello(**frame, duplex::FrameType::hello);
-  if (!theirs) return refuse(theirs.error());
-  if (!theirs->is_goaktd && !options_.protocols.allow_duplex_with_goakt) return refuse({});
-  const duplex::Hello agreed = duplex::negotiate(own_hello(*transport_, theirs->lane), *theirs);
-  if (!send_hello(*transport_, duplex::FrameType::hello_ack, agreed)) return refuse({});
-  transport_->start_compression(agreed.compression);
-  channel_.emplace(duplex::Role::acceptor, agreed);
-  call_at(runtime_, runtime_.clock().now() + duplex::Channel::kTickInterval, *this,
-          &DuplexSession::tick);
-  return (*frame)->size();
-}
-
-std::size_t DuplexSession::refuse(const wire::RemoteError& why) {
-  // GoAkt falls back to the legacy protocol only if the connection is closed without an answer.
-  if (options_.protocols.allow_duplex_with_goakt) {
-    wire::Buffer frame;
-    duplex::append_error(frame, duplex::kControlLane, 0, why);
-    static_cast<void>(transport_->send(net::Bytes::own(std::move(frame))));
-  }
-  close();
-  return 0;
 }
 
 // -- requests
@@ -126,7 +109,7 @@ void DuplexSession::on_message(const duplex::Message& message, std::size_t cost)
   Origin origin{.kind = Kind::tells, .correlation = message.correlation, .cost = cost};
   if (!is_tell) {
     origin.kind = is_internal ? Kind::request : Kind::ask;
-    channel_->grant(std::exchange(origin.cost, 0));
+    channel_.grant(std::exchange(origin.cost, 0));
   }
   if (!is_internal) {
     wire::Batch one;
@@ -155,10 +138,10 @@ void DuplexSession::handle_batch(const wire::Batch& batch, std::string_view meta
   const auto body = is_ask ? write_batch(frame, wire::kAskType, timed)
                            : write_batch(frame, wire::kTellType, batch);
   if (!body) {
-    channel_->grant(origin.cost);
+    channel_.grant(origin.cost);
     if (is_ask)
-      channel_->send_error(origin.correlation,
-                           {wire::RemoteCode::invalid_argument, body.error().message()});
+      channel_.send_error(origin.correlation,
+                          {wire::RemoteCode::invalid_argument, body.error().message()});
     else
       log_dropped_tells(body.error().message());
     return;
@@ -182,7 +165,11 @@ void DuplexSession::handle_tells(std::string_view metadata, std::string_view bod
 void DuplexSession::handle(std::string_view type, std::string_view metadata, std::string_view body,
                            Origin origin) {
   using enum wire::RemoteCode;
-  if (++open_requests_ > kMaxOpenRequests && origin.kind != Kind::tells)
+  origin.size = body.size();
+  ++open_requests_;
+  open_bytes_ += origin.size;
+  if (origin.kind != Kind::tells &&
+      (open_requests_ > kMaxOpenRequests || open_bytes_ > kMaxOpenBytes))
     return reject(origin, resource_exhausted, "too many requests are in flight");
   const Handler* handler = handlers_->find(type);
   if (handler == nullptr) return reject(origin, invalid_argument, "unknown request type");
@@ -194,7 +181,7 @@ void DuplexSession::handle(std::string_view type, std::string_view metadata, std
                   .metadata = *std::move(parsed),
                   .deadline = {},
                   .peer = options_.peer,
-                  .is_from_goaktd = channel_->agreed().is_goaktd};
+                  .is_from_goaktd = channel_.agreed().is_goaktd};
   if (request.metadata.remaining)
     request.deadline = time_after(runtime_.clock().now(), *request.metadata.remaining);
   (*handler)(request, Responder(std::make_shared<Writer>(shared_from_this(), origin)));
@@ -239,26 +226,26 @@ void DuplexSession::send_responses() {
 }
 
 void DuplexSession::send(Response response) {
-  // A goaktd records its unacknowledged tells as dead letters. Those of GoAkt are still delivered.
-  if (!is_open_ && channel_->agreed().is_goaktd) return;
-  --open_requests_;
+  if (is_abandoned()) return;
   const Origin origin = response.origin;
+  --open_requests_;
+  open_bytes_ -= origin.size;
   if (origin.correlation != 0) {
     auto reply = reply_of(response.frame.view(), origin.kind == Kind::ask);
     Status sent = fail(ErrorCode::connection_lost);  // as in the legacy protocol
     if (reply) {
       reply->correlation = origin.correlation;
-      sent = channel_->send(*reply, std::move(response.frame), duplex::Order::any);
+      sent = channel_.send(*reply, std::move(response.frame), duplex::Order::any);
     }
     if (!sent)
-      channel_->send_error(origin.correlation,
-                           {wire::RemoteCode::internal_error, sent.error().message()});
+      channel_.send_error(origin.correlation,
+                          {wire::RemoteCode::internal_error, sent.error().message()});
   }
   if (origin.kind == Kind::tells) on_tells_delivered(origin.cost);
 }
 
 void DuplexSession::on_tells_delivered(std::size_t cost) {
-  channel_->grant(cost);
+  channel_.grant(cost);
   is_delivering_ = !held_.empty();
   if (!is_delivering_) return;
   const HeldTells next = std::move(held_.front());
@@ -269,18 +256,22 @@ void DuplexSession::on_tells_delivered(std::size_t cost) {
 }
 
 void DuplexSession::flush() {
-  if (is_open_ && channel_ && !write_output(*channel_, *transport_)) close();
+  if (is_open_ && !write_output(channel_, *transport_)) close();
+}
+
+void DuplexSession::schedule_tick() {
+  call_at(runtime_, runtime_.clock().now() + duplex::Channel::kTickInterval, *this,
+          &DuplexSession::tick);
 }
 
 void DuplexSession::tick() {
   if (!is_open_) return;
   if (held_bytes_ > kMaxHeldBytes)
-    channel_->ping();  // the peer cannot be heard while the connection is not read
-  else if (!channel_->tick())
+    channel_.ping();  // the peer cannot be heard while the connection is not read
+  else if (!channel_.tick())
     return close();
   flush();
-  call_at(runtime_, runtime_.clock().now() + duplex::Channel::kTickInterval, *this,
-          &DuplexSession::tick);
+  schedule_tick();
 }
 
 void DuplexSession::close() {

@@ -4,21 +4,20 @@
 #include "goakt/base/mutex.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/net/connection.h"
-#include "goakt/remoting/protocol.h"
 #include "goakt/remoting/request.h"
 #include "goakt/remoting/transport.h"
 
+#include <atomic>
 #include <deque>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
 namespace goakt::remoting {
 
-// The server side of a duplex connection. It passes each message to the handler of the equivalent
-// legacy request. Requests run concurrently; tells are delivered in order, and one that waits for a
-// mailbox keeps its credit and that of the following ones.
+// The server side of a duplex connection after the handshake. It passes each message to the handler
+// of the equivalent legacy request. Requests run concurrently; tells are delivered in order, and
+// one that waits for a mailbox keeps its credit and that of the following ones.
 //
 // Runs on its transport's thread; post() is thread-safe.
 class DuplexSession final : public net::ConnectionHandler,
@@ -26,13 +25,20 @@ class DuplexSession final : public net::ConnectionHandler,
                             private duplex::Receiver {
  public:
   struct Options {
-    ProtocolOptions protocols;
     std::uint32_t max_request_size;
     net::Endpoint peer;
   };
 
+  // The transport must have been started, with a handler that passes its events to the result.
+  static std::shared_ptr<DuplexSession> start(const RemoteAccess& runtime,
+                                              std::shared_ptr<const Handlers> handlers,
+                                              std::unique_ptr<Transport> transport,
+                                              const duplex::Hello& agreed, const Options& options);
+
+  // Use start(); public for std::make_shared.
   DuplexSession(const RemoteAccess& runtime, std::shared_ptr<const Handlers> handlers,
-                std::unique_ptr<Transport> transport, const Options& options);
+                std::unique_ptr<Transport> transport, const duplex::Hello& agreed,
+                const Options& options);
 
   std::size_t on_data(std::string_view bytes) override;
 
@@ -52,6 +58,7 @@ class DuplexSession final : public net::ConnectionHandler,
     Kind kind = Kind::request;
     std::uint64_t correlation = 0;  // 0: the response is discarded
     std::size_t cost = 0;           // of tells, which is granted when they have been delivered
+    std::size_t size = 0;           // of the request's body
   };
 
   struct Response {
@@ -65,8 +72,6 @@ class DuplexSession final : public net::ConnectionHandler,
     std::string body;
   };
 
-  std::size_t handshake(std::string_view bytes);
-  std::size_t refuse(const wire::RemoteError& why);
   void on_message(const duplex::Message& message, std::size_t cost) override;
   void on_tells(const wire::Batch& tells, const duplex::Message& message,
                 std::size_t cost) override;
@@ -78,12 +83,16 @@ class DuplexSession final : public net::ConnectionHandler,
   void reject(Origin origin, wire::RemoteCode code, std::string why);
   void log_dropped_tells(std::string_view why) const;
 
-  // Thread-safe.
+  // These two are thread-safe. A goaktd records its unacknowledged tells as dead letters when the
+  // connection ends, whereas those of GoAkt must still be delivered.
+  bool is_abandoned() const { return !is_open_ && channel_.agreed().is_goaktd; }
+
   void respond(Response response);
   void send_responses();
   void send(Response response);
   void on_tells_delivered(std::size_t cost);
   void flush();
+  void schedule_tick();
   void tick();
   void close();
 
@@ -91,9 +100,10 @@ class DuplexSession final : public net::ConnectionHandler,
   const std::shared_ptr<const Handlers> handlers_;
   const std::unique_ptr<Transport> transport_;
   const Options options_;
-  std::optional<duplex::Channel> channel_;  // after the handshake
-  bool is_open_ = true;
+  duplex::Channel channel_;
+  std::atomic<bool> is_open_ = true;
   std::size_t open_requests_ = 0;
+  std::size_t open_bytes_ = 0;
   bool is_delivering_ = false;  // the handler of tells has not responded yet
   std::deque<HeldTells> held_;  // behind those
   std::size_t held_bytes_ = 0;

@@ -1,13 +1,11 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/duplex/hello.h"
 #include "goakt/remoting/transport.h"
 
 #include <cstdint>
-#include <functional>
-#include <memory>
+#include <utility>
 
 // What both sides of a duplex connection do with their transport, on its thread.
 namespace goakt::remoting {
@@ -37,15 +35,6 @@ inline Status write_output(duplex::Channel& channel, Transport& transport) {
     if (output.empty()) return {};
     GOAKT_CHECK(transport.send(net::Bytes::own(std::move(output))));
   }
-}
-
-// Calls `method` at that time on the thread of the owner's transport, if the owner still exists.
-template <class Owner, class Method>
-void call_at(const RemoteAccess& runtime, TimePoint time, Owner& owner, Method method) {
-  runtime.at(time, [weak = std::weak_ptr(std::static_pointer_cast<Owner>(owner.shared_from_this())),
-                    method] {
-    if (const auto self = weak.lock()) self->post([self, method] { std::invoke(method, *self); });
-  });
 }
 
 }  // namespace goakt::remoting

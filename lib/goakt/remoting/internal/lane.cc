@@ -167,6 +167,8 @@ void Lane::close() {
   }
   if (connection)
     connection->post([self = shared_from_this(), connection] { self->flush(*connection); });
+  else  // a dial never ends if the loops stop meanwhile
+    fail_queued(Error(ErrorCode::remoting_disabled), [](const Call&) { return true; });
 }
 
 }  // namespace goakt::remoting

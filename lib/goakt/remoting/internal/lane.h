@@ -24,7 +24,8 @@ class Lane final : public std::enable_shared_from_this<Lane> {
 
   void add_stats(ClientStats& sums) const;
 
-  // Rejects further calls, and closes the connection after those in flight.
+  // Rejects calls that have not reached a connection, and closes the connection after those in
+  // flight.
   void close();
 
  private:

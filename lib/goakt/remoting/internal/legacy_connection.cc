@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/legacy_connection.h"
 
+#include "goakt/remoting/internal/call_at.h"
 #include "goakt/wire/frame.h"
 
 #include <utility>
@@ -35,19 +36,17 @@ void LegacyConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandle
 void LegacyConnection::schedule_timeout() {
   if (in_flight_.empty() || timer_at_ <= in_flight_.front().deadline) return;
   timer_at_ = in_flight_.front().deadline;
-  runtime_.at(timer_at_, [weak = weak_from_this(), at = timer_at_] {
-    const auto self = std::static_pointer_cast<LegacyConnection>(weak.lock());
-    if (!self) return;
-    self->transport_->post([self, at] {
-      if (self->timer_at_ != at) return;
-      self->timer_at_ = TimePoint::max();
-      if (!self->is_open_ || self->in_flight_.empty()) return;
-      if (self->in_flight_.front().deadline > self->runtime_.clock().now())
-        return self->schedule_timeout();
-      self->transport_->close();
-      self->end(Error(ErrorCode::request_timeout));
-    });
+  call_at(runtime_, timer_at_, *this, [time = timer_at_](LegacyConnection& self) {
+    if (self.timer_at_ == time) self.check_deadline();
   });
+}
+
+void LegacyConnection::check_deadline() {
+  timer_at_ = TimePoint::max();
+  if (!is_open_ || in_flight_.empty()) return;
+  if (in_flight_.front().deadline > runtime_.clock().now()) return schedule_timeout();
+  transport_->close();
+  end(Error(ErrorCode::request_timeout));
 }
 
 std::size_t LegacyConnection::on_data(std::string_view bytes) {

@@ -39,13 +39,9 @@ class LegacyConnection final : public ClientConnection {
   void on_close(Status why) override;
 
  private:
-  struct InFlightRequest {
-    TimePoint deadline;
-    ResponseHandler on_response;
-  };
-
   void end(const Error& why);
   void schedule_timeout();
+  void check_deadline();
 
   const RemoteAccess runtime_;
   const std::unique_ptr<Transport> transport_;

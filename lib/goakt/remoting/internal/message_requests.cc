@@ -22,12 +22,9 @@ namespace goakt::remoting {
 
 namespace {
 
-// The frame of an empty RemoteTellResponse, which acknowledges almost every RemoteTellRequest.
-constexpr std::string_view kTellResponse("\0\0\0\x25\0\0\0\x1dinternalpb.RemoteTellResponse", 37);
-
 // The sending node drops `missing` from its cache of names.
 void acknowledge_tells(Responder& responder, const std::vector<std::string>& missing) {
-  if (missing.empty()) return responder.send(net::Bytes::constant(kTellResponse));
+  if (missing.empty()) return responder.send(net::Bytes::constant(wire::kEmptyTellResponse));
   internalpb::RemoteTellResponse response;
   for (const std::string& name : missing) response.add_missing_actors(name);
   responder.send(response);
@@ -150,6 +147,8 @@ void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
   constexpr auto kRetryInterval = std::chrono::milliseconds(1);
   const TimePoint then = node.runtime.clock().now() + kRetryInterval;
   node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
+    // Otherwise, these tells could arrive after later ones that take a new connection.
+    if (pending->responder.is_abandoned()) return;
     if (auto enabled = node.check_enabled(); !enabled)
       return pending->responder.fail(enabled.error());
     pending->next =

@@ -8,6 +8,7 @@
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
+#include "goakt/wire/big_endian.h"
 #include "goakt/wire/metadata.h"
 #include "goakt/wire/sentinel.h"
 
@@ -26,6 +27,17 @@ namespace {
 constexpr auto kGracePeriod = std::chrono::seconds(1);
 // The timeout of asks that have none.
 constexpr auto kMaxAskTime = std::chrono::hours(1);
+
+// How often the requests that wait for tells are checked for their deadlines.
+constexpr auto kExpiryInterval = std::chrono::milliseconds(250);
+
+// Replaces the time until the deadline, with which the metadata of a request ends.
+void set_remaining(wire::Buffer& frame, Duration remaining) {
+  const std::string_view block =
+      wire::parse_frame(frame.view(), wire::FrameKind::request)->metadata;
+  char* const end = frame.data() + (block.data() - frame.data()) + block.size();
+  wire::store_big_endian(end - sizeof(std::int64_t), std::max<std::int64_t>(remaining.count(), 1));
+}
 
 // Bytes of a frame that the endpoint keeps while they are sent; see net::Bytes::own.
 struct SharedFrame {
@@ -128,6 +140,7 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
   if (envelope.context != nullptr) headers = wire::headers_of(envelope.context);
   if (const auto* ended = message.as<Terminated>(); ended != nullptr && !ended->moved_to.empty())
     headers.push_back({kMovedToHeader, ended->moved_to});
+  const std::size_t slot = TellOrder::slot_of(to);
   ConnectionPtr idle_connection;
   {
     lock_with_yield(mutex_);
@@ -138,7 +151,7 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
       last_sender_path_ = sender.path();
     }
     GOAKT_CHECK(outbox_.add(last_sender_path_, to.text(), payload, headers, is_limited));
-    ++queued_tells_;
+    order_.add_tell(slot);
     if (link_ == LinkState::down) {
       link_ = LinkState::dialing;
     } else {
@@ -164,7 +177,7 @@ bool RemoteEndpoint::should_flush() const {
 }
 
 bool RemoteEndpoint::is_outdated() const {
-  return !connector_->is_legacy() && !connection_->is_duplex();
+  return connector_->is_duplex() && !connection_->is_duplex();
 }
 
 void RemoteEndpoint::dial() {
@@ -176,10 +189,20 @@ void RemoteEndpoint::dial() {
 void RemoteEndpoint::connected(Result<ConnectionPtr> made) {
   if (!made) return dead_letter_queued(made.error());
   const ConnectionPtr connection = *std::move(made);
-  connection->on_closed([self = shared_from_this()] { self->disconnected(); });
+  connection->on_closed([self = shared_from_this()] {
+    ++self->lost_connections_;
+    self->connector_->on_legacy_failure();
+    self->disconnected();
+  });
   std::vector<Call> calls;
   {
     MutexLock lock(mutex_);
+    // close() waits for queued tells, but not for the connection.
+    if (is_closed_ && outbox_.is_empty() && calls_.empty()) {
+      link_ = LinkState::down;
+      lock.unlock();
+      return connection->close();
+    }
     link_ = LinkState::up;
     connection_ = connection;
     is_flushing_ = true;
@@ -190,8 +213,6 @@ void RemoteEndpoint::connected(Result<ConnectionPtr> made) {
 }
 
 void RemoteEndpoint::disconnected() {
-  ++lost_connections_;
-  if (connector_->is_legacy()) connector_->on_legacy_failure();
   {
     MutexLock lock(mutex_);
     connection_.reset();
@@ -264,23 +285,13 @@ void RemoteEndpoint::on_tell_acknowledged(const ClientConnection& connection,
     post_flush(next);
 }
 
-void RemoteEndpoint::after_tells(std::function<void()> then) {
-  {
-    MutexLock lock(mutex_);
-    waiting_.emplace_back(queued_tells_, std::move(then));
-  }
-  finish_tells(0);
-}
-
 void RemoteEndpoint::finish_tells(std::size_t count) {
-  std::vector<std::function<void()>> due;
+  std::vector<TellOrder::Request> due;
   {
     MutexLock lock(mutex_);
-    finished_tells_ += count;
-    for (; !waiting_.empty() && waiting_.front().first <= finished_tells_; waiting_.pop_front())
-      due.push_back(std::move(waiting_.front().second));
+    due = order_.finish(count);
   }
-  for (const auto& then : due) then();
+  for (TellOrder::Request& request : due) request.resume();
 }
 
 void RemoteEndpoint::dead_letter_queued(const Error& why) {
@@ -331,31 +342,72 @@ Status RemoteEndpoint::deliver_or_return(const Address& to, Message& message,
   // Without `on_missing`, the message is not needed while the ask is in flight.
   const std::uint64_t origin = message.get()->origin;
   Message kept = on_missing ? std::move(message) : Message();
-  asks_->call(net::Bytes::own(std::move(frame)), deadline + kGracePeriod,
-              [runtime = runtime_, serializers = options_.serializers, to, origin, limit,
-               kept = std::move(kept),
-               on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
-                if (!response)
-                  return RemoteAccess::answer(
-                      origin, unexpected(errors::remote_send_failure(std::move(response).error())));
-                Result<Message> reply = first_reply(*serializers, *response);
-                // The asker notices its own timeout, and records the dead letter as for a local
-                // actor.
-                if (!reply && reply.error().code() == ErrorCode::request_timeout && limit &&
-                    runtime.clock().now() >= *limit)
-                  return;
-                if (reply || !reports_missing_actor(*response))
-                  return RemoteAccess::answer(origin, std::move(reply));
-                Error missing = note_missing_actor(runtime, to);
-                if (on_missing) return on_missing(std::move(kept));
-                RemoteAccess::answer(origin, unexpected(std::move(missing)));
-              });
+  call_after_tells(*asks_, to, std::move(frame), deadline, deadline + kGracePeriod,
+                   [runtime = runtime_, serializers = options_.serializers, to, origin, limit,
+                    kept = std::move(kept),
+                    on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
+                     if (!response)
+                       return RemoteAccess::answer(
+                           origin,
+                           unexpected(errors::remote_send_failure(std::move(response).error())));
+                     Result<Message> reply = first_reply(*serializers, *response);
+                     // The asker notices its own timeout, and records the dead letter as for a
+                     // local actor.
+                     if (!reply && reply.error().code() == ErrorCode::request_timeout && limit &&
+                         runtime.clock().now() >= *limit)
+                       return;
+                     if (reply || !reports_missing_actor(*response))
+                       return RemoteAccess::answer(origin, std::move(reply));
+                     Error missing = note_missing_actor(runtime, to);
+                     if (on_missing) return on_missing(std::move(kept));
+                     RemoteAccess::answer(origin, unexpected(std::move(missing)));
+                   });
   return {};
 }
 
 void RemoteEndpoint::call(net::Bytes frame, TimePoint deadline,
                           ClientConnection::ResponseHandler on_response) {
   requests_->call(std::move(frame), deadline, std::move(on_response));
+}
+
+void RemoteEndpoint::call_after_tells(Lane& lane, const Address& actor, wire::Buffer frame,
+                                      TimePoint deadline, TimePoint expiry,
+                                      ClientConnection::ResponseHandler on_response) {
+  const TimePoint limit = time_after(deadline, kGracePeriod);
+  const std::size_t slot = TellOrder::slot_of(actor);
+  MutexLock lock(mutex_);
+  if (!order_.has_pending_tell(slot)) {
+    lock.unlock();
+    return lane.call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
+  }
+  if (order_.is_full()) {
+    lock.unlock();
+    return on_response(fail(ErrorCode::remote_send_backpressure));
+  }
+  const std::size_t bytes = frame.size();
+  auto resume = [this, &lane, frame = std::move(frame), deadline, limit,
+                 on_response = std::move(on_response)]() mutable {
+    const TimePoint now = runtime_.clock().now();
+    if (now >= limit) return on_response(fail(ErrorCode::request_timeout));
+    set_remaining(frame, deadline - now);
+    lane.call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
+  };
+  order_.hold(slot, {bytes, expiry, std::move(resume)});
+  schedule_expiry();
+}
+
+void RemoteEndpoint::schedule_expiry() {
+  if (!order_.holds_requests() || std::exchange(is_expiry_scheduled_, true)) return;
+  runtime_.at(runtime_.clock().now() + kExpiryInterval, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self) return;
+    MutexLock lock(self->mutex_);
+    auto expired = self->order_.take_expired(self->runtime_.clock().now());
+    self->is_expiry_scheduled_ = false;
+    self->schedule_expiry();
+    lock.unlock();
+    for (TellOrder::Request& request : expired) request.resume();
+  });
 }
 
 void RemoteEndpoint::call_with_tells(net::Bytes frame,
@@ -444,13 +496,8 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
                                     {{"actor", path}, {"reason", status.error().message()}});
   };
   switch (command) {
-    case RemoteCommand::flush: {
-      auto query = request_about<internalpb::RemoteLookupRequest>(actor, host_, port_);
-      query.set_flush(true);
-      return after_tells([this, query, metadata, deadline, ended] {
-        request(query, &metadata, deadline, "internalpb.RemoteLookupResponse", ended);
-      });
-    }
+    case RemoteCommand::flush:
+      return flush_actor(actor, timeout, ended);
     case RemoteCommand::stop:
       return request(request_about<internalpb::RemoteStopRequest>(actor, host_, port_), &metadata,
                      deadline, "internalpb.RemoteStopResponse", ended);
@@ -463,6 +510,21 @@ void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Durati
   }
 }
 
+void RemoteEndpoint::flush_actor(const Address& actor, Duration timeout,
+                                 std::function<void(Status)> done) {
+  auto query = request_about<internalpb::RemoteLookupRequest>(actor, host_, port_);
+  query.set_flush(true);
+  const wire::Metadata metadata{.headers = {}, .remaining = timeout};
+  wire::Buffer frame;
+  if (Status written = wire::append_frame(frame, query, &metadata); !written)
+    return done(std::move(written));
+  // The wait does not expire: forwarders rely on it to send no more while a mailbox is full.
+  call_after_tells(*requests_, actor, std::move(frame), time_after(runtime_.clock().now(), timeout),
+                   TimePoint::max(), [done = std::move(done)](Result<std::string_view> response) {
+                     done(check_response(std::move(response), "internalpb.RemoteLookupResponse"));
+                   });
+}
+
 void RemoteEndpoint::add_stats(ClientStats& sums) {
   pool_->add_stats(sums);
   asks_->add_stats(sums);
@@ -470,14 +532,11 @@ void RemoteEndpoint::add_stats(ClientStats& sums) {
   sums.failed_tells += failed_tells_;
   sums.lost_connections += lost_connections_;
   MutexLock lock(mutex_);
-  sums.tells += queued_tells_;
-  sums.pending_tells += queued_tells_ - finished_tells_;
+  sums.tells += order_.tells();
+  sums.pending_tells += order_.pending_tells();
 }
 
 void RemoteEndpoint::close(TimePoint deadline) {
-  pool_->close();
-  asks_->close();
-  requests_->close();
   ConnectionPtr connection;
   {
     MutexLock lock(mutex_);
@@ -490,6 +549,10 @@ void RemoteEndpoint::close(TimePoint deadline) {
   }
   dead_letter_queued(Error(ErrorCode::system_shutting_down));
   if (connection) connection->post([connection] { connection->close(); });
+  // Last, because requests may have waited for those tells.
+  pool_->close();
+  asks_->close();
+  requests_->close();
 }
 
 }  // namespace goakt::remoting

@@ -9,12 +9,12 @@
 #include "goakt/remoting/internal/connector.h"
 #include "goakt/remoting/internal/lane.h"
 #include "goakt/remoting/internal/outbox.h"
+#include "goakt/remoting/internal/tell_order.h"
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/serializers.h"
 
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -34,6 +34,7 @@ namespace goakt::remoting {
 // The outbound side of remoting for one peer. Tells share one connection and keep their order; up
 // to ClientOptions::max_frames_in_flight frames are in flight. Asks share a second
 // connection and other requests a third; with a legacy peer, each takes one from a pool.
+// An ask waits until the earlier tells for its actor have been acknowledged.
 //
 // A frame that is not acknowledged is not sent again, because the peer may have delivered it. Its
 // messages become dead letters.
@@ -84,8 +85,13 @@ class RemoteEndpoint final : public RemoteRoute,
                TimePoint deadline, std::string_view response_type,
                std::function<void(Status)> done);
 
-  // Calls `then` when all tells so far have been acknowledged or have become dead letters.
-  void after_tells(std::function<void()> then);
+  // Sends a request with metadata on that lane when the earlier tells for `actor` have been
+  // acknowledged or have become dead letters. The wait ends at `expiry`, and counts towards
+  // `deadline`. Errors: those of Lane::call.
+  void call_after_tells(Lane& lane, const Address& actor, wire::Buffer frame, TimePoint deadline,
+                        TimePoint expiry, ClientConnection::ResponseHandler on_response);
+  void schedule_expiry() GOAKT_REQUIRES(mutex_);
+  void flush_actor(const Address& actor, Duration timeout, std::function<void(Status)> done);
   void finish_tells(std::size_t count);
 
   // Returns true if a frame should be sent now.
@@ -130,10 +136,8 @@ class RemoteEndpoint final : public RemoteRoute,
   // Those of call_with_tells(), while the link is being dialed.
   std::vector<Call> calls_ GOAKT_GUARDED_BY(mutex_);
   std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;
-  // The numbers of tells that were queued and that are done with, and the calls of after_tells().
-  std::uint64_t queued_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::uint64_t finished_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::deque<std::pair<std::uint64_t, std::function<void()>>> waiting_ GOAKT_GUARDED_BY(mutex_);
+  TellOrder order_ GOAKT_GUARDED_BY(mutex_);
+  bool is_expiry_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
   // flush() is running or has been posted.
   bool is_flushing_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "goakt/base/result.h"
+
+#include <atomic>
+#include <functional>
+#include <utility>
+
+namespace goakt {
+
+// A callback for which an operation and a timer compete. Thread-safe.
+template <class T>
+class FirstResult {
+ public:
+  explicit FirstResult(std::function<void(Result<T>)> done) : done_(std::move(done)) {}
+
+  // Calls the function. Returns false if that has been done before.
+  bool report(Result<T> result) {
+    if (is_reported_.exchange(true)) return false;
+    std::exchange(done_, nullptr)(std::move(result));
+    return true;
+  }
+
+  bool is_reported() const { return is_reported_; }
+
+ private:
+  std::atomic<bool> is_reported_{false};
+  std::function<void(Result<T>)> done_;
+};
+
+}  // namespace goakt
