@@ -108,6 +108,8 @@ constexpr Goal kTable[] = {
      .absolute = 14e3},
     {.row = "R2", .figure = "remote-ask.p99", .goakt = 6, .anchor = {"remote-ask.p50", 5}},
     {.row = "R2", .figure = "remote-ask-quiet", .anchor = {"tcp_pp", 1.15}},
+    {.row = "R2", .figure = "remote-ask-256", .goakt = 10},
+    {.row = "R2", .figure = "remote-ask-4096", .goakt = 10},
     {.row = "R3", .figure = "remote-mesh", .goakt = 7, .absolute = 3.5e6},
     {.row = "R3", .figure = "remote-mesh.delivered", .absolute = 1},
     {.row = "R4", .figure = "codec", .anchor = {"codec.pb", 5}, .absolute = 25e6},

@@ -12,6 +12,7 @@
 
 #include <cstring>
 #include <random>
+#include <thread>
 #include <unistd.h>
 
 namespace goakt::bench {
@@ -25,19 +26,28 @@ constexpr std::uint64_t kAsks = 20'000;
 constexpr std::chrono::seconds kTimeout{30};
 constexpr std::chrono::microseconds kPolling{200};
 
+struct Link {
+  net::Compression compression = net::Compression::none;
+  net::LoopOptions loop = {};
+  remoting::Protocol protocol = remoting::Protocol::automatic;
+};
+
+constexpr auto kLegacy = remoting::Protocol::legacy;
+
 // A system that others reach at the port that its addresses say.
 class Node {
  public:
-  // One that polls spends everything on short answers.
-  Node(const std::string& name, net::Compression compression, const net::LoopOptions& loop = {})
-      : loops_(1, loop),
-        server_(must(remoting::Server::open(loops_, {.compression = compression}))),
+  Node(const std::string& name, const Link& link)
+      : loops_(1, link.loop),
+        server_(must(remoting::Server::open(loops_, {.compression = link.compression}))),
         system_(start(name, server_.local().port())),
         client_(std::make_shared<remoting::Client>(
-            *system_, std::make_shared<remoting::SocketDialer>(
-                          loops_, remoting::SocketDialerOptions{.compression = compression}))) {
-    server_.serve(
-        std::make_shared<remoting::Service>(*system_, remoting::ServiceOptions{.client = client_}));
+            *system_,
+            std::make_shared<remoting::SocketDialer>(
+                loops_, remoting::SocketDialerOptions{.compression = link.compression}),
+            remoting::ClientOptions{.protocols = {link.protocol}})) {
+    server_.serve(std::make_shared<remoting::Service>(
+        *system_, remoting::ServiceOptions{.client = client_, .protocols = {link.protocol}}));
   }
 
   ~Node() {
@@ -77,8 +87,8 @@ class Node {
 // the first message and the last.
 class Far {
  public:
-  Far(net::Compression compression, const net::LoopOptions& loop)
-      : process_([&](int in, int out) { serve(in, out, compression, loop); }),
+  explicit Far(const Link& link)
+      : process_([&](int in, int out) { serve(in, out, link); }),
         port_(static_cast<std::uint16_t>(read_number(process_.in()))) {}
 
   std::uint16_t port() const { return port_; }
@@ -119,11 +129,12 @@ class Far {
     static constexpr auto handles = handlers(&Echo::echo);
   };
 
-  static void serve(int in, int out, net::Compression compression, const net::LoopOptions& loop) {
+  static void serve(int in, int out, const Link& link) {
     std::atomic<std::uint64_t> expected{0};
-    Node node("far", compression, loop);
+    Node node("far", link);
     must(node.system().spawn<Sink>("sink", {}, std::cref(expected), out));
     must(node.system().spawn<Echo>("echo"));
+    must(node.system().spawn<Echo>("bulk"));
     write_number(out, node.port());
     for (std::uint64_t count; ::read(in, &count, sizeof count) == sizeof count;) {
       expected.store(count, std::memory_order_relaxed);
@@ -157,9 +168,9 @@ void tell(const Pid& to, Fill fill) {
   }
 }
 
-void remote_tell(Run& run, unsigned threads, net::Compression compression) {
-  Far far(compression, {});
-  Node near("near", compression);
+void remote_tell(Run& run, unsigned threads, const Link& link) {
+  Far far(link);
+  Node near("near", link);
   const Pid sink = near.pid("far", far.port(), "sink");
   const auto pass = [&](std::uint64_t count) {
     far.expect(count / threads * threads);
@@ -177,18 +188,84 @@ void remote_tell(Run& run, unsigned threads, net::Compression compression) {
   run.report("", static_cast<double>(count - 1) / pass(count), "msg/s");
 }
 
-void remote_ask(Run& run, const net::LoopOptions& loop) {
-  Far far(net::Compression::none, loop);
-  Node near("near", net::Compression::none, loop);
+void ask_with(const Pid& to, const std::string& payload) {
+  must(to.ask<BytesValue>([&](BytesValue& message) { message.set_value(payload); }, kTimeout));
+}
+
+void remote_ask(Run& run, const Link& link) {
+  Far far(link);
+  Node near("near", link);
   const Pid echo = near.pid("far", far.port(), "echo");
   const std::string payload(62, 'x');
-  const auto ask = [&] {
-    const auto answer =
-        echo.ask<BytesValue>([&](BytesValue& message) { message.set_value(payload); }, kTimeout);
-    if (!answer) give_up(answer.error());
-  };
+  const auto ask = [&] { ask_with(echo, payload); };
   for (std::uint64_t i = 0; i < run.count(kAsks); ++i) ask();
   report_ask(run, kAsks, ask);
+}
+
+void remote_ask_beside_large(Run& run) {
+  Far far({});
+  Node near("near", {});
+  const Pid echo = near.pid("far", far.port(), "echo");
+  const Pid bulk = near.pid("far", far.port(), "bulk");
+  std::uint64_t large_asks = 0;
+  const auto start = Clock::now();
+  std::jthread large([&](const std::stop_token& stop) {
+    for (const std::string payload(15'000'000, 'x'); !stop.stop_requested(); ++large_asks)
+      ask_with(bulk, payload);
+  });
+  const std::string payload(62, 'x');
+  report_ask(run, 2'000, [&] { ask_with(echo, payload); });
+  large.request_stop();
+  large.join();
+  run.report("large", seconds_since(start) * 1e9 / static_cast<double>(large_asks), "ns");
+}
+
+struct Load {
+  Pid target;
+  std::atomic<bool> is_over{false};
+  std::atomic<std::uint64_t> replies{0};
+  Finish finish;
+};
+
+// Keeps one ask in flight until the load is over.
+class Caller final : public Actor {
+ public:
+  explicit Caller(Load& load) : load_(load) {}
+
+  Task<void> call(const Empty&, ReceiveContext& ctx) {
+    BytesValue message;
+    message.set_value(std::string(62, 'x'));
+    while (!load_.is_over) {
+      const auto reply = co_await ctx.ask<BytesValue>(load_.target, message, kTimeout);
+      if (reply) load_.replies.fetch_add(1, std::memory_order_relaxed);
+    }
+    load_.finish.one_done();
+  }
+
+  static constexpr auto handles = handlers(&Caller::call);
+
+ private:
+  Load& load_;
+};
+
+// Counts replies for a fixed time, because with a connection for each ask, some of them fail.
+void remote_asks_in_flight(Run& run, unsigned callers, const Link& link) {
+  Load load;
+  Far far(link);
+  Node near("near", link);
+  load.target = near.pid("far", far.port(), "echo");
+  load.finish.expect(callers);
+  for (unsigned i = 0; i < callers; ++i)
+    must(must(near.system().spawn<Caller>("caller" + std::to_string(i), {}, std::ref(load)))
+             .tell(Empty()));
+  const std::chrono::milliseconds duration(run.count(3'000));
+  std::this_thread::sleep_for(duration / 3);
+  const auto start = Clock::now();
+  const std::uint64_t before = load.replies;
+  std::this_thread::sleep_for(duration);
+  run.report("", static_cast<double>(load.replies - before) / seconds_since(start), "op/s");
+  load.is_over = true;
+  load.finish.wait();
 }
 
 class Received final : public Actor {
@@ -210,7 +287,7 @@ void remote_mesh(Run& run) {
   std::atomic<std::uint64_t> received{0};
   std::vector<std::unique_ptr<Node>> nodes;
   for (std::size_t n = 0; n < kNodes; ++n) {
-    nodes.push_back(std::make_unique<Node>("n" + std::to_string(n), net::Compression::none));
+    nodes.push_back(std::make_unique<Node>("n" + std::to_string(n), Link()));
     for (std::size_t a = 0; a < actors; ++a)
       must(nodes[n]->system().spawn<Received>("a" + std::to_string(a), {}, std::ref(received)));
   }
@@ -251,23 +328,47 @@ void remote_mesh(Run& run) {
 }  // namespace
 
 GOAKT_BENCHMARK("remote-tell", "R1: one thread tells a sink in another process, 64 bytes each") {
-  remote_tell(run, 1, net::Compression::none);
+  remote_tell(run, 1, {});
+}
+
+GOAKT_BENCHMARK("remote-tell-legacy", "R1 with the legacy protocol") {
+  remote_tell(run, 1, {.protocol = kLegacy});
 }
 
 GOAKT_BENCHMARK("remote-tell-4", "R1 with four threads") {
-  remote_tell(run, 4, net::Compression::none);
+  remote_tell(run, 4, {});
 }
 
 GOAKT_BENCHMARK("remote-tell-zstd", "R1 with zstd") {
-  remote_tell(run, 1, net::Compression::zstd);
+  remote_tell(run, 1, {.compression = net::Compression::zstd});
 }
 
 GOAKT_BENCHMARK("remote-ask", "R2: one thread asks an actor in another process, 64 bytes") {
-  remote_ask(run, {.polling = kPolling});
+  remote_ask(run, {.loop = {.polling = kPolling}});
 }
 
 GOAKT_BENCHMARK("remote-ask-quiet", "R2 without polling for the answer") {
   remote_ask(run, {});
+}
+
+GOAKT_BENCHMARK("remote-ask-quiet-legacy", "R2 without polling, with the legacy protocol") {
+  remote_ask(run, {.protocol = kLegacy});
+}
+
+GOAKT_BENCHMARK("remote-ask-beside-large", "R2 without polling, while another actor echoes 15 MB") {
+  remote_ask_beside_large(run);
+}
+
+GOAKT_BENCHMARK("remote-ask-256", "256 actors ask one actor in another process, 64 bytes") {
+  remote_asks_in_flight(run, 256, {});
+}
+
+GOAKT_BENCHMARK("remote-ask-256-legacy", "The same with the legacy protocol") {
+  remote_asks_in_flight(run, 256, {.protocol = kLegacy});
+}
+
+GOAKT_BENCHMARK("remote-ask-4096", "4,096 actors ask one actor in another process, 64 bytes") {
+  remote_asks_in_flight(run, 4096, {});
 }
 
 GOAKT_BENCHMARK("remote-mesh", "R3: ten systems of 2000 actors tell each other, empty messages") {

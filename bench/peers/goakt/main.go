@@ -148,6 +148,8 @@ func main() {
 		{Name: "remote-tell-4", Body: remoteTell(4, "none")},
 		{Name: "remote-tell-zstd", Body: remoteTell(1, "zstd")},
 		{Name: "remote-ask", Body: remoteAsk},
+		{Name: "remote-ask-256", Body: remoteAsksInFlight(256)},
+		{Name: "remote-ask-4096", Body: remoteAsksInFlight(4096)},
 		{Name: "remote-mesh", Body: remoteMesh},
 		{Name: "cluster-spawn", Body: clusterSpawn},
 		{Name: "cluster-lookup", Body: clusterLookup},

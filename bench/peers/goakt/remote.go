@@ -61,6 +61,35 @@ func remoteAsk(run *workload.Run) {
 	run.RemoteAsk(func() { must(from.Ask(ctx, target, payload, timeout)) })
 }
 
+// Counts replies for a fixed time, because with a connection for each ask, some of them fail.
+func remoteAsksInFlight(callers int) func(*workload.Run) {
+	return func(run *workload.Run) {
+		peer := workload.StartFar("none")
+		defer peer.Stop()
+		system, _ := startRemote("none")
+		from := sender(system)
+		target := must(from.RemoteLookup(ctx, host, peer.Port, "echo"))
+		payload := wrapperspb.Bytes(workload.Payload())
+		var replies atomic.Int64
+		var isOver atomic.Bool
+		for range callers {
+			go func() {
+				for !isOver.Load() {
+					if _, err := from.Ask(ctx, target, payload, timeout); err == nil {
+						replies.Add(1)
+					}
+				}
+			}()
+		}
+		duration := time.Duration(run.Count(3_000)) * time.Millisecond
+		time.Sleep(duration / 3)
+		start, before := time.Now(), replies.Load()
+		time.Sleep(duration)
+		run.Report("", float64(replies.Load()-before)/time.Since(start).Seconds(), "op/s")
+		isOver.Store(true)
+	}
+}
+
 // Ten systems in one process; 20 goroutines tell random actors of random other systems.
 func remoteMesh(run *workload.Run) {
 	const nodes, senders = 10, 20
