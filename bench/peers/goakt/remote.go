@@ -51,31 +51,36 @@ func remoteTell(senders int, compression string) func(*workload.Run) {
 	}
 }
 
-func remoteAsk(run *workload.Run) {
+// startEcho starts both systems. It returns the second process, and a function that asks its echo.
+func startEcho() (*workload.Peer, func() error) {
 	peer := workload.StartFar("none")
-	defer peer.Stop()
 	system, _ := startRemote("none")
 	from := sender(system)
 	target := must(from.RemoteLookup(ctx, host, peer.Port, "echo"))
 	payload := wrapperspb.Bytes(workload.Payload())
-	run.RemoteAsk(func() { must(from.Ask(ctx, target, payload, timeout)) })
+	return peer, func() error {
+		_, err := from.Ask(ctx, target, payload, timeout)
+		return err
+	}
+}
+
+func remoteAsk(run *workload.Run) {
+	peer, ask := startEcho()
+	defer peer.Stop()
+	run.RemoteAsk(func() { workload.Must(ask()) })
 }
 
 // Counts replies for a fixed time, because with a connection for each ask, some of them fail.
 func remoteAsksInFlight(callers int) func(*workload.Run) {
 	return func(run *workload.Run) {
-		peer := workload.StartFar("none")
+		peer, ask := startEcho()
 		defer peer.Stop()
-		system, _ := startRemote("none")
-		from := sender(system)
-		target := must(from.RemoteLookup(ctx, host, peer.Port, "echo"))
-		payload := wrapperspb.Bytes(workload.Payload())
 		var replies atomic.Int64
 		var isOver atomic.Bool
 		for range callers {
 			go func() {
 				for !isOver.Load() {
-					if _, err := from.Ask(ctx, target, payload, timeout); err == nil {
+					if ask() == nil {
 						replies.Add(1)
 					}
 				}
