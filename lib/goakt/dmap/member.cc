@@ -155,6 +155,7 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
       previous.front().id != core_.members.front().id) {
     acknowledged_ = 0;
     next_fetch_ = core_.clock.now() + kFetchInterval;
+    if (core_.is_self(previous.front())) coordinator_.resign();
   }
 
   const auto has_name = [](const std::vector<MemberRecord>& members, const std::string& name) {

@@ -2,6 +2,8 @@
 #   build/release/tests/test_sim_map --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(map LINK gossip dmap cluster/members base SWEEP 100)
+# A member becomes the coordinator for the second time, and computes the table of its first time.
+goakt_command_test(NAME sim.map.coordinator-again COMMAND test_sim_map --seed 107292632)
 
 goakt_planted_fault(backups-not-written dmap/internal/key_service.cc
   "core_.holders(route, CopyKind::backup)" "std::vector<MemberRecord>()")

@@ -72,6 +72,11 @@ void Coordinator::tick() {
   if (!is_running_) request({});
 }
 
+void Coordinator::resign() {
+  epoch_ = {};
+  payload_.clear();
+}
+
 Task<> Coordinator::run() {
   is_running_ = true;
   while (!causes_.empty()) {

@@ -37,6 +37,9 @@ class Coordinator {
   // are, so that none can have its entries.
   bool release(std::uint64_t member);
   void tick();
+  // An older member has appeared. If this one becomes the coordinator again, it begins like a new
+  // one, because its epoch says nothing about the entries after the tables of that member.
+  void resign();
 
   // A member has its entries in their places. Returns false if the table is outdated.
   bool acknowledge(std::uint64_t signature, std::uint64_t member);
