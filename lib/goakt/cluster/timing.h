@@ -67,7 +67,7 @@ static_assert(kExampleTimes.safe_for() < kExampleTimes.repair_time());
 // The session of a crashed process at the same address expires while its successor waits.
 static_assert(kExampleTimes.ttl < kExampleTimes.start_timeout());
 
-// A write that has timed out may still be applied, so its key is read this often afterwards.
+// A write without a response may still be applied, so its key is read this often afterwards.
 inline constexpr int kInDoubtReads = 6;
 inline constexpr Duration kInDoubtInterval = std::chrono::seconds(5);
 

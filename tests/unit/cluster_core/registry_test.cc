@@ -38,6 +38,13 @@ class Link final : public Store {
   void create(std::string key, std::string value, Duration ttl,
               Callback<StoreWrite> done) override {
     if (on_create) std::exchange(on_create, nullptr)();
+    if (key.starts_with("actors::") && std::exchange(repeats_create, false)) {
+      deliver_first_attempt = [=, this] { store_.create(key, value, ttl, [](const auto&) {}); };
+      done = [done](Result<StoreWrite> result) {
+        if (result) result->is_repeated = true;
+        done(std::move(result));
+      };
+    }
     if (auto through = pass(std::move(done)))
       store_.create(std::move(key), std::move(value), ttl, through);
   }
@@ -85,6 +92,9 @@ class Link final : public Store {
   std::optional<StoreEntry> rival;
   // Called before the next create().
   std::function<void()> on_create;
+  // The next create() of a record is sent twice, and the first attempt is held up.
+  bool repeats_create = false;
+  std::function<void()> deliver_first_attempt;
   // The response to the next remove() arrives only when `confirm_removal` is called.
   bool delays_removal = false;
   std::function<void()> confirm_removal;
@@ -578,6 +588,31 @@ TEST_CASE("a claim with an unknown outcome is withdrawn") {
   pass(world, 60s, {&a, &b});
   CHECK(b.resolve("x") == "10.0.0.2:1");
   CHECK(b.resolve("y") == "10.0.0.1:1");
+}
+
+TEST_CASE("the first attempt of a repeated write is withdrawn if it arrives after the release") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  SUBCASE("a claim") {
+    a.link.repeats_create = true;
+    REQUIRE(a.claim("x") == "ok");
+  }
+  SUBCASE("a claim that finds the name taken") {
+    REQUIRE(b.claim("x") == "ok");
+    a.link.repeats_create = true;
+    REQUIRE(a.claim("x") == "actor_already_exists");
+  }
+  SUBCASE("the registration of a running actor") {
+    REQUIRE(a.claim("x") == "ok");
+    a.link.repeats_create = true;
+    world.store.remove("actors::x", world.entry("actors::x").version, [](const auto&) {});
+  }
+  pass(world, 1s, {&a, &b});
+  for (Node* node : {&a, &b}) REQUIRE(node->release("x") == "ok");
+  a.link.deliver_first_attempt();
+  pass(world, 6s, {&a, &b});
+  CHECK(b.claim("x") == "ok");
 }
 
 TEST_CASE("a move with an unknown outcome leaves the record of the actor on its source") {

@@ -88,7 +88,7 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   // asked after a failed move, because the fault may have given the target another copy of the map.
   const bool asks_all = mode == Mode::take_back || singletons_.contains(name);
   if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim, asks_all));
-  auto written = co_await store_.put(actor_key(name), claim.value, expected);
+  auto written = co_await write_own(name, claim.value, expected, claim.fallback);
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
     auto replaced = co_await displace(name, claim, mode, written->entry);
@@ -98,10 +98,9 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
       co_return unexpected(std::move(replaced).error());
     }
     expected = *std::move(replaced);
-    written = co_await store_.put(actor_key(name), claim.value, expected);
+    written = co_await write_own(name, claim.value, expected, claim.fallback);
   }
   if (!written) {
-    doubt(name, claim.value, claim.fallback);
     if (expected.version == 0) doubt(name, {}, claim.fallback);
     co_return unexpected(std::move(written).error());
   }

@@ -161,6 +161,9 @@ class Claims {
   bool is_own(const std::optional<ActorRecord>& record) const;
 
   // claims_repair.cc
+  // Writes a record that names this node. The name is in doubt if the write may be applied later.
+  coro::Task<Result<StoreWrite>> write_own(const std::string& name, const std::string& value,
+                                           Expected expected, std::string fallback);
   void doubt(const std::string& name, const std::string& written, const std::string& fallback);
   coro::Task<> withdraw(std::string name, InDoubt& state);
   coro::Task<> compare_all();

@@ -12,6 +12,16 @@ namespace goakt::cluster {
 
 // -- Records without an actor
 
+coro::Task<Result<StoreWrite>> Claims::write_own(const std::string& name, const std::string& value,
+                                                 Expected expected, std::string fallback) {
+  auto written = co_await store_.put(actor_key(name), value, expected);
+  if (!written)
+    doubt(name, value, fallback);
+  else if (written->is_repeated && expected.version == 0)
+    doubt(name, value, {});  // The first attempt may be applied after the actor has stopped.
+  co_return written;
+}
+
 void Claims::doubt(const std::string& name, const std::string& written,
                    const std::string& fallback) {
   const auto [state, is_new] = in_doubt_.try_emplace(name);
@@ -179,12 +189,11 @@ coro::Task<Result<bool>> Claims::try_register(const std::string& name, Name& cla
       if (!expected) break;
       if (epoch != session_.epoch()) co_return fail(ErrorCode::request_canceled);
     }
-    auto written = co_await store_.put(actor_key(name), value, *expected);
+    auto written = co_await write_own(name, value, *expected, std::string());
     // A GoAkt member that owns the partition keeps another key with the same hash.
     if (!written && written.error().is(ErrorCode::invalid_argument) && is_store_lossy()) break;
     if (!written) {
-      rival_since.reset();     // The other node may have lost the store, too.
-      doubt(name, value, {});  // It may be applied after the actor has stopped.
+      rival_since.reset();  // The other node may have lost the store, too.
       co_return unexpected(std::move(written).error());
     }
     if (epoch != session_.epoch()) co_return fail(ErrorCode::request_canceled);

@@ -50,6 +50,9 @@ struct StoreWrite {
   // The entry after the call: the one that was written or, if the condition was not met, the one
   // that exists instead. Its version is 0 if there is no entry.
   StoreEntry entry = {};
+  // The write was sent again after a lost connection, so an earlier attempt may still arrive. That
+  // of a create() is applied if there is no entry then, even if this result is `applied`, too.
+  bool is_repeated = false;
 };
 
 // A change that a StoreWatch reports.

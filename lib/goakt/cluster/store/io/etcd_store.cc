@@ -68,17 +68,19 @@ void EtcdStore::write(std::string key, std::optional<std::string> value, Expecte
   etcd::Transaction transaction{
       .conditions = {{full_key, revision_of(expected.version), std::move(expected.value)}},
       .writes = {{full_key, value, lease, value && expected.version != 0}}};
-  client_.commit(std::move(transaction), [this, key = std::move(key), value = std::move(value),
-                                          done = std::move(done)](
-                                             Result<etcd::TransactionResult> result) {
-    if (!result) return done(unexpected(std::move(result).error()));
-    if (result->succeeded)
-      return done(StoreWrite{
-          true, {key, value.value_or(std::string()), value ? version_of(result->revision) : 0}});
-    if (result->current.empty()) return done(StoreWrite{!value, {key, {}, 0}});
-    const etcd::KeyValue& current = result->current.front();
-    done(StoreWrite{result->is_repeated && current.value == value, entry_of(current)});
-  });
+  client_.commit(
+      std::move(transaction), [this, key = std::move(key), value = std::move(value),
+                               done = std::move(done)](Result<etcd::TransactionResult> result) {
+        if (!result) return done(unexpected(std::move(result).error()));
+        const bool is_repeated = result->is_repeated;
+        if (result->succeeded) {
+          const Version version = value ? version_of(result->revision) : 0;
+          return done(StoreWrite{true, {key, value.value_or(std::string()), version}, is_repeated});
+        }
+        if (result->current.empty()) return done(StoreWrite{!value, {key, {}, 0}, is_repeated});
+        const etcd::KeyValue& current = result->current.front();
+        done(StoreWrite{is_repeated && current.value == value, entry_of(current), is_repeated});
+      });
 }
 
 void EtcdStore::create(std::string key, std::string value, Duration ttl,
