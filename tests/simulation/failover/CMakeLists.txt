@@ -8,6 +8,8 @@ goakt_simulation(failover LINK goakt_simulation_etcd gossip dmap/io cluster/plac
 goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
 goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
+# The target of a failed move puts back the record of its source, which has offered the actor since.
+goakt_command_test(NAME sim.failover.late-take-over COMMAND test_sim_failover --seed 711 --moves)
 
 goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc
   "2 * side.members > side.total" "2 * side.members >= side.total")

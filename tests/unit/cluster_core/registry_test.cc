@@ -668,6 +668,48 @@ TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
   CHECK(b.claim("x") == "ok");
 }
 
+TEST_CASE("a source's record that the target puts back does not undo what the source has done") {
+  MapCluster map;
+  const auto nodes = {&map.source, &map.target, &map.other};
+  REQUIRE(map.source.claim("x", true) == "ok");
+  const MovingName moving = *map.source.registry->begin_move("x");
+  map.target.link.state = Link::State::loses_responses;
+  REQUIRE(map.take_over(moving) == "request_timeout");
+  const std::string late = map.world.entry("actors::x").value;
+  const auto overwrite = [&](const std::string& value) {
+    map.world.store.replace("actors::x", value, map.world.entry("actors::x").version,
+                            [](const auto&) {});
+  };
+  // The member that has got the write hangs, and its copy prevails when it returns.
+  overwrite(moving.encoded);
+  REQUIRE(map.take_back(moving) == "ok");
+  map.target.link.state = Link::State::up;
+  std::string outcome = "relocation_in_progress";
+  SUBCASE("an offer that finds the record of the target") {
+    overwrite(late);
+    map.source.registry->offer("x", [](const auto&) {});
+  }
+  SUBCASE("an offer that the record of the target replaces") {
+    map.source.registry->offer("x", [](const auto&) {});
+    overwrite(late);
+  }
+  SUBCASE("a stop") {
+    outcome = "actor_not_found";
+    overwrite(late);
+    REQUIRE(map.source.release("x") == "ok");
+  }
+  SUBCASE("an offer that another node has accepted") {
+    outcome = "10.0.0.3:1";
+    map.source.registry->offer("x", [](const auto&) {});
+    REQUIRE(map.other.claim("x", true) == "ok");
+    overwrite(late);
+    pass(map.world, 6s, {&map.source, &map.target});
+    CHECK(map.world.entry("actors::x").value == moving.encoded);
+  }
+  pass(map.world, 12s, nodes);
+  CHECK(map.other.resolve("x") == outcome);
+}
+
 TEST_CASE("a paused actor does not resume while its replacement is moving") {
   MapCluster map;
   REQUIRE(map.other.claim("x", true) == "ok");

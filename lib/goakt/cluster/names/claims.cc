@@ -75,7 +75,9 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   }
   kept_.erase(name);
   if (const auto earlier = in_doubt_.find(name); earlier != in_doubt_.end())
-    earlier->second.fallbacks.clear();
+    earlier->second = {.reads = earlier->second.reads};
+  // The map may still apply the write of the target, which then puts back the record of this node.
+  if (mode == Mode::take_back && is_store_lossy()) doubt(name, {}, {});
   options_.on_change(name);
   hold(name, claim);
   co_return Status();
@@ -87,7 +89,7 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   // Two instances of a singleton are never acceptable, so all members are asked. They are also
   // asked after a failed move, because the fault may have given the target another copy of the map.
   const bool asks_all = mode == Mode::take_back || singletons_.contains(name);
-  if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim, asks_all));
+  if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim.last_version, asks_all));
   auto written = co_await write_own(name, claim.value, expected, claim.fallback);
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
@@ -142,7 +144,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
   }
   // After a split, the map may have an outdated record that would block a moving actor for ever.
   if (mode == Mode::take_back && is_store_lossy()) {
-    GOAKT_CO_CHECK(co_await admit(name, claim, true));
+    GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));
     co_return unchanged(other);
   }
   co_return unexpected(errors::actor_already_exists(name));
@@ -155,9 +157,8 @@ coro::Task<Result<Expected>> Claims::invalidate(const StoreEntry& entry) {
   co_return Expected(0);
 }
 
-coro::Task<Status> Claims::admit(const std::string& name, const Name& claim, bool asks_all) {
-  auto admitted =
-      strand_.call<void>(std::bind_front(options_.admit, name, claim.last_version, asks_all));
+coro::Task<Status> Claims::admit(const std::string& name, Version version, bool asks_all) {
+  auto admitted = strand_.call<void>(std::bind_front(options_.admit, name, version, asks_all));
   co_return co_await admitted;
 }
 
@@ -226,6 +227,10 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
     claim.version = entry.version;
     if (!is_missing) claim.value = entry.value;
   }
+  // A record of this node that appears later must not undo the release: its removal would lose an
+  // actor that has been offered.
+  if (const auto state = in_doubt_.find(name); state != in_doubt_.end())
+    state->second = {.successor = std::move(successor)};
   erase(name);
 }
 
@@ -340,7 +345,9 @@ const std::string& Claims::corrected(const std::string& name, const std::string&
   const auto state = in_doubt_.find(name);
   if (state == in_doubt_.end()) return stored;
   const auto fallback = state->second.fallbacks.find(stored);
-  return fallback == state->second.fallbacks.end() ? stored : fallback->second;
+  if (fallback != state->second.fallbacks.end()) return fallback->second;
+  const std::string& successor = state->second.successor;
+  return !successor.empty() && is_own(ActorRecord::decode(stored)) ? successor : stored;
 }
 
 bool Claims::is_own(const std::optional<ActorRecord>& record) const {

@@ -92,7 +92,8 @@ class Claims {
   bool contains(const std::string& name) const { return names_.contains(name); }
 
   bool is_leaving(const std::string& name) const;
-  // Returns the record that belongs in place of `stored`, which differs if a failed claim left it.
+  // Returns the record that belongs in place of `stored`, which differs if a late or failed write
+  // has left it.
   const std::string& corrected(const std::string& name, const std::string& stored) const;
 
   // -- Keeping the store in line with the running actors (claims_repair.cc)
@@ -134,9 +135,12 @@ class Claims {
   struct InDoubt {
     // The number of reads that have found no such record.
     int reads = 0;
-    // The fallbacks of the records that may have been written; other records are removed. The
-    // empty key has the record that a claim may have removed without writing its own.
+    // The fallbacks of the records that may have been written. The empty key has the record that a
+    // claim may have removed without writing its own.
     std::unordered_map<std::string, std::string> fallbacks = {};
+    // What the last release of the name has left in place of its record, or was to. It replaces
+    // other records of this node, too; they are removed if it is empty.
+    std::string successor = {};
   };
 
   coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode,
@@ -146,7 +150,7 @@ class Claims {
                                         const StoreEntry& other);
   // Returns the condition for overwriting a record that other nodes may have cached.
   coro::Task<Result<Expected>> invalidate(const StoreEntry& entry);
-  coro::Task<Status> admit(const std::string& name, const Name& claim, bool asks_all);
+  coro::Task<Status> admit(const std::string& name, Version version, bool asks_all);
   void hold(const std::string& name, Name& claim);
   coro::Task<> give_up(std::string name, Name& claim);
   void erase(const std::string& name);
@@ -166,6 +170,8 @@ class Claims {
                                            Expected expected, std::string fallback);
   void doubt(const std::string& name, const std::string& written, const std::string& fallback);
   coro::Task<> withdraw(std::string name, InDoubt& state);
+  // Removes a record of this node that has no actor, or replaces it with the corrected one.
+  coro::Task<> correct(const std::string& name, const StoreEntry& left);
   coro::Task<> compare_all();
   void suspect_next_records();
   coro::Task<> verify(std::string name, Version version);

@@ -45,15 +45,22 @@ coro::Task<> Claims::withdraw(std::string name, InDoubt& state) {
     if (entry && (!*entry || !is_own(ActorRecord::decode((*entry)->value)) || contains(name))) {
       if (++state.reads == kInDoubtReads) break;
     } else if (entry && !kept_.contains(name)) {
-      // The next read shows whether this succeeds.
-      const StoreEntry& left = **entry;
-      const std::string& fallback = corrected(name, left.value);
-      static_cast<void>(fallback == left.value ? store_.remove(left.key, unchanged(left))
-                                               : store_.put(left.key, fallback, unchanged(left)));
+      co_await correct(name, **entry);  // The next read shows whether this succeeds.
     }
     co_await strand_.executor().sleep(kInDoubtInterval);
   }
   in_doubt_.erase(name);
+}
+
+coro::Task<> Claims::correct(const std::string& name, const StoreEntry& left) {
+  const std::string value = corrected(name, left.value);
+  if (value == left.value) co_return static_cast<void>(store_.remove(left.key, unchanged(left)));
+  // In the map, the record may have replaced that of a running actor, which an offer would double.
+  if (is_store_lossy() && ActorRecord::decode(value)->owner.number == NodeSession::kNone) {
+    const Status admitted = co_await admit(name, 0, true);
+    if (!admitted) co_return;
+  }
+  static_cast<void>(store_.put(left.key, value, unchanged(left)));
 }
 
 // -- Finding records that are wrong
@@ -222,7 +229,7 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
   if (record && !record->owner.is_goaktd()) co_return std::nullopt;
   if (is_store_lossy()) {
     // A move may pass between two answers, but it changes the record, so that the write fails.
-    Status admitted = co_await admit(name, claim, true);
+    Status admitted = co_await admit(name, claim.last_version, true);
     if (admitted) co_return unchanged(other);
     if (admitted.error().is(ErrorCode::actor_already_exists)) co_return std::nullopt;
     co_return unexpected(std::move(admitted).error());
