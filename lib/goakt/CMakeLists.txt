@@ -1,6 +1,6 @@
 # Lower layers first (docs/layers.txt).
 goakt_add_subdirectories(
-  base archive problem config message actor testkit wire net duplex remoting gossip gossip/io dmap
+  base archive problem config message state actor testkit wire net duplex remoting gossip gossip/io dmap
   dmap/io backend/http backend/etcd discovery cluster/store cluster/members cluster/names cluster/go
   cluster/placement cluster controlplane datacenter/core datacenter observe node admin/client admin daemon)
 

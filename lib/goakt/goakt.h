@@ -9,6 +9,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/held_message.h"

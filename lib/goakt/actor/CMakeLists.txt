@@ -1,1 +1,1 @@
-goakt_component(NAME actor DEPENDS message)
+goakt_component(NAME actor DEPENDS message state)

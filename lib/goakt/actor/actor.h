@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
+#include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
@@ -83,6 +84,11 @@ class GOAKT_API Actor {
   // Called before the first message and at each restart. After an error it is called again, up to
   // SystemOptions::actor_init_max_retries times.
   virtual Status pre_start(Context&) { return {}; }
+
+  // Called after pre_start has succeeded, for a start that has to wait: it may co_await what a
+  // handler may, and holds no thread meanwhile, except that of the caller of spawn. Messages wait
+  // until it has ended. An error counts as one of pre_start.
+  virtual Task<Status> pre_start_async(ReceiveContext&) { return {}; }
 
   // Called with every message if the actor has no `handles` list.
   virtual void receive(ReceiveContext&) {}

@@ -114,6 +114,13 @@ void complete_task(void* memory, ReceiveContext& ctx) {
   if constexpr (!std::is_void_v<T>) answer_with(ctx, std::move(*promise.value));
 }
 
+template <class T>
+void start_task(AsyncReceive* receive, Task<T> task) {
+  auto* kept = new Task<T>(std::move(task));
+  start_async(receive, kept, kept->handle(), &complete_task<T>,
+              [](void* memory) { delete static_cast<Task<T>*>(memory); });
+}
+
 template <class A, class F>
 void call_handler(A& actor, F function, ReceiveContext& ctx, const void* value) {
   using Traits = HandlerTraits<F>;
@@ -128,12 +135,9 @@ void call_handler(A& actor, F function, ReceiveContext& ctx, const void* value) 
   if constexpr (std::is_void_v<R>) {
     invoke(ctx);
   } else if constexpr (IsTask<R>::value) {
-    using T = typename IsTask<R>::Value;
     AsyncReceive* receive = nullptr;
     ReceiveContext& kept = detach_context(ctx, receive);
-    auto* task = new Task<T>(invoke(kept));
-    start_async(receive, task, task->handle(), &complete_task<T>,
-                [](void* memory) { delete static_cast<Task<T>*>(memory); });
+    start_task(receive, invoke(kept));
   } else {
     answer_with(ctx, invoke(ctx));
   }
@@ -278,6 +282,15 @@ template <class A>
 constexpr bool overrides_receive() {
   if constexpr (requires { &A::receive; })
     return !std::same_as<decltype(&A::receive), void (Actor::*)(ReceiveContext&)>;
+  else
+    return true;
+}
+
+// The same for pre_start_async().
+template <class A>
+constexpr bool overrides_pre_start_async() {
+  if constexpr (requires { &A::pre_start_async; })
+    return !std::same_as<decltype(&A::pre_start_async), decltype(&Actor::pre_start_async)>;
   else
     return true;
 }

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/worker_pool.h"
 
 #include <utility>
 
@@ -21,8 +22,10 @@ std::uint64_t ask_of(const Message& message) {
 
 }  // namespace
 
-HeldMessage::HeldMessage(ReceiveContext& ctx)
-    : sender_(ctx.sender()), message_(std::exchange(ReceiveAccess::envelope(ctx), nullptr)) {
+HeldMessage::HeldMessage(ReceiveContext& ctx) : sender_(ctx.sender()) {
+  if (internal::this_thread.gate != nullptr)
+    throw Error(ErrorCode::invalid_argument, "a durable actor cannot hold a message");
+  message_ = Message(std::exchange(ReceiveAccess::envelope(ctx), nullptr));
   ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
 }
 

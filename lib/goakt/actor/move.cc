@@ -1,5 +1,6 @@
 #include "goakt/actor/move.h"
 
+#include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/departure.h"
 #include "goakt/actor/internal/failure.h"
@@ -89,6 +90,7 @@ void move_unstarted(Cell& cell) {
   CellExtension& x = extension_of(cell);
   x.departure->snapshot = x.start->after_move->snapshot;
   x.start.reset();
+  cancel_async(cell);
   finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
   x.stop_mode = StopMode::move;
   cell.masked |= kMaskDeparting;

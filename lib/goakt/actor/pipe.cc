@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
@@ -96,7 +97,7 @@ Status pipe(ActorSystem& facade, const Pid& from, const Pid& to, PipeTask task,
     pipe->timer = system.timers.after(pipe->options.timeout, [pipe] {
       if (pipe->end()) pipe->failed(Error(ErrorCode::request_timeout, "context deadline exceeded"));
     });
-  system.dispatcher.submit([pipe] { pipe->run(); });
+  through_gate([pipe] { pipe->system.dispatcher.submit([pipe] { pipe->run(); }); });
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/own_timers.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/remote.h"
@@ -50,6 +51,8 @@ void answer(ReceiveContext& ctx, Envelope* reply) {
     return;
   }
   Access::answered(ctx) = sender_of(message->origin);  // the slot does not know it afterwards
+  if (GOAKT_UNLIKELY(this_thread.gate != nullptr))
+    return this_thread.gate->hold(OutputGate::Reply{message->origin, Message(reply)});
   const bool first = (before & Access::kAnswered) == 0;
   const MessageType& type = *reply->type;
   if (GOAKT_UNLIKELY(!complete(message->origin, reply)) && first) report_late(ctx, type);
@@ -61,10 +64,13 @@ void reject(ReceiveContext& ctx, Error error) {
   if (message == nullptr) return;
   if (origin_kind(message->origin) == OriginKind::slot) {
     Access::answered(ctx) = sender_of(message->origin);
-    complete_with_error(message->origin, std::move(error));
-  } else {
-    Access::rejection(ctx) = std::make_unique<Error>(std::move(error));
+    if (this_thread.gate == nullptr) {
+      complete_with_error(message->origin, std::move(error));
+      return;
+    }
+    this_thread.gate->hold(OutputGate::Reply{message->origin, unexpected(error.clone())});
   }
+  Access::rejection(ctx) = std::make_unique<Error>(std::move(error));
 }
 
 const Behaviour& receive_behaviour() {
@@ -119,8 +125,7 @@ void ReceiveContext::unhandled() {
   const MessageType* type = message->type;
   if (type == &goakt::message_type<PostStart>() || type == &goakt::message_type<Terminated>())
     return;
-  outcome_ |= Access::kAnswered;
-  if (is_ask()) internal::complete_with_error(message->origin, Error(ErrorCode::unhandled));
+  reject(Error(ErrorCode::unhandled));
   rejection_ = std::make_unique<Error>(ErrorCode::unhandled);
 }
 
@@ -186,14 +191,13 @@ Pid ReceiveContext::find(std::string_view name) const {
   return resolve(name).value_or(Pid());
 }
 
-void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
-  if (envelope == nullptr) return send_or_bury(find(name), envelope);
-  internal::System& runtime = *cell_of(*this).system;
+namespace {
+
+void deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
+  internal::System& runtime = system.internals();
   Directory* const directory = runtime.ports.directory.get();
-  auto to = directory == nullptr ? system().actor_of(name)
-                                 : find_actor(system(), name, NameMatch::exact, ActorScope::user);
-  address(*envelope);
-  Message message(envelope);
+  auto to = directory == nullptr ? system.actor_of(name)
+                                 : find_actor(system, name, NameMatch::exact, ActorScope::user);
   if (directory != nullptr && needs_directory(to)) {
     Status sent = directory->tell(to ? to->name() : name, message);
     if (sent) return;
@@ -204,6 +208,19 @@ void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
   if (to) return internal::deliver_or_dead_letter(runtime, *to, message.release());
   internal::dead_letter(runtime, runtime.address_prefix().append(name), message.release(),
                         to.error().message());
+}
+
+}  // namespace
+
+void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
+  if (envelope == nullptr) return send_or_bury(find(name), envelope);
+  address(*envelope);
+  if (GOAKT_LIKELY(internal::this_thread.gate == nullptr))
+    return deliver_by_name(system(), name, Message(envelope));
+  internal::through_gate([&system = system(), name = std::string(name),
+                          message = std::make_shared<Message>(envelope)] {
+    deliver_by_name(system, name, std::move(*message));
+  });
 }
 
 void ReceiveContext::pipe_to_name(std::string_view name, internal::PipeTask task,

@@ -19,6 +19,7 @@
 
 #include <chrono>
 #include <coroutine>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -49,6 +50,8 @@ class GOAKT_API PendingReply {
   void suspend(std::coroutine_handle<> waiting);
   Result<Message> take();
   void offload(ReceiveContext& ctx, PipeTask task);
+  // Returns the origin to which the reply must be sent, or 0 if the wait has already failed.
+  std::uint64_t open(ReceiveContext& ctx, std::string_view what);
 
   std::unique_ptr<State> state_;
 };

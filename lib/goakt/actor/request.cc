@@ -169,6 +169,8 @@ RequestCall ReceiveContext::send_request(const Result<Pid>& to, Envelope* envelo
 Status ReceiveContext::enable_reentrancy(const Reentrancy& reentrancy) {
   if (reentrancy.mode > ReentrancyMode::stash_non_reentrant)
     return goakt::fail(ErrorCode::invalid_reentrancy_mode);
+  if (internal::PidAccess::cell(self_)->has(internal::kDurable))
+    return goakt::fail(ErrorCode::invalid_argument, "a durable actor cannot be reentrant");
   internal::extension_of(*internal::PidAccess::cell(self_)).reentrancy = reentrancy;
   return {};
 }

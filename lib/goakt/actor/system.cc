@@ -56,10 +56,11 @@ Status check_options(const SystemOptions& o) {
   if (o.throughput_budget == 0) return invalid("throughput budget must be greater than zero");
   if (o.actor_init_max_retries <= 0)
     return invalid("actor init max retries must be greater than zero");
+  if (o.state.connections == 0) return invalid("state connections must be greater than zero");
   if (o.blocking_threads == 0) return invalid("blocking threads must be greater than zero");
   for (const std::chrono::nanoseconds timeout :
        {o.actor_init_timeout, o.shutdown_timeout, o.ask_timeout, o.eviction_interval,
-        o.message_retention})
+        o.message_retention, o.state.timeout})
     if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
   if (o.passivation_timeout.count() < 0 || o.stall_warning.count() < 0)
     return fail(ErrorCode::invalid_timeout);

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/dead_letter.h"
+#include "goakt/actor/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/factory.h"
 #include "goakt/actor/handlers.h"
@@ -45,6 +46,8 @@ struct ActorRecipe {
   std::string_view class_name;
   std::string_view kind;  // by default, the one of which the class is registered, else the class
   ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
+  bool starts_async = false;  // the class overrides pre_start_async
+  std::optional<DurableKind> durable{};
   // Set by the cluster: for a singleton, and for an actor that moves here from another node.
   std::optional<Singleton> singleton{};
   std::shared_ptr<const Arrival> arrival{};
@@ -64,6 +67,8 @@ ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
   static constexpr std::string_view kName = pretty_name<A>();  // computed at compile time
   recipe.type = &typeid(A);
   recipe.class_name = kName;
+  recipe.starts_async = overrides_pre_start_async<A>();
+  recipe.durable = durable_kind_of<A>();
   if (!options.keep_on_restart) recipe.factory = make_factory<A>(args...);
   recipe.object = std::make_unique<A>(std::forward<Args>(args)...);
   return recipe;

@@ -3,6 +3,7 @@
 #include "goakt/actor/eviction.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/base/log.h"
+#include "goakt/state/options.h"
 
 #include <chrono>
 #include <cstddef>
@@ -83,6 +84,8 @@ struct SystemOptions {
   // How long published messages with an id are remembered, to drop duplicates. Of more than 262,144
   // messages, the oldest are forgotten earlier.
   std::chrono::nanoseconds message_retention = std::chrono::minutes(2);
+  // The database of durable actors (durable.h). There is none by default.
+  state::Options state = {};
   // The real clock by default.
   std::shared_ptr<Clock> clock = {};
   // For deterministic tests: starts no threads. Every turn runs on the thread that calls

@@ -156,7 +156,12 @@ namespace goakt {
   X(permission_denied, "permission denied", internal)                                              \
   X(ambiguous_name, "actor name is ambiguous", ambiguous_name)                                     \
   X(no_eligible_node, "no node accepts new actors", no_eligible_node)                              \
-  X(quarantined, "actor is quarantined, because it has crashed two processes", wrong_state)
+  X(quarantined, "actor is quarantined, because it has crashed two processes", wrong_state)        \
+  X(state_conflict, "durable state conflict", state_conflict)                                      \
+  X(state_unavailable, "durable state is unavailable", state_unavailable)                          \
+  X(state_outcome_unknown, "the outcome of the commit is unknown", state_outcome_unknown)          \
+  X(state_too_large, "durable state is too large", state_too_large)                                \
+  X(state_unreadable, "durable state is unreadable", state_unreadable)
 
 // Identifies the cause of an Error. error_text() returns the text of a code.
 enum class ErrorCode : std::uint16_t {

@@ -26,6 +26,7 @@ struct Kind {
   // Prepares the construction of one actor. Plugin::actor sets it.
   std::function<internal::ActorRecipe(const SpawnOptions&)> make;
   const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
+  std::optional<internal::DurableKind> durable = {};  // set if the class derives from Durable
 };
 
 // A class of dependencies that can be created from its marshalled form, for spawn requests of

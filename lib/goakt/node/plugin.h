@@ -48,6 +48,7 @@ class GOAKT_API Plugin {
     entry.name = kind;
     entry.from = name_;
     entry.type = &typeid(A);
+    entry.durable = internal::durable_kind_of<A>();
     const Behaviour& behaviour = internal::behaviour_of<A>();
     if (!behaviour.takes_anything)
       for (const Behaviour::Entry& handled : behaviour.entries)
@@ -61,6 +62,12 @@ class GOAKT_API Plugin {
       return recipe;
     };
     check(kinds_.add(std::move(entry)));
+  }
+
+  // Registers a durable actor class under its own kind.
+  template <class A>
+  void actor() {
+    actor<A>(A::kind);
   }
 
   // Registers a type of dependency, so that operators and other nodes can pass it when they spawn

@@ -60,6 +60,11 @@ namespace goakt {
   X(cluster_unavailable, "cluster-unavailable", 503, 6)       \
   X(ask_timeout, "ask-timeout", 504, 7)                       \
   X(node_timeout, "node-timeout", 504, 7)                     \
+  X(state_too_large, "state-too-large", 424, 12)              \
+  X(state_unreadable, "state-unreadable", 424, 12)            \
+  X(state_conflict, "state-conflict", 503, 6)                 \
+  X(state_unavailable, "state-unavailable", 503, 6)           \
+  X(state_outcome_unknown, "state-outcome-unknown", 504, 7)   \
   X(forward_loop, "forward-loop", 508, 1)
 
 enum class Problem : std::uint8_t {

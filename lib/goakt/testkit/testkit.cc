@@ -1,8 +1,10 @@
 #include "goakt/testkit/testkit.h"
 
+#include "goakt/actor/state_access.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
+#include "goakt/state/memory.h"
 #include "goakt/testkit/internal/text.h"
 
 #include <algorithm>
@@ -52,6 +54,7 @@ TestKit::TestKit(std::uint64_t seed, SystemOptions options)
   Rng::local() = Rng(seed);
   options.clock = clock_;
   options.seed = seed;
+  if (!options.state.engine) options.state.engine = state::open_memory(clock_);
   options.workers = 1;
   options.throughput_budget = 1;  // one message per turn, for as many orders as possible
   options.on_failure = [this, also = std::move(options.on_failure)](const Pid& actor,
@@ -128,6 +131,10 @@ bool TestKit::run_system(const std::function<bool()>& done, Duration limit, Test
         return false;
       },
       limit);
+}
+
+void TestKit::crash(const Pid& actor, TestLine at) {
+  if (!discard_activation(actor)) fail(quoted(actor) + " is not a running durable actor", at);
 }
 
 void TestKit::advance(Duration time, TestLine at) {

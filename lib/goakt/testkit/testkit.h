@@ -61,7 +61,7 @@ class TestAsk {
 // Use a kit on one thread. It must outlive its probes and asks.
 class GOAKT_API TestKit {
  public:
-  // Sets the clock and the seed of the options.
+  // Sets the clock and the seed of the options. Without an engine, durable state is kept in memory.
   explicit TestKit(std::uint64_t seed = 1, SystemOptions options = {});
   // Calls finish(), unless an exception is being thrown. A destructor must not throw: if a failure
   // is left, it prints the failure and ends the process.
@@ -91,6 +91,10 @@ class GOAKT_API TestKit {
   // Creates a probe. With the name of another actor, it takes the place of that one. By default,
   // the names are probe-1, probe-2, ...
   TestProbe probe(std::string_view name = {});
+
+  // Restarts a durable actor as if its process had crashed: it loses all that is not committed,
+  // and its open asks fail. Does not run the system.
+  void crash(const Pid& actor, TestLine at = TestLine::current());
 
   // -- Messages
 

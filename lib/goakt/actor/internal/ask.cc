@@ -71,6 +71,10 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
   }
   System& system = *cell->system;
   if (Cell* self = this_thread.running; GOAKT_UNLIKELY(self != nullptr)) {
+    if (this_thread.gate != nullptr) {
+      delete_envelope(message);
+      return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
+    }
     if (std::string cycle; closes_ask_cycle(*self, cell, cycle)) {
       delete_envelope(message);
       return fail(ErrorCode::ask_cycle, "ask cycle: " + cycle);

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
@@ -52,13 +53,17 @@ void finish(Cell& cell, AsyncReceive* receive) {
   receive->destroy(receive->task);
   Access::async(receive->ctx) = nullptr;
   conclude(cell, receive->ctx);
+  const auto after_start = std::move(receive->after_start);
   delete receive;
+  if (after_start) (*after_start)();
 }
 
 // Runs the coroutine to its next suspension or its end.
 void resume(Cell& cell, AsyncReceive& receive, std::coroutine_handle<> handle) {
   receive.waiting_for = nullptr;
-  if (const Envelope* message = Access::envelope(receive.ctx)) this_thread.handling = message->type;
+  if (const Envelope* message = Access::envelope(receive.ctx); message && !receive.after_start)
+    note_handling(message->type);
+  const GateScope gated(receive.after_start ? nullptr : gate_of(cell));
   handle.resume();
   if (!receive.root.done()) return;
   cell.last_activity_ms.store(cell.system->now_ms(), std::memory_order_relaxed);
@@ -75,6 +80,18 @@ void notify_actor(ReplySlot& slot, std::uint64_t word, Cell& asker,
     auto* state = static_cast<PendingReply::State*>(slot.waiter);
     if (state->waiting) resume(c, *state->receive, std::exchange(state->waiting, {}));
   });
+}
+
+// The same for run_async_here().
+void notify_spawner(ReplySlot&, std::uint64_t, Cell& asker, std::uint32_t) {
+  CellExtension& x = *extension_or_null(asker);
+  MutexLock lock(x.shared_mutex);
+  if (x.start_progress) x.start_progress->finish({});
+}
+
+bool has_reply(const PendingReply::State& state) {
+  return state.slot == nullptr ||
+         ReplySlot::state_of(state.slot->word.load(std::memory_order_acquire)) == ReplySlot::done;
 }
 
 // Publishes which actor the coroutine waits for, so that ask cycles are found.
@@ -96,7 +113,7 @@ void open_slot(PendingReply::State& state) {
   slot.asker.store(PidAccess::cell(state.self), std::memory_order_relaxed);
   slot.asker_generation.store(PidAccess::generation(state.self), std::memory_order_relaxed);
   slot.waiter = &state;
-  slot.notify = &notify_actor;
+  slot.notify = PidAccess::cell(state.self)->has(kStarting) ? &notify_spawner : &notify_actor;
   state.slot = &slot;
 }
 
@@ -147,6 +164,7 @@ void cancel_async(Cell& cell) {
       close_slot(*state);
       state->error = std::make_unique<Error>(ErrorCode::request_canceled);
       auto waiting = std::exchange(state->waiting, {});
+      const GateScope gated(gate_of(cell));
       receive->waiting_for = nullptr;
       if (waiting) waiting.resume();
       if (receive->root.done()) {
@@ -164,6 +182,25 @@ void cancel_async(Cell& cell) {
     delete receive;
   }
   cancel_requests(cell);
+}
+
+void run_async_here(Cell& cell) {
+  // How soon the stop of the system is noticed.
+  constexpr auto kCheckInterval = std::chrono::milliseconds(100);
+  CellExtension& x = extension_of(cell);
+  while (AsyncReceive* const receive = x.async) {
+    PendingReply::State* const state = receive->waiting_for;
+    if (state == nullptr || !cell.system->running()) return cancel_async(cell);
+    const auto progress = std::make_shared<Completion>();
+    {
+      MutexLock lock(x.shared_mutex);
+      x.start_progress = progress;
+    }
+    if (has_reply(*state))
+      resume(cell, *receive, std::exchange(state->waiting, {}));
+    else
+      static_cast<void>(await_completion(*cell.system, *progress, kCheckInterval));
+  }
 }
 
 PendingReply::PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message,
@@ -231,11 +268,12 @@ PendingReply::~PendingReply() {
 }
 
 bool PendingReply::ready() const noexcept {
-  return state_->slot == nullptr ||
-         ReplySlot::state_of(state_->slot->word.load(std::memory_order_acquire)) == ReplySlot::done;
+  return has_reply(*state_);
 }
 
 void PendingReply::suspend(std::coroutine_handle<> waiting) {
+  if (Durability* const durability = durability_of(*PidAccess::cell(state_->self)))
+    durability->before_wait();
   state_->waiting = waiting;
   state_->receive->waiting_for = state_.get();
   if (state_->receive->holds_messages)
@@ -253,44 +291,33 @@ Result<Message> PendingReply::take() {
   return Message(reply);
 }
 
-PendingSleep::PendingSleep(ReceiveContext& ctx, std::chrono::nanoseconds duration) {
+std::uint64_t PendingReply::open(ReceiveContext& ctx, std::string_view what) {
   state_.reset(new_state(ctx));
   State& state = *state_;
-  if (state.receive == nullptr) {
-    state.error =
-        std::make_unique<Error>(ErrorCode::invalid_argument, "sleep needs a coroutine handler");
-    return;
-  }
-  if (state.receive->canceled) {
+  if (state.receive == nullptr)
+    state.error = std::make_unique<Error>(ErrorCode::invalid_argument,
+                                          std::string(what) + " needs a coroutine handler");
+  else if (state.receive->canceled)
     state.error = std::make_unique<Error>(ErrorCode::request_canceled);
-    return;
-  }
-  open_slot(state);
-  state.timer = PidAccess::cell(state.self)
-                    ->system->timers.after(duration, [origin = origin_of(*state.slot)] {
-                      complete(origin, Message::make<Ack>().release());
-                    });
+  else
+    open_slot(state);
+  return state.slot == nullptr ? 0 : origin_of(*state.slot);
+}
+
+PendingSleep::PendingSleep(ReceiveContext& ctx, std::chrono::nanoseconds duration) {
+  if (const std::uint64_t origin = open(ctx, "sleep"))
+    state_->timer = ctx.system().internals().timers.after(
+        duration, [origin] { complete(origin, Message::make<Ack>().release()); });
 }
 
 void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
-  state_.reset(new_state(ctx));
-  State& state = *state_;
-  if (state.receive == nullptr) {
-    state.error =
-        std::make_unique<Error>(ErrorCode::invalid_argument, "offload needs a coroutine handler");
-    return;
-  }
+  const std::uint64_t origin = open(ctx, "offload");
+  if (origin == 0) return;
   if (!task) {
-    state.error = std::make_unique<Error>(ErrorCode::undefined_task);
+    complete_with_error(origin, Error(ErrorCode::undefined_task));
     return;
   }
-  if (state.receive->canceled) {
-    state.error = std::make_unique<Error>(ErrorCode::request_canceled);
-    return;
-  }
-  open_slot(state);
-  Dispatcher& dispatcher = PidAccess::cell(state.self)->system->dispatcher;
-  dispatcher.submit([origin = origin_of(*state.slot), work = std::move(task)] {
+  auto run = [origin, work = std::move(task)] {
     try {
       auto result = work();
       if (result)
@@ -300,6 +327,9 @@ void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
     } catch (...) {
       complete_with_error(origin, current_exception_error());
     }
+  };
+  through_gate([&dispatcher = ctx.system().internals().dispatcher, run = std::move(run)]() mutable {
+    dispatcher.submit(std::move(run));
   });
 }
 

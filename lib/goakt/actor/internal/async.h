@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/timers.h"
 
 #include <coroutine>
+#include <functional>
 #include <memory>
 
 namespace goakt::internal {
@@ -27,7 +28,9 @@ struct AsyncReceive {
   PendingReply::State* waiting_for = nullptr;  // the reply that it is suspended on
   bool holds_messages = false;                 // user messages wait until it ends
   bool canceled = false;                       // the actor is stopping: co_await no longer suspends
-  AsyncReceive* previous = nullptr;            // list of the actor's handlers
+  // Set if the coroutine starts the actor (start.h). Called last, because it may end the actor.
+  std::unique_ptr<std::function<void()>> after_start;
+  AsyncReceive* previous = nullptr;  // list of the actor's handlers
   AsyncReceive* next = nullptr;
 };
 
@@ -51,5 +54,9 @@ struct PendingReply::State {
 // Ends all coroutine handlers and requests of an actor that stops or restarts: what they await
 // fails with request_canceled. Only for the thread that runs the actor's turn.
 void cancel_async(Cell& cell);
+
+// Continues the coroutine of an actor that is being spawned until it has ended. Such an actor gets
+// no turns, so the spawning thread waits for each reply itself.
+void run_async_here(Cell& cell);
 
 }  // namespace goakt::internal

@@ -55,6 +55,8 @@ enum Flag : std::uint32_t {
   kStoppedForMove = 1u << 24,     // as kRestarting, but counts as running
   kMoved = 1u << 25,              // runs on another node; this cell forwards (forwarders.h)
   kArrived = 1u << 26,            // has just moved here; earlier messages may be on their way
+  kDurable = 1u << 27,            // its state is kept in a database (durability.h)
+  kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
 };
 
 // An actor accepts messages if of these flags only kRunning is set.
@@ -69,11 +71,12 @@ inline constexpr std::size_t kInlineNameSize = 24;
 // Reasons to hold back user messages (bits of Cell::masked).
 enum MaskReason : std::uint8_t {
   kMaskSuspended = 1,
-  kMaskStopping = 2,    // a stop or a restart is in progress
-  kMaskAwaiting = 4,    // a coroutine or a request that holds back messages is open
-  kMaskRestarting = 8,  // the actor has failed and waits for its restart
-  kMaskPaused = 16,     // the node may have lost the actor's name (RemoteAccess::pause_actors)
-  kMaskDeparting = 32,  // the messages wait for the node to which the actor moves
+  kMaskStopping = 2,      // a stop or a restart is in progress
+  kMaskAwaiting = 4,      // a coroutine or a request that holds back messages is open
+  kMaskRestarting = 8,    // the actor has failed and waits for its restart
+  kMaskPaused = 16,       // the node may have lost the actor's name (RemoteAccess::pause_actors)
+  kMaskDeparting = 32,    // the messages wait for the node to which the actor moves
+  kMaskUnconfirmed = 64,  // too much of a durable actor's work waits for the database
 };
 
 // The control block of an actor: three cache lines. Its memory is not freed while the system exists

@@ -1,5 +1,6 @@
 #include "goakt/actor/internal/completion.h"
 
+#include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
@@ -31,6 +32,7 @@ bool Completion::done() const {
 }
 
 Status await_completion(System& system, Completion& completion, Duration timeout) {
+  const GateScope ungated(nullptr);
   Dispatcher& dispatcher = system.dispatcher;
   if (dispatcher.seeded()) {
     run_until(

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/messages.h"
@@ -56,6 +57,10 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
 
 template <Refused kThen>
 [[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message) {
+  if (GOAKT_UNLIKELY(this_thread.gate != nullptr)) {
+    this_thread.gate->hold(to, message);
+    return {};
+  }
   Cell* cell = PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   const std::uint32_t flags = cell->flags.load(std::memory_order_acquire);
@@ -91,7 +96,7 @@ bool may_block(const Pid& to, const Message& message) {
                                ? extension_or_null(*cell)
                                : nullptr;
   return x != nullptr && x->admission != nullptr && x->admission->overflow == Overflow::block &&
-         !message.type().is_control;
+         !message.type().is_control && this_thread.gate == nullptr;
 }
 
 // Requires may_block(). Takes the message only if it returns true.

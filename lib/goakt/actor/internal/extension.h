@@ -37,6 +37,7 @@ namespace goakt::internal {
 struct AsyncReceive;
 struct Departure;
 struct RequestRecord;
+class Durability;
 
 // Why an actor is being stopped.
 enum class StopMode : std::uint8_t {
@@ -85,6 +86,8 @@ struct CellExtension {
   std::atomic<std::uint32_t> stash_size{0};  // any thread may read
 
   std::unique_ptr<OwnTimers> timers;
+  // Not shared; this type of pointer needs no definition of the class.
+  std::shared_ptr<Durability> durability;
 
   PidSet watchers;
   PidSet watched;
@@ -123,6 +126,7 @@ struct CellExtension {
 
   // Guards what other threads read, including `dependencies` while the actor stops.
   Mutex shared_mutex;
+  CompletionPtr start_progress GOAKT_GUARDED_BY(shared_mutex);  // see run_async_here()
   Uuid incarnation GOAKT_GUARDED_BY(shared_mutex);
   WallTime state_since GOAKT_GUARDED_BY(shared_mutex){};  // zero: since the start
   std::string state_reason GOAKT_GUARDED_BY(shared_mutex);

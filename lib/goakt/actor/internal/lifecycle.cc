@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/departure.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
@@ -20,7 +21,8 @@
 // control messages, never a blocked thread.
 //
 //   begin_stop: sends a stop to the children
-//   finish_stop: runs when all children have stopped; calls post_stop, then
+//   finish_stop: runs when all children have stopped and all commits have ended; calls post_stop,
+//   then
 //     stop, passivate  → leave: empties the mailbox, removes the actor from the tree and releases
 //                        its cell
 //     restart          → begin_start (restart.cc): the mailbox waits
@@ -102,6 +104,7 @@ void retire(CellExtension& x) {
     x.dependencies = {};
   }
   x.timers.reset();
+  x.durability.reset();
   x.watchers = {};
   x.watched = {};
   x.behaviours = {};
@@ -196,6 +199,8 @@ void change_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
   cell.flags.fetch_or(kStopping, std::memory_order_release);
   if (!x.start) return;  // finish_stop() will find the new mode
   x.start.reset();
+  cancel_async(cell);
+  end_life(cell);
   leave(cell);  // post_stop has run
 }
 
@@ -265,6 +270,8 @@ void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
 }
 
 void finish_stop(Cell& cell) {
+  if (Durability* const durability = durability_of(cell); durability && !durability->drain())
+    return;
   if (Status status = call_post_stop(cell); !status) {
     CellExtension& x = extension_of(cell);
     x.stop_error = std::move(status).error();
@@ -288,6 +295,7 @@ void end_stopped(Cell& cell) {
 }
 
 void leave_after_move(Cell& cell) {
+  extension_of(cell).durability.reset();
   const std::string path = path_of(cell);
   const std::vector<Pid> watchers = take_watchers(cell);
   unregister(cell, path);
@@ -328,6 +336,7 @@ Status call_pre_start(Cell& cell) {
 
 Status call_post_stop(Cell& cell) {
   Context context(pid_of(cell));
+  const GateScope gated(gate_of(cell));
   try {
     return cell.actor->post_stop(context);
   } catch (...) {

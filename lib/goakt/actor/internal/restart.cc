@@ -1,8 +1,10 @@
 #include "goakt/actor/internal/admission.h"
+#include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/start.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/backoff.h"
@@ -50,18 +52,34 @@ Status restore_or_reset(Cell& cell) {
   return make_object(cell);
 }
 
-// Calls pre_start once. If it fails, a timer starts the next try.
-void try_start(Cell& cell) {
+void try_start(Cell& cell);
+
+// Returns true unless the restart has ended or has begun another try since the try `id`.
+bool is_current_try(const Cell& cell, std::uint32_t id) {
+  const CellExtension* x = extension_or_null(cell);
+  return x != nullptr && x->start && x->start->timer == id;
+}
+
+void try_start_after(Cell& cell, Duration delay) {
+  cell.system->timers.after(delay, [pid = pid_of(cell), id = ++extension_of(cell).start->timer] {
+    post(pid, [id](Cell& c) {
+      if (is_current_try(c, id)) try_start(c);
+    });
+  });
+}
+
+// If the try has failed, a timer starts the next one.
+void end_try(Cell& cell, Status status) {
   System& system = *cell.system;
   CellExtension& x = extension_of(cell);
   StartTries& tries = *x.start;
-  Status status = make_object(cell);
-  if (status) status = restore_or_reset(cell);
-  if (status) status = call_pre_start(cell);
   if (status) {
     announce_start(cell);
     return finish_start(cell);
   }
+  // The actor is not at fault, so it waits for the database without using up its tries.
+  if (status.error().is(ErrorCode::state_unavailable))
+    return try_start_after(cell, kStartAfterMoveBackoff.initial);
 
   const Duration timeout = init_timeout_of(cell);
   const TimePoint now = system.clock.now();
@@ -82,12 +100,15 @@ void try_start(Cell& cell) {
                              : RetryBackoff{tries.round_delay, tries.round_delay}.after(
                                    tries.rounds_failed, Rng::local());
   }
-  const std::uint32_t id = ++tries.timer;
-  system.timers.after(delay, [pid = pid_of(cell), id] {
-    post(pid, [id](Cell& c) {
-      const CellExtension* still = extension_or_null(c);
-      if (still != nullptr && still->start && still->start->timer == id) try_start(c);
-    });
+  try_start_after(cell, delay);
+}
+
+void try_start(Cell& cell) {
+  Status status = make_object(cell);
+  if (status) status = restore_or_reset(cell);
+  if (!status) return end_try(cell, std::move(status));
+  attempt_start(cell, [&cell, id = extension_of(cell).start->timer](Status started) {
+    if (is_current_try(cell, id)) end_try(cell, std::move(started));
   });
 }
 
@@ -137,6 +158,11 @@ void begin_start(Cell& cell) {
   tries.timer = x.last_start_timer += 1000;
   x.start = tries;
   try_start(cell);
+}
+
+void start_again(Cell& cell) {
+  try_start_after(cell, Duration::zero());
+  cancel_async(cell);
 }
 
 void finish_start(Cell& cell) {

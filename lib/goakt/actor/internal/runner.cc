@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -34,6 +35,11 @@ void count_local(Cell& cell, std::int64_t delta) {
   cell.local_count.store(
       cell.local_count.load(std::memory_order_relaxed) + static_cast<std::int32_t>(delta),
       std::memory_order_relaxed);
+}
+
+void count_processed(Cell& cell) {
+  cell.processed.store(cell.processed.load(std::memory_order_relaxed) + 1,
+                       std::memory_order_relaxed);
 }
 
 // As count_local(), for mailboxes that senders change, too (Overflow::drop_old).
@@ -178,9 +184,7 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   if (x == nullptr || !x->timers) return;
   Message message = x->timers->take(cell, *static_cast<TimerFired*>(fired.value()));
   if (!message) return;
-  if (this_thread.worker != nullptr)
-    this_thread.worker->turn.handling.store(&message.type(), std::memory_order_release);
-  this_thread.handling = &message.type();
+  note_handling(&message.type());
   // From here on it is as if the actor had received this message.
   delete_envelope(std::exchange(Access::envelope(ctx), message.release()));
   Access::outcome(ctx) |= Access::kReplaced;
@@ -230,6 +234,54 @@ void discard_control(Envelope* message) {
   delete_envelope(message);
 }
 
+// `message` is the result of Durability::begin_message or begin_due_message.
+void Runner::handle_durable(Cell& cell, Durability& durability, Envelope* message) {
+  if (message == nullptr) return;
+  note_handling(message->type);
+  Access::envelope(ctx_) = message;
+  Access::outcome(ctx_) = 0;
+  {
+    const GateScope gated(durability.gate());
+    call_behaviour(cell, ctx_, *message);
+  }
+  conclude(cell, ctx_);
+}
+
+void Runner::handle_any(Cell& cell, Envelope* message) {
+  Durability* const durability = durability_of(cell);
+  if (durability == nullptr) return handle(cell, message);
+  handle_durable(cell, *durability, durability->begin_message(message));
+}
+
+// Durable messages bypass the mailbox, so a stop or a move leaves them in their rows.
+bool Runner::handle_next_durable(Cell& cell, Durability& durability) {
+  const bool has_started = cell.local_head == nullptr || cell.local_head->type != kPostStart;
+  if (has_started && durability.has_due_message()) {
+    count_processed(cell);
+    handle_durable(cell, durability, durability.begin_due_message());
+    return true;
+  }
+  Envelope* const message = next_message(cell);
+  if (message == nullptr) return false;
+  if (has_started) count_processed(cell);
+  handle_durable(cell, durability, durability.begin_message(message));
+  return true;
+}
+
+// Returns false if there is no message.
+template <bool kPlain>
+[[gnu::always_inline]] inline bool Runner::handle_next(Cell& cell) {
+  if constexpr (!kPlain)
+    if (Durability* const durability = durability_of(cell))
+      return handle_next_durable(cell, *durability);
+  Envelope* const message = next_message(cell);
+  if (message == nullptr) return false;
+  if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);
+  state_.handling.store(message->type, std::memory_order_release);
+  handle(cell, message);
+  return true;
+}
+
 void Runner::handle_control(Cell& cell, Envelope* message) {
   if (message->type == &message_type<PoisonPill>()) {
     discard_control(message);
@@ -254,7 +306,7 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     else if ((cell.masked & (kMaskAwaiting | kMaskRestarting | kMaskPaused)) != 0)
       return_to_mailbox(cell, message);  // notices wait like user messages
     else
-      handle(cell, message);
+      handle_any(cell, message);
   }
 }
 
@@ -271,7 +323,7 @@ bool Runner::run_control(Cell& cell) {
   while (oldest != nullptr) {
     Envelope* message = oldest;
     oldest = oldest->next;
-    this_thread.handling = nullptr;
+    note_handling(message->origin == kTaskOrigin ? nullptr : message->type);
     if (GOAKT_UNLIKELY(this_thread.gone)) {
       drop_control(message);
     } else if (message->origin == kTaskOrigin) {
@@ -343,12 +395,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
       if (!run_control(cell)) break;
     }
     if (GOAKT_LIKELY(cell.masked == 0)) {
-      if (Envelope* message = next_message(cell)) {
-        if (GOAKT_LIKELY(message->type != kPostStart))
-          cell.processed.store(cell.processed.load(std::memory_order_relaxed) + 1,
-                               std::memory_order_relaxed);
-        state_.handling.store(message->type, std::memory_order_release);
-        handle(cell, message);
+      if (handle_next<kPlain>(cell)) {
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);
         if (!kPlain && this_thread.gone) break;
         if (GOAKT_UNLIKELY(--budget == 0)) {
@@ -395,7 +442,8 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
 }
 
 TurnEnd Runner::turn(Cell& cell, std::uint32_t allowance) {
-  const bool plain = !cell.has(kCountPassivation | kAdmission) && !cell.system->options.metrics;
+  const bool plain =
+      !cell.has(kCountPassivation | kAdmission | kDurable) && !cell.system->options.metrics;
   return GOAKT_LIKELY(plain) ? run<true>(cell, allowance) : run<false>(cell, allowance);
 }
 
@@ -436,6 +484,7 @@ TurnEnd run_turn(Cell& cell) {
   Cell* const outer = this_thread.running;
   const bool outer_gone = this_thread.gone;
   const MessageType* const outer_handling = this_thread.handling;
+  const GateScope ungated(nullptr);
   ensure_signal_stack();
   const TurnEnd end = Runner(state).turn(cell);
   this_thread.running = outer;
@@ -445,8 +494,17 @@ TurnEnd run_turn(Cell& cell) {
   return end;
 }
 
+void note_handling(const MessageType* type) {
+  if (this_thread.worker != nullptr)
+    this_thread.worker->turn.handling.store(type, std::memory_order_release);
+  this_thread.handling = type;
+}
+
 void conclude(Cell& cell, ReceiveContext& ctx) {
   Envelope* message = Access::envelope(ctx);
+  Durability* const durability = durability_of(cell);
+  if (durability != nullptr && durability->is_handling() && message != nullptr)
+    return durability->end_message(ctx);
   if (GOAKT_UNLIKELY(Access::error(ctx) != nullptr)) {
     const auto error = std::move(Access::error(ctx));
     // First, so that the actor is suspended when the asker learns of the failure.
@@ -509,6 +567,9 @@ void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t coun
 
 bool has_waiting(const Cell& cell) {
   if (cell.local_head != nullptr) return true;
+  if (const Durability* durability = durability_of(cell);
+      durability && durability->has_due_message())
+    return true;
   const CellExtension* x = extension_or_null(cell);
   if (x == nullptr || x->queue == nullptr) return false;
   if (x->admission != nullptr && x->admission->shares_queue()) return x->admission->has_queued();

@@ -10,6 +10,8 @@
 
 namespace goakt::internal {
 
+class Durability;
+
 class System;
 
 // Runs turns, one after the other, on the thread that owns it. The state that a turn needs of its
@@ -27,11 +29,16 @@ class Runner {
   TurnEnd turn(Cell& cell);
 
  private:
-  // kPlain: the mailbox is not bounded, the actor is not passivated after a number of messages, and
-  // turns are not timed.
+  // kPlain: the actor is not durable, its mailbox is not bounded, the actor is not passivated after
+  // a number of messages, and turns are not timed.
   template <bool kPlain>
   TurnEnd run(Cell& cell, std::uint32_t allowance);
   void handle(Cell& cell, Envelope* message);
+  void handle_any(Cell& cell, Envelope* message);
+  void handle_durable(Cell& cell, Durability& durability, Envelope* message);
+  bool handle_next_durable(Cell& cell, Durability& durability);
+  template <bool kPlain>
+  bool handle_next(Cell& cell);
   void handle_control(Cell& cell, Envelope* message);
   bool run_control(Cell& cell);
   std::uint32_t now_ms(const System& system);
@@ -40,6 +47,10 @@ class Runner {
   TurnState& state_;
   ReceiveContext ctx_;
 };
+
+// Tells the watchdog and the crash handler what the running actor is handling; null for a control
+// task.
+void note_handling(const MessageType* type);
 
 // Does what is left to do after a handler: handles its failure, forwards the message or destroys
 // it.

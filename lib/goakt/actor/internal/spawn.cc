@@ -3,9 +3,11 @@
 #include "goakt/actor/directory.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/signal_stack.h"
+#include "goakt/actor/internal/start.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/move.h"
@@ -73,12 +75,15 @@ Status start_blocking(Cell& cell) {
   const RetryBackoff backoff{.max = timeout};
   ensure_signal_stack();
   const Starting scope(cell);
+  const GateScope ungated(nullptr);
   if (Status restored = call_restore_snapshot(cell); !restored)
     return unexpected(std::move(restored).error().while_doing("restore_snapshot"));
   std::optional<TimePoint> deadline;
   for (unsigned tries = 1;; ++tries) {
-    Status status = call_pre_start(cell);
-    if (status) return status;
+    Status status = attempt_first_start(cell);
+    if (status || status.error().is(ErrorCode::state_unavailable) ||
+        status.error().is(ErrorCode::state_unreadable))
+      return status;
     if (!deadline) deadline = time_after(system.clock.now(), timeout);
     if (tries >= static_cast<unsigned>(system.options.actor_init_max_retries) ||
         system.clock.now() >= *deadline)
@@ -127,6 +132,11 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     flags |= kCountPassivation;
   if (request.recipe.singleton) flags |= kSingleton;
   if (request.recipe.arrival) flags |= kArrived;
+  if (request.recipe.starts_async) flags |= kStartsAsync;
+  if (const auto& kind = request.recipe.durable) {
+    flags |= kDurable | kStartsAsync;
+    extension_of(cell).durability = std::make_shared<Durability>(cell, *kind);
+  }
   if (needs_extension(request, *cell.parent)) {
     CellExtension& x = extension_of(cell);
     const CellExtension* inherited = extension_or_null(*cell.parent);
@@ -161,6 +171,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
 // Releases the cell of an actor that has never run.
 void discard_cell(Cell& cell) {
   cell.system->topics.forget(cell);
+  if (CellExtension* x = extension_or_null(cell)) x->durability.reset();
   std::int64_t count;
   close_admission(cell);
   drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));
@@ -246,6 +257,8 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
     GOAKT_CHECK(names::check_actor(request.name));
   if (!request.recipe.object) return fail(ErrorCode::undefined_actor);
   GOAKT_CHECK(check_options(request.options));
+  if (const auto& kind = request.recipe.durable)
+    GOAKT_CHECK(Durability::check_spawn(*request.parent, *kind, request.options));
   if (!request.recipe.factory && !request.options.keep_on_restart)
     return fail(ErrorCode::invalid_argument,
                 std::string(request.recipe.class_name) +
@@ -293,6 +306,8 @@ void take_address(Cell& cell) {
 // Frees the name of an actor that has not started. If it was to move here, its messages go back.
 void abandon_cell(Cell& cell, const Arrival* arrival) {
   System& system = *cell.system;
+  if (CellExtension* x = extension_or_null(cell)) x->durability.reset();
+  if (cell.has(kStartsAsync)) end_life(cell);
   // An earlier forwarder has got the messages instead of this cell.
   const bool forwards = arrival != nullptr && has_cluster_name(cell) && system.running() &&
                         !system.forwarders.find(cell.name());

@@ -6,11 +6,13 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/shutdown.h"
+#include "goakt/actor/internal/state_client.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/topic_relay.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <sched.h>
@@ -252,6 +254,7 @@ Status System::start() {
   topic_actor =
       &make_guardian(*this, system_guardian, names::kTopicActor, std::make_unique<TopicActor>(),
                      behaviour_of<TopicActor>(), Directive::resume, normal_pool);
+  state_client = make_state_client(*this);
   scheduler.start();
   passivator.start();
   state.store(State::running, std::memory_order_release);
@@ -292,6 +295,7 @@ Status System::stop() {
                std::max(deadline, time_after(clock.now(), timeout / 10)));
   dispatcher.normal().drain_lanes();
   timers.stop();
+  if (state_client) state_client->close();
   watchdog.stop();
   // If a handler does not return, its thread cannot end. Only the destructor waits for it.
   if (all_stopped) dispatcher.stop(std::chrono::steady_clock::time_point::max());

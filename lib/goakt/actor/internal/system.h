@@ -34,6 +34,10 @@
 #include <utility>
 #include <vector>
 
+namespace goakt::state {
+class Client;
+}
+
 namespace goakt::internal {
 
 class HookExecution;
@@ -106,6 +110,8 @@ class System {
   Forwarders forwarders{*this};
   std::shared_ptr<Placer> placer;  // constant after the start
   Topics topics;
+  std::shared_ptr<goakt::state::Client>
+      state_client;  // null without an engine; constant after the start
   std::atomic<std::uint64_t> spawn_sequence{0};
   std::atomic<std::int64_t> user_actors{0};
   std::atomic<bool> is_paused{false};  // see RemoteAccess::pause_actors

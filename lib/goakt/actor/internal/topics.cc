@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/non_blocking_scope.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/topic_relay.h"
 #include "goakt/base/names.h"
@@ -70,6 +71,13 @@ void Topics::remove(const Pid& subscriber, std::string_view topic) {
 Status Topics::publish(const Pid& publisher, std::string_view topic, Message message,
                        const PublishOptions& options) {
   GOAKT_CHECK(check_publishable(message));
+  if (this_thread.gate != nullptr) {
+    through_gate([this, publisher, options, topic = std::string(topic),
+                  held = std::make_shared<Message>(std::move(message))] {
+      static_cast<void>(publish(publisher, topic, std::move(*held), options));
+    });
+    return {};
+  }
   std::string identity;
   if (!options.id.empty())
     identity =

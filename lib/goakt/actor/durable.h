@@ -1,0 +1,154 @@
+#pragma once
+
+#include "goakt/actor/actor.h"
+#include "goakt/actor/handlers.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
+#include "goakt/message/type.h"
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+namespace goakt {
+
+// Whether the output of a message that changes nothing waits for the database.
+enum class Reads : std::uint8_t {
+  verified,  // it does, so that it never shows outdated state
+  cached,    // it waits only for earlier changes, and may be outdated while a name has two owners
+};
+
+template <class State>
+class Durable;
+
+namespace internal {
+
+class Durability;
+
+// What the runtime knows about a durable class.
+struct DurableKind {
+  std::string_view name;
+  Reads reads;
+  const MessageType* state;
+};
+
+// The part of Durable that does not depend on the type of the state.
+class GOAKT_API DurableActor : public Actor {
+ private:
+  friend class Durability;
+  template <class>
+  friend class goakt::Durable;
+
+  virtual void* state_value() = 0;
+  virtual Status convert_state(std::string_view type, std::string_view bytes) = 0;
+
+  void mark_changed();
+  void mark_erased();
+  void add_send(std::string_view kind, std::string_view name, const Message& message);
+  void add_reminder(std::string_view name, Duration delay, const Message& message);
+  void remove_reminder(std::string_view name);
+  void add_event(const Message& event);
+
+  Durability* durability_ = nullptr;
+};
+
+template <class A>
+std::optional<DurableKind> durable_kind_of() {
+  if constexpr (std::is_base_of_v<DurableActor, A>) {
+    static_assert(
+        requires { std::string_view(A::kind); },
+        "a durable actor declares a public member `static constexpr std::string_view kind`");
+    return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>()};
+  } else {
+    return std::nullopt;
+  }
+}
+
+}  // namespace internal
+
+// Base class of actors whose state, a protobuf message, is kept in a database under the id
+// KIND/NAME. The class declares its kind:
+//
+//   static constexpr std::string_view kind = "account";
+//
+// Each start loads the state before pre_start. The changes of one message are stored together or
+// not at all, and whatever the actor sends leaves after their commit. If a handler rejects its
+// message or fails after a change, its changes and what it has sent are discarded. Other members of
+// the class are neither stored nor rolled back.
+//
+// All protected functions but state() and upgrade() are changes. They throw an Error outside a
+// handler, and so does a co_await after a change. A durable actor is a top-level actor without
+// reentrancy, stash or keep_on_restart. docs/actors/durable-state.md has the guarantees.
+template <class State>
+class Durable : public internal::DurableActor {
+  static_assert(internal::ProtobufMessage<State>, "durable state is a protobuf message");
+
+ public:
+  // The type of the state.
+  using DurableState = State;
+  // A class may declare this member again, with another value.
+  static constexpr Reads reads = Reads::verified;
+
+ protected:
+  // Returns the state. It is empty for a new actor.
+  const State& state() const { return state_; }
+
+  // Returns the state for writing, until the handler ends.
+  State& change() {
+    mark_changed();
+    return state_;
+  }
+
+  // Sends a durable message to the actor of class A with that name. It takes effect exactly once:
+  // when that actor runs and its handler accepts the message.
+  template <class A, internal::ProtobufMessage M>
+  void send(std::string_view name, const M& message) {
+    static_assert(std::is_base_of_v<internal::DurableActor, A>, "the receiver must be durable");
+    internal::check_listed<A, M>();
+    add_send(A::kind, name, Message::of(message));
+  }
+
+  // Sends a durable message to this actor after `delay`, by the clock of the database. Replaces the
+  // reminder of that name, which must not be empty.
+  template <internal::ProtobufMessage M>
+  void remind(std::string_view name, Duration delay, const M& message) {
+    add_reminder(name, delay, Message::of(message));
+  }
+
+  // Removes a reminder, if it exists. It has no effect afterwards, even if it was due.
+  void cancel_reminder(std::string_view name) { remove_reminder(name); }
+
+  // Appends an event to the feed that all durable actors share.
+  template <internal::ProtobufMessage M>
+  void record(const M& event) {
+    add_event(Message::of(event));
+  }
+
+  // Empties the state and cancels all reminders.
+  void erase() {
+    mark_erased();
+    state_.Clear();
+  }
+
+  // Converts a state that was stored as another protobuf type. The result is stored with the next
+  // change. After an error, the actor does not start.
+  virtual Result<State> upgrade(std::string_view /*type*/, std::string_view /*bytes*/) {
+    return fail(ErrorCode::state_unreadable, "the class has no upgrade() for it");
+  }
+
+ private:
+  void* state_value() final { return &state_; }
+
+  Status convert_state(std::string_view type, std::string_view bytes) final {
+    GOAKT_TRY(state_, upgrade(type, bytes));
+    return {};
+  }
+
+  State state_;
+};
+
+}  // namespace goakt

@@ -1,0 +1,404 @@
+#include "goakt/actor/internal/durability.h"
+
+#include "goakt/actor/internal/async.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/supervision.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/state/message_body.h"
+
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+using state::Effect;
+
+// An actor takes no messages while it has so many steps unconfirmed, or tells set aside.
+constexpr std::size_t kMaxUnconfirmed = 1'024;
+// Two owners of a name fence each other until the registry stops one. The delay lets each work.
+constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
+constexpr auto kAbortWindow = std::chrono::seconds(10);
+
+Error state_error(ErrorCode code, const std::string& reason) {
+  return Error(code, std::string(error_text(code)) + ": " + reason);
+}
+
+Effect failure_of(std::int64_t message, const Error& error) {
+  constexpr std::size_t kMaxText = 1'024;
+  return {Effect::Op::fail, error.message().substr(0, kMaxText), message};
+}
+
+Result<Message> decode(const state::DueMessage& due) {
+  GOAKT_TRY(state::MessageBody body, state::decode_message_body(due.body));
+  GOAKT_TRY(Message message, Message::parse(body.message.type, body.message.bytes));
+  if (body.context.empty()) return message;
+  return std::move(message).with_context(make_context(std::move(body.context)));
+}
+
+// The row of an actor, for a coroutine that loads it.
+class PendingLoad : public PendingReply {
+ public:
+  PendingLoad(ReceiveContext& ctx, state::Client& client, const std::string& id) {
+    const std::uint64_t origin = open(ctx, "load");
+    if (origin == 0) return;
+    call_ = client.submit(state::Load{id}, [origin](Result<state::Response> response) {
+      if (response)
+        complete(origin, Message::of(std::move(response->row)).release());
+      else
+        complete_with_error(origin, std::move(response).error());
+    });
+  }
+
+  // A late load would fence the next activation.
+  ~PendingLoad() {
+    if (call_) call_->is_abandoned = true;
+  }
+
+  bool await_ready() const noexcept { return ready(); }
+
+  void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
+
+  Result<state::Loaded> await_resume() { return reply_as<state::Loaded>(take()); }
+
+ private:
+  state::CallPtr call_;
+};
+
+}  // namespace
+
+Status Durability::check_spawn(const Cell& parent, const DurableKind& kind,
+                               const SpawnOptions& options) {
+  const auto refuse = [&](const char* why) {
+    return fail(ErrorCode::invalid_argument,
+                "the durable actor of kind \"" + std::string(kind.name) + "\" " + why);
+  };
+  if (!parent.system->state_client) return refuse("needs an engine in SystemOptions::state");
+  if (kind.name.empty() || kind.name.find('/') != std::string_view::npos)
+    return refuse("needs a kind that is not empty and has no slash");
+  if (&parent != parent.system->user) return refuse("must be a top-level actor");
+  if (options.stashing || options.keep_on_restart ||
+      (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
+    return refuse("cannot have a stash, reentrancy or keep_on_restart");
+  return {};
+}
+
+Durability::Durability(Cell& cell, const DurableKind& kind)
+    : cell_(cell),
+      client_(cell.system->state_client),
+      kind_(kind),
+      id_(std::string(kind.name).append("/").append(cell.name())),
+      gate_(cell) {}
+
+Durability::~Durability() {
+  if (!activation_) return;
+  auto release = activation_->release();
+  end_activation(Error(ErrorCode::state_outcome_unknown));
+  if (release) client_->submit(std::move(*release), [](Result<state::Response>) {});
+}
+
+// -- Start and stop
+
+Duration Durability::delay_of_load() {
+  if (recent_aborts_ <= 1 || cell_.system->clock.now() - last_abort_ > kAbortWindow) return {};
+  return kLoadBackoff.after(recent_aborts_, Rng::local());
+}
+
+Task<Status> Durability::load(ReceiveContext& ctx) {
+  if (activation_) end_activation(Error(ErrorCode::state_unavailable));
+  gate_.drop_staged();
+  client_->start_polling();
+  if (const Duration delay = delay_of_load(); delay.count() > 0) {
+    Status woken = co_await ctx.sleep(delay);
+    if (!woken) co_return woken;
+  }
+  // The node may have lost the name, and a load would fence the actor that has it now.
+  if ((cell_.masked & kMaskPaused) != 0)
+    co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
+  PendingLoad pending(ctx, *client_, id_);
+  Result<state::Loaded> row = co_await pending;
+  if (!row) co_return unexpected(std::move(row).error());
+
+  if (Status restored = restore(row->state); !restored)
+    co_return unexpected(
+        state_error(ErrorCode::state_unreadable,
+                    id_ + " is stored as " + row->state.type + ": " + restored.error().message()));
+  object().durability_ = this;
+  activation_.emplace(id_, *row, kind_.reads == Reads::verified);
+  advance();
+  co_return Status();
+}
+
+Status Durability::restore(state::Value stored) {
+  const WireCodec& codec = *kind_.state->codec;
+  if (stored.type.empty() || stored.type == kind_.state->name) {
+    encoded_ = std::move(stored.bytes);
+    if (codec.parse(object().state_value(), encoded_)) return {};
+    return fail(ErrorCode::state_unreadable, "its bytes are corrupt");
+  }
+  GOAKT_CHECK(object().convert_state(stored.type, stored.bytes));
+  if (codec.serialize(object().state_value(), encoded_)) return {};
+  return fail(ErrorCode::state_unreadable, "the result of upgrade() cannot be encoded");
+}
+
+bool Durability::drain() {
+  // A handler that was destroyed while it waited has made no changes.
+  handling_.reset();
+  gate_.drop_staged();
+  if (!activation_ || activation_->unconfirmed() == 0) return true;
+  watch_drain();
+  return false;
+}
+
+void Durability::watch_drain() {
+  drain_deadline_ = time_after(cell_.system->clock.now(), client_->options().timeout);
+  call_at(*drain_deadline_, &Durability::check_drain);
+}
+
+void Durability::check_drain() {
+  if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
+  // A restart could not load before the database is back, so it loses nothing by waiting.
+  if (extension_of(cell_).stop_mode == StopMode::restart) return watch_drain();
+  abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
+}
+
+void Durability::call_at(TimePoint time, void (Durability::*function)()) {
+  cell_.system->timers.at(time, [pid = pid_of(cell_), function] {
+    post(pid, [function](Cell& cell) {
+      if (Durability* const self = durability_of(cell)) (self->*function)();
+    });
+  });
+}
+
+void Durability::end_activation(const Error& cause) {
+  if (call_) std::exchange(call_, nullptr)->is_abandoned = true;
+  ++calls_;
+  gate_.discard([&](std::uint64_t step) {
+    const ErrorCode code = activation_->error_of(step, cause.code());
+    return code == cause.code() ? cause.clone() : Error(code);
+  });
+  activation_.reset();
+  client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0) +
+                                                          std::exchange(unsent_bytes_, 0)));
+  cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::abort(const Error& cause) {
+  if (!activation_) return;
+  System& system = *cell_.system;
+  if (activation_->unconfirmed() != 0)
+    system.options.logger.log(LogLevel::warn, "a durable actor has discarded its unconfirmed work",
+                              cause, {{"actor", id_}});
+  const TimePoint now = system.clock.now();
+  if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
+  ++recent_aborts_;
+  end_activation(cause);
+  if (std::exchange(drain_deadline_, std::nullopt)) return finish_stop(cell_);
+  if (extension_of(cell_).start) return start_again(cell_);
+  begin_stop(cell_, StopMode::restart, nullptr);
+}
+
+// -- Requests
+
+void Durability::wake() {
+  if (!activation_) return;
+  activation_->wake();
+  advance();
+}
+
+// Sends what is confirmed, and the next request.
+void Durability::advance() {
+  gate_.release(activation_->confirmed());
+  if (auto request = activation_->next_request()) {
+    if (std::holds_alternative<state::Save>(*request))
+      sent_bytes_ = std::exchange(unsent_bytes_, 0);
+    const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
+      post(pid, [id, response = std::move(response)](Cell& cell) mutable {
+        Durability* const self = durability_of(cell);
+        if (self != nullptr && self->calls_ == id) self->on_response(std::move(response));
+      });
+    };
+    call_ =
+        std::visit([&](auto& next) { return client_->submit(std::move(next), done); }, *request);
+  }
+  const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
+  if (waiting >= kMaxUnconfirmed || (waiting != 0 && client_->is_congested()))
+    cell_.masked |= kMaskUnconfirmed;
+  else
+    cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::on_response(Result<state::Response> response) {
+  if (!response) return abort(response.error());
+  call_ = nullptr;
+  client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0)));
+  activation_->on_success(std::move(response->messages));
+  advance();
+  if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
+    finish_stop(cell_);
+}
+
+// -- Messages
+
+Envelope* Durability::begin_due_message() {
+  const state::DueMessage due = activation_->take_message();
+  Result<Message> message = decode(due);
+  if (!message) {
+    end_step({.effects = {failure_of(due.number, message.error())}});
+    return nullptr;
+  }
+  handling_ = Handling{ContextRef::share(message->get()->context), due.number};
+  return message->release();
+}
+
+Envelope* Durability::begin_message(Envelope* envelope) {
+  GOAKT_ASSERT(activation_);
+  Message message(envelope);
+  const bool is_ask = origin_kind(envelope->origin) == OriginKind::slot;
+  if (is_ask && !is_waiting(envelope->origin)) return nullptr;
+  if (is_ask) {
+    if (Status health = client_->health(); !health) {
+      fail_ask(*envelope, std::move(health).error());
+      return nullptr;
+    }
+  }
+  // While the database is down, tells are set aside, so that the asks behind them can fail at once.
+  // Later messages must not overtake them.
+  EnvelopeList& aside = extension_of(cell_).stash;
+  if (!aside.empty() || (!client_->is_available() && !envelope->as<PostStart>())) {
+    if (aside.empty()) await_database();
+    aside.push_back(message.release());
+    advance();
+    return nullptr;
+  }
+  handling_ = Handling{ContextRef::share(envelope->context)};
+  return message.release();
+}
+
+void Durability::await_database() {
+  call_at(cell_.system->clock.now() + state::Client::kPollInterval, &Durability::check_database);
+}
+
+void Durability::check_database() {
+  if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
+  if (!client_->is_available()) return await_database();
+  return_stash(cell_);
+  advance();
+}
+
+void Durability::before_wait() {
+  if (!handling_) return;
+  if (handling_->has_changes())
+    throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
+  if (gate_.has_staged()) end_step({});
+}
+
+Result<state::Transaction> Durability::commit(Handling& handling) {
+  state::Transaction changes{.effects = std::move(handling.effects)};
+  if (handling.write != Write::none) changes.state.emplace();
+  if (handling.write == Write::changed) {
+    changes.state->type = kind_.state->name;
+    if (!kind_.state->codec->serialize(object().state_value(), changes.state->bytes))
+      return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
+  }
+  if (const std::size_t limit = client_->options().max_size; changes.size() > limit)
+    return unexpected(state_error(ErrorCode::state_too_large,
+                                  "the changes have " + std::to_string(changes.size()) +
+                                      " bytes, and the limit is " + std::to_string(limit)));
+  if (changes.state) encoded_ = changes.state->bytes;
+  return changes;
+}
+
+void Durability::roll_back() {
+  gate_.drop_staged();
+  static_cast<void>(kind_.state->codec->parse(object().state_value(), encoded_));
+}
+
+void Durability::end_message(ReceiveContext& ctx) {
+  using Access = ReceiveAccess;
+  const GateScope open(nullptr);
+  Handling handling = *std::exchange(handling_, std::nullopt);
+  Message message(std::exchange(Access::envelope(ctx), nullptr));
+  const std::unique_ptr<Error> failure = std::move(Access::error(ctx));
+  std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
+  const bool has_changes = handling.has_changes();
+
+  state::Transaction changes;
+  if (!failure && !rejection) {
+    if (auto committed = commit(handling))
+      changes = std::move(*committed);
+    else
+      rejection = std::make_unique<Error>(std::move(committed).error());
+  }
+  const Error* const refusal = failure ? failure.get() : rejection.get();
+  const bool is_rolled_back = refusal != nullptr && has_changes;
+  if (is_rolled_back) roll_back();
+  if (failure) actor_failed(cell_, failure->clone(), message.get());
+
+  if (handling.due_message)
+    changes.effects.push_back(refusal != nullptr
+                                  ? failure_of(*handling.due_message, *refusal)
+                                  : Effect{Effect::Op::done, {}, *handling.due_message});
+  const std::uint64_t origin = message.get()->origin;
+  if ((Access::outcome(ctx) & Access::kForward) != 0 && !is_rolled_back) {
+    gate_.hold(Access::forward_to(ctx), message.release());
+  } else if (origin_kind(origin) == OriginKind::slot) {
+    if (refusal != nullptr)
+      gate_.hold(OutputGate::Reply{origin, unexpected(refusal->clone())});
+    else if ((Access::outcome(ctx) & Access::kAnswered) == 0)
+      gate_.hold(OutputGate::Reply{origin, fail(ErrorCode::no_reply)});
+  } else if (!handling.due_message) {
+    gate_.hold(OutputGate::Handled{std::move(message),
+                                   rejection ? std::optional(rejection->message()) : std::nullopt});
+  }
+  end_step(std::move(changes));
+}
+
+void Durability::end_step(state::Transaction changes) {
+  if (!activation_) {  // It has ended while the handler was waiting.
+    gate_.seal(0);
+    return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
+  }
+  unsent_bytes_ += changes.size();
+  client_->add_pending_bytes(static_cast<std::ptrdiff_t>(changes.size()));
+  gate_.seal(activation_->add_step(std::move(changes)));
+  advance();
+}
+
+// -- Changes
+
+Durability& Durability::of_handler(DurableActor& actor) {
+  Durability* const self = actor.durability_;
+  if (self == nullptr || this_thread.gate != &self->gate_ || !self->handling_)
+    throw Error(ErrorCode::invalid_argument, "durable state can be changed only in a handler");
+  return *self;
+}
+
+void Durability::write_state(bool is_erased) {
+  handling_->write = is_erased ? Write::erased : Write::changed;
+}
+
+void Durability::add_effect(Effect effect) {
+  handling_->effects.push_back(std::move(effect));
+}
+
+std::string Durability::body_of(const Message& message) const {
+  state::MessageBody body{value_of(message), id_};
+  if (handling_->context) body.context = handling_->context->values;
+  return state::encode(body);
+}
+
+state::Value value_of(const Message& message) {
+  auto bytes = message.serialize();
+  if (!bytes) throw std::move(bytes).error();
+  return {std::string(message.type_name()), std::move(*bytes)};
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,73 @@
+#include "goakt/actor/internal/output_gate.h"
+
+#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/remote.h"
+
+namespace goakt::internal {
+
+namespace {
+
+struct Release {
+  Cell& cell;
+
+  void operator()(OutputGate::Reply& reply) const {
+    if (reply.result)
+      complete(reply.origin, reply.result->release());
+    else
+      complete_with_error(reply.origin, std::move(reply.result).error());
+  }
+
+  void operator()(OutputGate::Delivery& delivery) const {
+    deliver_or_dead_letter(*cell.system, delivery.to, delivery.message.release());
+  }
+
+  void operator()(OutputGate::Handled& tell) const {
+    if (tell.rejection) dead_letter(cell, tell.message.release(), *tell.rejection);
+  }
+
+  void operator()(OutputGate::Action& action) const { action(); }
+};
+
+struct Discard {
+  Cell& cell;
+  Error error;
+
+  void operator()(OutputGate::Reply& reply) { complete_with_error(reply.origin, std::move(error)); }
+
+  void operator()(OutputGate::Delivery& delivery) {
+    fail_ask(*delivery.message.get(), std::move(error));
+  }
+
+  void operator()(OutputGate::Handled& tell) {
+    dead_letter(cell, tell.message.release(), error.message());
+  }
+
+  void operator()(OutputGate::Action&) {}
+};
+
+}  // namespace
+
+void OutputGate::hold(const Pid& to, Envelope* message) {
+  hold(Delivery{to, Message(message), remote_actor(to)});
+}
+
+void OutputGate::seal(std::uint64_t step) {
+  for (Output& output : staged_) held_.push_back({step, std::move(output)});
+  staged_.clear();
+}
+
+void OutputGate::release(std::uint64_t confirmed) {
+  const GateScope open(nullptr);
+  for (; !held_.empty() && held_.front().step <= confirmed; held_.pop_front())
+    std::visit(Release{cell_}, held_.front().output);
+}
+
+void OutputGate::discard(const std::function<Error(std::uint64_t step)>& error_of) {
+  const GateScope open(nullptr);
+  for (; !held_.empty(); held_.pop_front())
+    std::visit(Discard{cell_, error_of(held_.front().step)}, held_.front().output);
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,98 @@
+#include "goakt/state/activation.h"
+
+#include "goakt/base/assert.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::state {
+
+Activation::Activation(std::string id, const Loaded& row, bool verifies_reads)
+    : id_(std::move(id)),
+      token_(row.token),
+      verifies_reads_(verifies_reads),
+      version_(row.version),
+      has_state_(!row.state.type.empty()) {}
+
+Activation::Step Activation::add_step(Transaction changes) {
+  const Step step = ++last_step_;
+  if (unsent_.empty()) first_unsent_ = step;
+  if (changes.state) {
+    has_state_ = !changes.state->type.empty();
+    unsent_.state = std::move(changes.state);
+  }
+  for (Effect& effect : changes.effects) {
+    if (effect.op == Effect::Op::forget) forget_reminders(effect);
+    unsent_.effects.push_back(std::move(effect));
+  }
+  if (!verifies_reads_ && unsent_.empty())
+    (in_flight_ && in_flight_->is_save ? in_flight_->covers : confirmed_) = step;
+  return step;
+}
+
+DueMessage Activation::take_message() {
+  DueMessage message = std::move(fetched_.front());
+  fetched_.pop_front();
+  return message;
+}
+
+void Activation::forget_reminders(const Effect& effect) {
+  std::erase_if(fetched_, [&](const DueMessage& message) {
+    return forgets(effect, message) && unsettled_.erase(message.number) != 0;
+  });
+}
+
+bool Activation::is_forgotten(const DueMessage& message) const {
+  return std::ranges::any_of(unsent_.effects,
+                             [&](const Effect& effect) { return forgets(effect, message); });
+}
+
+std::optional<Activation::Request> Activation::next_request() {
+  if (in_flight_) return {};
+  const bool wants_fetch = may_have_messages_ && fetched_.empty();
+  // Saves and fetches take turns, so that neither keeps the other waiting.
+  if (!unsent_.empty() && (has_just_fetched_ || !wants_fetch)) return begin_save();
+  if (wants_fetch || unconfirmed() != 0) return begin_verify(wants_fetch);
+  return {};
+}
+
+Save Activation::begin_save() {
+  has_just_fetched_ = false;
+  Transaction changes = std::exchange(unsent_, {});
+  in_flight_ = InFlight{.covers = last_step_, .is_save = true};
+  for (const Effect& effect : changes.effects)
+    if (effect.op == Effect::Op::done || effect.op == Effect::Op::fail)
+      in_flight_->settled.push_back(effect.number);
+  return {id_, token_, ++version_, std::move(changes.state), std::move(changes.effects)};
+}
+
+Verify Activation::begin_verify(bool fetches) {
+  has_just_fetched_ = fetches;
+  if (fetches) may_have_messages_ = false;
+  in_flight_ = InFlight{.covers = unsent_.empty() ? last_step_ : first_unsent_ - 1};
+  return {id_, token_, version_, fetches ? kMaxFetched : 0};
+}
+
+void Activation::on_success(std::vector<DueMessage> fetched) {
+  GOAKT_ASSERT(in_flight_);
+  confirmed_ = std::max(confirmed_, in_flight_->covers);
+  for (const std::int64_t number : in_flight_->settled) unsettled_.erase(number);
+  in_flight_.reset();
+  if (fetched.size() == kMaxFetched) may_have_messages_ = true;
+  for (DueMessage& message : fetched)
+    if (!is_forgotten(message) && unsettled_.insert(message.number).second)
+      fetched_.push_back(std::move(message));
+}
+
+ErrorCode Activation::error_of(Step step, ErrorCode cause) const {
+  const bool was_sent = in_flight_ && in_flight_->is_save && step <= in_flight_->covers;
+  return cause == ErrorCode::state_outcome_unknown && !was_sent ? ErrorCode::state_unavailable
+                                                                : cause;
+}
+
+std::optional<Save> Activation::release() const {
+  if (has_state_ || unconfirmed() != 0) return {};
+  return Save{id_, token_, version_ + 1, {}, {Effect{Effect::Op::release}}};
+}
+
+}  // namespace goakt::state

@@ -1,0 +1,101 @@
+#pragma once
+
+#include "goakt/base/error_codes.h"
+#include "goakt/state/engine.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <unordered_set>
+#include <variant>
+#include <vector>
+
+namespace goakt::state {
+
+// What one message has changed. It is stored entirely or not at all.
+struct Transaction {
+  std::optional<Value> state = {};  // no value: the state is unchanged
+  std::vector<Effect> effects = {};
+
+  bool empty() const { return !state && effects.empty(); }
+
+  // In bytes.
+  std::size_t size() const { return size_of(state, effects); }
+};
+
+// The protocol between one life of a durable actor and its row, without I/O.
+//
+// The actor works in steps: a handler runs until it ends or waits. The output of a step may leave
+// when the step is confirmed, that is, when a request that was sent after it has succeeded. One
+// request is in flight at a time, and covers all steps since the previous one.
+class Activation {
+ public:
+  // Steps are numbered from 1.
+  using Step = std::uint64_t;
+  using Request = std::variant<Save, Verify>;
+
+  static constexpr std::size_t kMaxFetched = 256;
+
+  // Unless `verifies_reads` is set, a step without changes waits only for earlier changes.
+  Activation(std::string id, const Loaded& row, bool verifies_reads);
+
+  Step add_step(Transaction changes);
+
+  Step confirmed() const { return confirmed_; }
+
+  std::size_t unconfirmed() const { return last_step_ - confirmed_; }
+
+  // Makes one of the next requests fetch the due messages.
+  void wake() { may_have_messages_ = true; }
+
+  bool has_message() const { return !fetched_.empty(); }
+
+  // The step that handles the message must have the effect `done` or `fail` for it.
+  DueMessage take_message();
+
+  // Returns nothing if a request is in flight, or none is needed.
+  std::optional<Request> next_request();
+  // The request in flight has succeeded.
+  void on_success(std::vector<DueMessage> fetched);
+
+  // Returns the error for an unconfirmed step if the activation ends now. `cause` is what is known
+  // about the request in flight.
+  ErrorCode error_of(Step step, ErrorCode cause) const;
+
+  // Returns the last request of an activation that leaves no state behind.
+  std::optional<Save> release() const;
+
+ private:
+  struct InFlight {
+    Step covers;
+    bool is_save = false;
+    std::vector<std::int64_t> settled = {};  // the messages that it removes or postpones
+  };
+
+  void forget_reminders(const Effect& effect);
+  bool is_forgotten(const DueMessage& message) const;
+  Save begin_save();
+  Verify begin_verify(bool fetches);
+
+  const std::string id_;
+  const Uuid token_;
+  const bool verifies_reads_;
+  std::int64_t version_;  // the last one that was sent
+  bool has_state_;
+
+  Step last_step_ = 0;
+  Step confirmed_ = 0;
+  Transaction unsent_;
+  Step first_unsent_ = 0;  // the first step with changes in `unsent_`
+  std::optional<InFlight> in_flight_;
+
+  bool may_have_messages_ = true;
+  bool has_just_fetched_ = false;
+  std::deque<DueMessage> fetched_;
+  // A fetch returns a message again until the save that settles it has been committed.
+  std::unordered_set<std::int64_t> unsettled_;
+};
+
+}  // namespace goakt::state

@@ -1,0 +1,182 @@
+#include "goakt/state/batcher.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+using Results = Result<std::vector<std::optional<Response>>>;
+
+std::string_view id_of(const CallPtr& call) {
+  return std::visit(
+      [](const auto& request) -> std::string_view {
+        if constexpr (requires { request.id; })
+          return request.id;
+        else
+          return {};
+      },
+      call->request);
+}
+
+std::size_t size_of(const Call& call) {
+  const auto* save = std::get_if<Save>(&call.request);
+  return save == nullptr ? 0 : save->size();
+}
+
+TimePoint submission_of(const CallPtr& call) {
+  return call->submitted;
+}
+
+TimePoint oldest_submission(const Batch& batch) {
+  return std::ranges::min(batch.calls, {}, submission_of)->submitted;
+}
+
+template <class R>
+std::vector<const R*> requests_of(const std::vector<CallPtr>& calls) {
+  std::vector<const R*> requests;
+  requests.reserve(calls.size());
+  for (const CallPtr& call : calls) requests.push_back(&std::get<R>(call->request));
+  return requests;
+}
+
+Results load(Connection& connection, const std::vector<CallPtr>& calls) {
+  std::vector<std::string_view> ids(calls.size());
+  std::ranges::transform(calls, ids.begin(), id_of);
+  GOAKT_TRY(auto rows, connection.load(ids));
+  Results::value_type results;
+  for (Loaded& row : rows) results.push_back(Response{.row = std::move(row)});
+  return results;
+}
+
+Results save(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(const auto saved, connection.save(requests_of<Save>(calls)));
+  Results::value_type results(calls.size());
+  for (std::size_t i = 0; i < calls.size(); ++i)
+    if (saved[i]) results[i].emplace();
+  return results;
+}
+
+Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(auto verified, connection.verify(requests_of<Verify>(calls)));
+  Results::value_type results(calls.size());
+  for (std::size_t i = 0; i < calls.size(); ++i)
+    if (verified[i]) results[i] = Response{.messages = std::move(*verified[i])};
+  return results;
+}
+
+Results poll(Connection& connection) {
+  GOAKT_TRY(auto ids, connection.poll());
+  return Results::value_type{Response{.due_actors = std::move(ids)}};
+}
+
+// Returns the error of a call that will not be sent again.
+Batcher::Finished give_up(CallPtr call, ErrorCode code, const std::string& reason) {
+  if (call->may_be_applied) code = ErrorCode::state_outcome_unknown;
+  return {std::move(call), fail(code, std::string(error_text(code)) + ": " + reason)};
+}
+
+}  // namespace
+
+void Batch::execute(Connection& connection) {
+  const Request& first = calls.front()->request;
+  results = std::holds_alternative<Load>(first)     ? load(connection, calls)
+            : std::holds_alternative<Save>(first)   ? save(connection, calls)
+            : std::holds_alternative<Verify>(first) ? verify(connection, calls)
+                                                    : poll(connection);
+}
+
+void Batcher::add(CallPtr call, TimePoint now) {
+  call->submitted = now;
+  queues_[call->request.index()].push_back(std::move(call));
+}
+
+Batcher::Queue* Batcher::oldest_queue() {
+  Queue* oldest = nullptr;
+  for (Queue& queue : queues_) {
+    while (!queue.empty() && queue.front()->is_abandoned) queue.pop_front();
+    if (!queue.empty() &&
+        (oldest == nullptr || queue.front()->submitted < oldest->front()->submitted))
+      oldest = &queue;
+  }
+  return oldest;
+}
+
+std::optional<Batch> Batcher::take() {
+  Queue* const queue = oldest_queue();
+  if (queue == nullptr) return {};
+  std::vector<CallPtr> taken;
+  std::size_t bytes = 0;
+  do {
+    CallPtr call = std::move(queue->front());
+    queue->pop_front();
+    if (!taken.empty() && call->is_abandoned) continue;
+    bytes += size_of(*call);
+    taken.push_back(std::move(call));
+  } while (!queue->empty() && !taken.front()->runs_alone && !queue->front()->runs_alone &&
+           taken.size() < kMaxCalls && bytes < kMaxBytes);
+
+  // Two activations of one actor may both have a request. The later one waits.
+  std::ranges::stable_sort(taken, {}, id_of);
+  Batch batch;
+  std::vector<CallPtr> repeated;
+  for (CallPtr& call : taken) {
+    const bool is_repeated = !batch.calls.empty() && id_of(batch.calls.back()) == id_of(call);
+    (is_repeated ? repeated : batch.calls).push_back(std::move(call));
+  }
+  requeue(std::move(repeated));
+  in_flight_.insert(oldest_submission(batch));
+  return batch;
+}
+
+void Batcher::requeue(std::vector<CallPtr> calls) {
+  if (calls.empty()) return;
+  Queue& queue = queues_[calls.front()->request.index()];
+  queue.insert(queue.begin(), calls.begin(), calls.end());
+  std::ranges::stable_sort(queue, {}, submission_of);
+}
+
+std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
+  in_flight_.erase(in_flight_.find(oldest_submission(batch)));
+  std::vector<Finished> finished;
+  if (batch.results) {
+    finished.reserve(batch.calls.size());
+    for (std::size_t i = 0; i < batch.calls.size(); ++i) {
+      if (auto& response = (*batch.results)[i])
+        finished.push_back({std::move(batch.calls[i]), std::move(*response)});
+      else
+        finished.push_back(give_up(std::move(batch.calls[i]), ErrorCode::state_conflict,
+                                   "another activation has loaded the actor"));
+    }
+    return finished;
+  }
+
+  const Error& error = batch.results.error();
+  std::vector<CallPtr> again;
+  for (CallPtr& call : batch.calls) {
+    if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
+      call->may_be_applied = true;
+    // One actor must not stop the others, so the calls of a rejected batch are tried one by one.
+    if (is_rejection(error)) call->runs_alone = true;
+    const bool has_expired =
+        std::holds_alternative<Load>(call->request) && now - call->submitted >= load_timeout_;
+    if (has_expired || (is_rejection(error) && batch.calls.size() == 1))
+      finished.push_back(give_up(std::move(call), ErrorCode::state_unavailable, error.message()));
+    else
+      again.push_back(std::move(call));
+  }
+  requeue(std::move(again));
+  return finished;
+}
+
+std::optional<TimePoint> Batcher::waiting_since() const {
+  std::optional<TimePoint> oldest;
+  if (!in_flight_.empty()) oldest = *in_flight_.begin();
+  for (const Queue& queue : queues_)
+    if (!queue.empty() && (!oldest || queue.front()->submitted < *oldest))
+      oldest = queue.front()->submitted;
+  return oldest;
+}
+
+}  // namespace goakt::state

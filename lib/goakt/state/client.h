@@ -1,0 +1,95 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/histogram.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/state/batcher.h"
+#include "goakt/state/options.h"
+#include "goakt/state/pool.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace goakt::state {
+
+// Counters of a Client since its start.
+struct ClientMetrics {
+  Histogram request_ns;           // the duration of each batch
+  Histogram batch_size;           // the requests in each batch of saves
+  std::size_t pending_bytes = 0;  // of changes that are not committed
+  std::uint64_t conflicts = 0;    // refused saves and verifies
+};
+
+// Sends the requests of all durable actors of a node in batches, and polls for due messages.
+// Thread-safe.
+class GOAKT_API Client {
+ public:
+  static constexpr auto kPollInterval = std::chrono::milliseconds(250);
+  static constexpr std::size_t kMaxPendingBytes = 64 << 20;
+
+  // What the client needs from its actor system.
+  struct Host {
+    const Clock& clock;
+    Logger logger;
+    PostTask timers;  // must not run tasks after close()
+    // Wakes an actor that has due messages. Called on any thread.
+    std::function<void(std::string_view id)> wake;
+  };
+
+  // Uses `options.pool`, not the engine.
+  Client(Options options, Host host);
+  ~Client();
+
+  const Options& options() const { return options_; }
+
+  // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
+  // of its messages are woken.
+  CallPtr submit(Request request, Call::Done done);
+  // Has no effect if the client is polling already.
+  void start_polling();
+  // Waits for the requests that can be sent at once.
+  void close();
+
+  // Returns false if a request has had no result for Options::timeout.
+  bool is_available() const;
+  // Error: state_unavailable, with the last error of the database.
+  Status health() const;
+
+  // Actors count the changes that they have not committed yet.
+  void add_pending_bytes(std::ptrdiff_t bytes) { pending_bytes_ += bytes; }
+
+  bool is_congested() const { return pending_bytes_ >= std::ptrdiff_t{kMaxPendingBytes}; }
+
+  ClientMetrics metrics() const;
+
+ private:
+  void dispatch() GOAKT_REQUIRES(mutex_);
+  void finish(Batch batch, TimePoint began);
+  void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
+  void free_connection();
+  void wake_receivers(const Call& call) const;
+  void poll();
+
+  const Options options_;
+  const Host host_;
+  std::atomic<bool> is_polling_{false};
+  std::atomic<std::ptrdiff_t> pending_bytes_{0};
+  std::atomic<TimePoint> waiting_since_{TimePoint::max()};  // Batcher::waiting_since
+
+  mutable Mutex mutex_;
+  Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
+  std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // empty after a success
+  TimePoint next_warning_ GOAKT_GUARDED_BY(mutex_){};
+  ClientMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::state

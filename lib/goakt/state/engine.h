@@ -1,0 +1,239 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// The interface of the databases that keep the state of durable actors.
+//
+// An actor's id is KIND/NAME. Its row has a token, a version and its state. A load replaces the
+// token, and all other requests of the actor are conditional on it, so the database alone decides
+// which activation may write.
+namespace goakt::state {
+
+// The state of an actor as it is stored.
+struct Value {
+  std::string type;   // the protobuf full name; empty if the actor has no state
+  std::string bytes;  // the protobuf encoding
+};
+
+// What a save does besides writing the state.
+struct Effect {
+  enum class Op : std::uint8_t {
+    send,     // Adds the message `body` for the actor `key`. It is due at once, and a poll returns
+              // that actor after kWakeInterval.
+    done,     // Removes the actor's message `number`.
+    fail,     // Keeps the error `key` with the message `number`, which is due again after
+              // retry_delay().
+    forget,   // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
+    remind,   // Adds the reminder `key` with the message `body`, due in `number` milliseconds.
+    event,    // Appends the event `body` of type `key` to the feed.
+    release,  // Removes the actor's row if it has no state.
+  };
+
+  Op op;
+  std::string key = {};
+  std::int64_t number = 0;
+  std::string body = {};
+};
+
+// Returns the bytes that a state and effects take.
+inline std::size_t size_of(const std::optional<Value>& state, const std::vector<Effect>& effects) {
+  std::size_t bytes = state ? state->bytes.size() : 0;
+  for (const Effect& effect : effects) bytes += effect.key.size() + effect.body.size();
+  return bytes;
+}
+
+// The maximum number of messages that one poll finds.
+inline constexpr std::size_t kMaxPolled = 1'000;
+// How long a poll does not return an actor again for the same message.
+inline constexpr auto kWakeInterval = std::chrono::seconds(5);
+
+// The delay of a message that fails after `earlier_failures`: 1 second, doubling up to 10 minutes.
+inline std::chrono::seconds retry_delay(int earlier_failures) {
+  return std::chrono::seconds(earlier_failures < 10 ? 1 << earlier_failures : 600);
+}
+
+// The result of a load. A new row has version 0 and no state.
+struct Loaded {
+  Uuid token;
+  std::int64_t version = 0;
+  Value state = {};
+};
+
+// Writes `version` with its effects, if the row has this token and the version before. If the row
+// has this token and this version, the save is a repetition: it succeeds and has no effects.
+struct Save {
+  std::string id;
+  Uuid token;
+  std::int64_t version = 0;
+  std::optional<Value> state = {};  // no value: the state is unchanged
+  std::vector<Effect> effects = {};
+
+  // Of the state and the effects, in bytes.
+  std::size_t size() const { return size_of(state, effects); }
+};
+
+// Checks that the row has this token and version, and fetches the first `limit` due messages.
+struct Verify {
+  std::string id;
+  Uuid token;
+  std::int64_t version = 0;
+  std::size_t limit = 0;
+};
+
+// A durable message or a reminder, as its receiver fetches it.
+struct DueMessage {
+  std::int64_t number = 0;    // increases in the order of the effects; never used again
+  std::string reminder = {};  // its name; empty for a message of Effect::Op::send
+  std::string body = {};      // see message_body.h
+};
+
+// Returns true if the effect removes the message because it is a reminder.
+inline bool forgets(const Effect& effect, const DueMessage& message) {
+  return effect.op == Effect::Op::forget && !message.reminder.empty() &&
+         (effect.key.empty() || effect.key == message.reminder);
+}
+
+// The result of a Verify: the messages in the order of their numbers, or no value if it is refused.
+using Verified = std::optional<std::vector<DueMessage>>;
+
+// -- What operators see
+
+// The identity and the contents of a store.
+struct StoreStatus {
+  Uuid store;                        // random; made with the tables
+  std::string version;               // of the database, for example "SQLite 3.40.1"
+  std::int64_t actors = 0;           // rows with a state
+  std::int64_t empty_rows = 0;       // rows without one
+  std::int64_t messages = 0;         // without reminders
+  std::int64_t reminders = 0;        // including those that are not due
+  std::int64_t failed_messages = 0;  // messages and reminders whose last attempt has failed
+  Duration message_delay{};          // how long the oldest due message has been due
+  std::int64_t last_event = 0;       // the highest position that was assigned
+};
+
+// The row of an actor that has a state.
+struct ActorRow {
+  std::string id;
+  std::int64_t version = 0;
+  std::size_t size = 0;  // of the state, in bytes
+  Value state = {};      // Connection::list_actors leaves the bytes empty
+};
+
+// A durable message or a reminder that has not been handled.
+struct MessageRow {
+  std::string id;  // of the receiver
+  DueMessage message;
+  WallTime due{};          // by the database's clock
+  int attempts = 0;        // that have failed
+  std::string error = {};  // of the last attempt
+};
+
+// Selects messages, in the order of id and number.
+struct MessageQuery {
+  std::string id = {};  // empty: of all actors
+  bool only_failed = false;
+  bool only_reminders = false;
+  std::string after_id = {};  // with `after_number`, the last row of the previous page
+  std::int64_t after_number = 0;
+  std::size_t limit = 100;
+};
+
+// An entry of the feed.
+struct EventRow {
+  std::int64_t position = 0;  // 1, 2, 3 and so on, without gaps
+  std::string id;             // of the actor that has recorded it
+  Value event;
+  WallTime at{};  // by the database's clock
+};
+
+// One connection to a database. Each call blocks, at most for the engine's timeout, and connects
+// first if necessary. Use it from one thread at a time.
+//
+// Errors:
+//   state_unavailable       The database cannot serve requests now. Nothing was applied.
+//   state_outcome_unknown   There was no response. The request may be applied, even later.
+//   any other               The database has rejected this request. Nothing was applied.
+class Connection {
+ public:
+  Connection() = default;
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+  virtual ~Connection() = default;
+
+  // -- Requests of actors. The ids of a batch are distinct and ascending, so that concurrent
+  // batches cannot deadlock. The results have the order of the requests.
+
+  // Gives each row a new random token, creating it if necessary, and then reads it.
+  virtual Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) = 0;
+  // Applies the saves in one transaction. A result is false if that save is refused.
+  virtual Result<std::vector<bool>> save(std::span<const Save* const> saves) = 0;
+  // Reads only.
+  virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
+  // Returns the ids, possibly repeated, of up to kMaxPolled messages whose receivers should be
+  // woken. Also gives new events their positions, and removes some of those that have expired.
+  virtual Result<std::vector<std::string>> poll() = 0;
+
+  // -- Requests of operators
+
+  // Returns the id of the store, without reading its tables.
+  virtual Result<Uuid> store_id() = 0;
+  // Counts the rows of all tables.
+  virtual Result<StoreStatus> status() = 0;
+  // Returns the first actors whose ids begin with `prefix` and are greater than `after`.
+  virtual Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                                    std::size_t limit) = 0;
+  // Returns no value if the actor has no state. Does not fence it.
+  virtual Result<std::optional<ActorRow>> get_actor(std::string_view id) = 0;
+  // Returns the waiting messages and reminders that match.
+  virtual Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) = 0;
+  // Makes a message due at once. Returns false if there is none of that number.
+  virtual Result<bool> retry_message(std::string_view id, std::int64_t number) = 0;
+  // Returns the first events behind a position. Those that have expired or were deleted are
+  // missing.
+  virtual Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) = 0;
+  // Removes the events of an actor. Returns their number.
+  virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
+  // Removes the rows without a state, which fences their activations. Returns their number.
+  virtual Result<std::int64_t> prune() = 0;
+  // Copies the store to a new file. Error: invalid_argument if the engine cannot do that.
+  virtual Status backup(const std::string& path) = 0;
+};
+
+// Returns true for the errors of a Connection that a repetition of the request would get again.
+inline bool is_rejection(const Error& error) {
+  return !error.is(ErrorCode::state_unavailable) && !error.is(ErrorCode::state_outcome_unknown);
+}
+
+// What all engines can be configured with.
+struct EngineOptions {
+  // How long a call of a connection waits for the database.
+  Duration timeout = std::chrono::seconds(5);
+  // Older events are removed. Zero keeps them for ever.
+  Duration event_retention{};
+};
+
+// A database. All its connections refuse, with state_unavailable, a store with another id than the
+// first one that any of them has seen. Thread-safe.
+class Engine {
+ public:
+  Engine() = default;
+  Engine(const Engine&) = delete;
+  Engine& operator=(const Engine&) = delete;
+  virtual ~Engine() = default;
+
+  // Does no I/O. The connection may outlive the engine.
+  virtual std::unique_ptr<Connection> connect() = 0;
+};
+
+}  // namespace goakt::state

@@ -1,0 +1,255 @@
+#include "goakt/state/memory.h"
+
+#include "goakt/base/mutex.h"
+#include "goakt/base/random.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+struct Actor {
+  Uuid token;
+  std::int64_t version = 0;
+  Value state = {};
+};
+
+struct WaitingMessage {
+  MessageRow row;
+  WallTime wake;
+};
+
+using MessageKey = std::pair<std::string, std::int64_t>;  // receiver and number
+
+struct Tables {
+  const std::shared_ptr<const Clock> clock;
+  const EngineOptions options;
+  const Uuid store = Uuid::random();
+  Mutex mutex = {};
+  std::map<std::string, Actor, std::less<>> actors = {};
+  std::map<MessageKey, WaitingMessage> messages = {};
+  std::deque<EventRow> events = {};
+  std::int64_t last_message = 0;
+  std::int64_t last_event = 0;
+};
+
+// Each call is a transaction, because it holds the mutex.
+class MemoryConnection final : public Connection {
+ public:
+  explicit MemoryConnection(std::shared_ptr<Tables> tables) : db_(std::move(tables)) {}
+
+  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
+    MutexLock lock(db_->mutex);
+    std::vector<Loaded> rows;
+    for (const std::string_view id : ids) {
+      Actor& actor = db_->actors[std::string(id)];
+      actor.token = Uuid::random();
+      rows.push_back({actor.token, actor.version, actor.state});
+    }
+    return rows;
+  }
+
+  Result<std::vector<bool>> save(std::span<const Save* const> saves) override {
+    MutexLock lock(db_->mutex);
+    std::vector<bool> saved;
+    for (const Save* request : saves) {
+      Actor* const actor = find(request->id, request->token);
+      const bool is_new = actor != nullptr && actor->version == request->version - 1;
+      saved.push_back(is_new || (actor != nullptr && actor->version == request->version));
+      if (!is_new) continue;
+      actor->version = request->version;
+      if (request->state) actor->state = *request->state;
+      for (const Effect& effect : request->effects) apply(request->id, effect);
+    }
+    return saved;
+  }
+
+  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
+    MutexLock lock(db_->mutex);
+    std::vector<Verified> results;
+    for (const Verify* request : verifies) {
+      Verified& due = results.emplace_back();
+      const Actor* const actor = find(request->id, request->token);
+      if (actor == nullptr || actor->version != request->version) continue;
+      due.emplace();
+      for (auto it = first_of(request->id); is_of(it, request->id) && due->size() < request->limit;
+           ++it)
+        if (it->second.row.due <= now()) due->push_back(it->second.row.message);
+    }
+    return results;
+  }
+
+  Result<std::vector<std::string>> poll() override {
+    MutexLock lock(db_->mutex);
+    std::vector<std::string> ids;
+    for (auto& [key, message] : db_->messages) {
+      if (message.wake > now() || ids.size() == kMaxPolled) continue;
+      message.wake = now() + kWakeInterval;
+      ids.push_back(key.first);
+    }
+    const Duration retention = db_->options.event_retention;
+    while (retention.count() > 0 && !db_->events.empty() &&
+           db_->events.front().at < now() - retention)
+      db_->events.pop_front();
+    return ids;
+  }
+
+  Result<Uuid> store_id() override { return db_->store; }
+
+  Result<StoreStatus> status() override {
+    MutexLock lock(db_->mutex);
+    StoreStatus status{.store = db_->store, .version = "memory", .last_event = db_->last_event};
+    for (const auto& [id, actor] : db_->actors)
+      ++(actor.state.type.empty() ? status.empty_rows : status.actors);
+    for (const auto& [key, message] : db_->messages) {
+      ++(message.row.message.reminder.empty() ? status.messages : status.reminders);
+      if (message.row.attempts > 0) ++status.failed_messages;
+      status.message_delay = std::max(status.message_delay, now() - message.row.due);
+    }
+    return status;
+  }
+
+  Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                            std::size_t limit) override {
+    MutexLock lock(db_->mutex);
+    std::vector<ActorRow> rows;
+    for (const auto& [id, actor] : db_->actors)
+      if (rows.size() < limit && id.starts_with(prefix) && id > after && !actor.state.type.empty())
+        rows.push_back({id, actor.version, actor.state.bytes.size(), {actor.state.type, {}}});
+    return rows;
+  }
+
+  Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
+    MutexLock lock(db_->mutex);
+    const auto found = db_->actors.find(id);
+    if (found == db_->actors.end() || found->second.state.type.empty()) return std::nullopt;
+    const Actor& actor = found->second;
+    return ActorRow{found->first, actor.version, actor.state.bytes.size(), actor.state};
+  }
+
+  Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
+    MutexLock lock(db_->mutex);
+    std::vector<MessageRow> rows;
+    for (auto it = db_->messages.upper_bound({query.after_id, query.after_number});
+         it != db_->messages.end() && rows.size() < query.limit; ++it) {
+      const MessageRow& row = it->second.row;
+      if ((query.id.empty() || row.id == query.id) && (!query.only_failed || row.attempts > 0) &&
+          (!query.only_reminders || !row.message.reminder.empty()))
+        rows.push_back(row);
+    }
+    return rows;
+  }
+
+  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
+    MutexLock lock(db_->mutex);
+    const auto found = db_->messages.find({std::string(id), number});
+    if (found == db_->messages.end()) return false;
+    found->second.wake = found->second.row.due = now();
+    return true;
+  }
+
+  Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
+    MutexLock lock(db_->mutex);
+    std::vector<EventRow> rows;
+    for (auto it = std::ranges::upper_bound(db_->events, after, {}, &EventRow::position);
+         it != db_->events.end() && rows.size() < limit; ++it)
+      rows.push_back(*it);
+    return rows;
+  }
+
+  Result<std::int64_t> delete_events(std::string_view id) override {
+    MutexLock lock(db_->mutex);
+    return std::erase_if(db_->events, [&](const EventRow& event) { return event.id == id; });
+  }
+
+  Result<std::int64_t> prune() override {
+    MutexLock lock(db_->mutex);
+    return std::erase_if(db_->actors,
+                         [](const auto& entry) { return entry.second.state.type.empty(); });
+  }
+
+  Status backup(const std::string&) override {
+    return fail(ErrorCode::invalid_argument, "the memory engine makes no backups");
+  }
+
+ private:
+  using Messages = std::map<MessageKey, WaitingMessage>;
+
+  WallTime now() const { return (db_->clock ? *db_->clock : SystemClock::instance()).wall(); }
+
+  Actor* find(const std::string& id, Uuid token) {
+    const auto found = db_->actors.find(id);
+    return found != db_->actors.end() && found->second.token == token ? &found->second : nullptr;
+  }
+
+  Messages::iterator first_of(const std::string& id) { return db_->messages.lower_bound({id, 0}); }
+
+  bool is_of(Messages::iterator it, const std::string& id) const {
+    return it != db_->messages.end() && it->first.first == id;
+  }
+
+  void add_message(const std::string& id, std::string reminder, std::string body, WallTime due,
+                   WallTime wake) {
+    const std::int64_t number = ++db_->last_message;
+    db_->messages[{id, number}] = {{id, {number, std::move(reminder), std::move(body)}, due}, wake};
+  }
+
+  void apply(const std::string& id, const Effect& effect) {
+    switch (effect.op) {
+      case Effect::Op::send:
+        return add_message(effect.key, {}, effect.body, now(), now() + kWakeInterval);
+      case Effect::Op::done:
+        db_->messages.erase({id, effect.number});
+        return;
+      case Effect::Op::fail:
+        if (const auto it = db_->messages.find({id, effect.number}); it != db_->messages.end()) {
+          MessageRow& row = it->second.row;
+          it->second.wake = row.due = now() + retry_delay(row.attempts++);
+          row.error = effect.key;
+        }
+        return;
+      case Effect::Op::forget:
+        for (auto it = first_of(id); is_of(it, id);)
+          it = forgets(effect, it->second.row.message) ? db_->messages.erase(it) : std::next(it);
+        return;
+      case Effect::Op::remind: {
+        const WallTime due = now() + std::chrono::milliseconds(effect.number);
+        return add_message(id, effect.key, effect.body, due, due);
+      }
+      case Effect::Op::event:
+        db_->events.push_back({++db_->last_event, id, {effect.key, effect.body}, now()});
+        return;
+      case Effect::Op::release:
+        if (db_->actors[id].state.type.empty()) db_->actors.erase(id);
+        return;
+    }
+  }
+
+  const std::shared_ptr<Tables> db_;
+};
+
+class MemoryEngine final : public Engine {
+ public:
+  MemoryEngine(std::shared_ptr<const Clock> clock, const EngineOptions& options)
+      : tables_(new Tables{std::move(clock), options}) {}
+
+  std::unique_ptr<Connection> connect() override {
+    return std::make_unique<MemoryConnection>(tables_);
+  }
+
+ private:
+  const std::shared_ptr<Tables> tables_;
+};
+
+}  // namespace
+
+std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock,
+                                    const EngineOptions& options) {
+  return std::make_shared<MemoryEngine>(std::move(clock), options);
+}
+
+}  // namespace goakt::state

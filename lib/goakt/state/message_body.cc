@@ -1,0 +1,57 @@
+#include "goakt/state/message_body.h"
+
+#include "goakt/base/msgpack.h"
+
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+constexpr std::uint32_t kFields = 4;
+
+Result<msgpack::Token> read(msgpack::Reader& reader, msgpack::Type type) {
+  const auto token = reader.next();
+  if (token && token->type == type) return *token;
+  return fail(ErrorCode::state_unreadable, "the stored message is corrupt");
+}
+
+Result<std::string> read_text(msgpack::Reader& reader) {
+  GOAKT_TRY(const msgpack::Token token, read(reader, msgpack::Type::bytes));
+  return std::string(token.bytes);
+}
+
+}  // namespace
+
+std::string encode(const MessageBody& body) {
+  std::string bytes;
+  msgpack::Writer writer(bytes);
+  writer.array(kFields);
+  writer.raw(body.message.type);
+  writer.raw(body.message.bytes);
+  writer.raw(body.sender);
+  writer.map(static_cast<std::uint32_t>(body.context.size()));
+  for (const auto& [key, value] : body.context) {
+    writer.raw(key);
+    writer.raw(value);
+  }
+  return bytes;
+}
+
+// Further fields, which a later release may add, are ignored.
+Result<MessageBody> decode_message_body(std::string_view bytes) {
+  msgpack::Reader reader(bytes);
+  MessageBody body;
+  GOAKT_CHECK(read(reader, msgpack::Type::array));
+  GOAKT_TRY(body.message.type, read_text(reader));
+  GOAKT_TRY(body.message.bytes, read_text(reader));
+  GOAKT_TRY(body.sender, read_text(reader));
+  GOAKT_TRY(const msgpack::Token context, read(reader, msgpack::Type::map));
+  for (std::uint64_t i = 0; i < context.number; ++i) {
+    GOAKT_TRY(std::string key, read_text(reader));
+    GOAKT_TRY(body.context[std::move(key)], read_text(reader));
+  }
+  return body;
+}
+
+}  // namespace goakt::state
