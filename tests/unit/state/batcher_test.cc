@@ -1,0 +1,96 @@
+#include "goakt/state/batcher.h"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace batcher_test {
+
+using namespace std::chrono_literals;
+using namespace goakt;
+using namespace goakt::state;
+
+struct Fixture {
+  CallPtr add(Request request) {
+    auto call = std::make_shared<Call>(std::move(request), Call::Done());
+    batcher.add(call, now += 1ms);
+    return call;
+  }
+
+  CallPtr save(std::string id) { return add(Save{std::move(id), {}}); }
+
+  // Takes a batch and lets it fail.
+  std::vector<Batcher::Finished> fail_next(ErrorCode code) {
+    Batch batch = *batcher.take();
+    batch.results = fail(code);
+    return batcher.finish(std::move(batch), now);
+  }
+
+  // Takes a batch of one call, which the database refuses. Returns the error of that call.
+  ErrorCode refuse_next() {
+    Batch batch = *batcher.take();
+    batch.results = std::vector<std::optional<Response>>(1);
+    return batcher.finish(std::move(batch), now).at(0).result.error().code();
+  }
+
+  TimePoint now{};
+  Batcher batcher{5s};
+};
+
+TEST_CASE_FIXTURE(Fixture, "a batch has one type, and distinct ids in ascending order") {
+  const CallPtr c = save("c"), load = add(Load{"b"}), a = save("a"), again = save("a");
+  save("b")->is_abandoned = true;
+  CHECK(batcher.take()->calls == std::vector{a, c});
+  CHECK(batcher.take()->calls == std::vector{load});
+  CHECK(batcher.take()->calls == std::vector{again});
+  CHECK_FALSE(batcher.take());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a batch is limited in calls and in bytes") {
+  for (std::size_t i = 0; i < Batcher::kMaxCalls; ++i) save(std::to_string(i));
+  for (const char* id : {"a", "b", "c"})
+    add(Save{id, {}, 1, Value{"t", std::string(Batcher::kMaxBytes / 2, 'x')}});
+  CHECK(batcher.take()->calls.size() == Batcher::kMaxCalls);
+  CHECK(batcher.take()->calls.size() == 2);
+}
+
+TEST_CASE_FIXTURE(Fixture,
+                  "a refused save is a conflict only if no attempt may have been applied") {
+  save("a");
+  CHECK(fail_next(ErrorCode::state_unavailable).empty());
+  CHECK(refuse_next() == ErrorCode::state_conflict);
+  save("a");
+  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
+  CHECK(refuse_next() == ErrorCode::state_outcome_unknown);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a save is repeated for any time, and a load until its timeout") {
+  const CallPtr load = add(Load{"a"}), saved = save("b");
+  CHECK(fail_next(ErrorCode::state_unavailable).empty());
+  now += 1h;
+  CHECK(batcher.waiting_since() == load->submitted);
+  CHECK(fail_next(ErrorCode::state_outcome_unknown)
+            .at(0)
+            .result.error()
+            .is(ErrorCode::state_unavailable));
+  CHECK(fail_next(ErrorCode::state_unavailable).empty());
+  CHECK(batcher.take()->calls == std::vector{saved});
+  CHECK(batcher.waiting_since() == saved->submitted);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a request that the database rejects does not stop the others") {
+  const CallPtr bad = save("a"), good = save("b");
+  CHECK(fail_next(ErrorCode::internal).empty());
+  const auto finished = fail_next(ErrorCode::internal);
+  REQUIRE(finished.size() == 1);
+  CHECK(finished[0].call == bad);
+  CHECK(batcher.take()->calls == std::vector{good});
+}
+
+}  // namespace batcher_test

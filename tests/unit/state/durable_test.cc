@@ -1,0 +1,564 @@
+#include "goakt/actor/durable.h"
+
+#include "goakt/actor/held_message.h"
+#include "goakt/actor/state_access.h"
+#include "goakt/state/client.h"
+#include "goakt/state/memory.h"
+#include "goakt/state/pool.h"
+#include "goakt/testkit/testkit.h"
+
+#include <doctest/doctest.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+namespace durable_test {
+
+using namespace std::chrono_literals;
+using namespace goakt;
+using google::protobuf::Int64Value;
+using google::protobuf::StringValue;
+
+StringValue text_of(std::string value) {
+  StringValue text;
+  text.set_value(std::move(value));
+  return text;
+}
+
+class Journal;
+
+struct Read {};
+
+struct Note {
+  std::string text;
+};
+
+struct Script {
+  std::function<Status(Journal&, ReceiveContext&)> run;
+};
+
+struct AskThenWrite {
+  Pid oracle;
+  bool writes_first = false;
+};
+
+// Its state is the concatenation of the texts that it has accepted.
+class Journal : public Durable<StringValue> {
+  Status write(const StringValue& m) {
+    append(m.value());
+    if (m.value() == "!" && refuses) return fail("test.Refused", "not now");
+    return {};
+  }
+
+  Note read(const Read&) const { return {state().value()}; }
+
+  Status script(const Script& m, ReceiveContext& ctx) { return m.run(*this, ctx); }
+
+  Task<Status> ask_then_write(const AskThenWrite& m, ReceiveContext& ctx) {
+    if (m.writes_first) append("early");
+    const Read read;
+    const Result<Note> note = co_await ctx.ask<Note>(m.oracle, read, 1s);
+    if (note) append(note->text);
+    co_return Status();
+  }
+
+ public:
+  using Durable::cancel_reminder, Durable::erase, Durable::record, Durable::remind, Durable::send;
+
+  void append(const std::string& text) { change().mutable_value()->append(text); }
+
+  static inline bool refuses = true;
+  static constexpr std::string_view kind = "journal";
+  static constexpr auto handles =
+      handlers(&Journal::write, &Journal::read, &Journal::script, &Journal::ask_then_write);
+};
+
+struct CachedJournal final : Journal {
+  static constexpr Reads reads = Reads::cached;
+};
+
+// A script that succeeds.
+Script script(std::function<void(Journal&, ReceiveContext&)> run) {
+  return {[run = std::move(run)](Journal& self, ReceiveContext& ctx) {
+    run(self, ctx);
+    return Status();
+  }};
+}
+
+// A database whose requests wait while it is held.
+class Database final : public state::Pool {
+ public:
+  void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
+    jobs_.push_back({std::move(request), std::move(done)});
+    if (!is_held_) schedule();
+  }
+
+  void hold() { is_held_ = true; }
+
+  void resume() {
+    is_held_ = false;
+    schedule();
+  }
+
+  // Runs the requests that wait now, but not those that follow from them.
+  void serve() {
+    for (const Job& job : std::exchange(jobs_, {})) {
+      job.request(*connection);
+      job.done();
+    }
+  }
+
+  std::unique_ptr<state::Connection> connection;
+  Pid server;  // calls serve() for each message
+
+ private:
+  struct Job {
+    std::function<void(state::Connection&)> request;
+    std::function<void()> done;
+  };
+
+  void schedule() { static_cast<void>(server.tell(Read{})); }
+
+  std::deque<Job> jobs_;
+  bool is_held_ = false;
+};
+
+struct Fixture {
+  explicit Fixture(std::size_t max_size = 1 << 20)
+      : kit(1, {.state = {.max_size = max_size, .pool = database}}) {
+    const std::shared_ptr<const Clock> clock(database, &kit.clock());
+    database->connection = state::open_memory(clock)->connect();
+    database->server = *kit.system().spawn_function("database", [this](ReceiveContext&) {
+      database->serve();
+      return Status();
+    });
+    Journal::refuses = true;
+  }
+
+  // Returns what the database has for the actor.
+  std::string stored(const std::string& name = "a") const {
+    const auto row = *database->connection->get_actor("journal/" + name);
+    StringValue value;
+    return row && value.ParseFromString(row->state.bytes) ? value.value() : "(none)";
+  }
+
+  // Does what another node does when it starts the actor and writes.
+  void store(state::Value value) const {
+    const std::string_view id = "journal/a";
+    const state::Loaded row = database->connection->load({&id, 1})->front();
+    const state::Save save{std::string(id), row.token, row.version + 1, std::move(value)};
+    const state::Save* const saves = &save;
+    REQUIRE(database->connection->save({&saves, 1})->front());
+  }
+
+  void store(const std::string& text) const {
+    store({"google.protobuf.StringValue", text_of(text).SerializeAsString()});
+  }
+
+  template <class A = Journal>
+  PidOf<A> start(std::string_view name = "a", Directive directive = Directive::resume) {
+    auto supervisor = std::make_shared<Supervisor>();
+    supervisor->any_error(directive);
+    const auto pid = kit.spawn<A>(name, {.supervisor = supervisor});
+    kit.run();
+    return pid;
+  }
+
+  std::string read(const Pid& actor) { return kit.ask<Note>(actor, Read{}).text; }
+
+  std::vector<state::MessageRow> messages() const {
+    return *database->connection->list_messages({});
+  }
+
+  const std::shared_ptr<Database> database = std::make_shared<Database>();
+  TestKit kit;
+};
+
+TEST_CASE_FIXTURE(Fixture, "the state is back after a stop, a restart and a passivation") {
+  auto actor = start();
+  kit.tell(actor, text_of("1"));
+  kit.run();
+  REQUIRE(actor.restart_blocking());
+  CHECK(read(actor) == "1");
+  REQUIRE(actor.stop_blocking());
+  actor = kit.spawn<Journal>("a", {.passivation = Passivation::messages_count_based(1)});
+  kit.ask(actor, text_of("2"));
+  kit.run_until([&] { return !kit.system().actor_exists("a"); });
+  CHECK(read(start()) == "12");
+}
+
+TEST_CASE_FIXTURE(Fixture, "no output leaves before the commit, and the actor continues") {
+  const auto actor = start();
+  TestProbe probe = kit.probe("probe");
+  const auto subscriber = *kit.system().spawn_function("subscriber", [&](ReceiveContext& ctx) {
+    ctx.subscribe("news");
+    if (ctx.message<Note>() != nullptr) ctx.forward(probe.pid());
+    return Status();
+  });
+  kit.tell(subscriber, Read{});
+  kit.run();
+  database->hold();
+  bool task_has_run = false;
+  auto written = kit.begin_ask(actor, script([&](Journal& self, ReceiveContext& ctx) {
+                                 self.append("x");
+                                 ctx.tell(probe.pid(), Note{"by handle"});
+                                 ctx.tell("probe", Note{"by name"});
+                                 CHECK(probe.pid().tell(Note{"without the context"}));
+                                 ctx.publish("news", Note{"published"});
+                                 ctx.pipe_to(probe.pid(), [&] {
+                                   task_has_run = true;
+                                   return Note{"piped"};
+                                 });
+                               }));
+  kit.tell(actor, Script{[&](Journal&, ReceiveContext& ctx) {
+             ctx.forward(probe.pid());
+             return Status();
+           }});
+  auto rejected = kit.begin_ask(actor, text_of("!"));
+  probe.expect_none(100ms);
+  CHECK(actor.processed_count() == 3);
+  CHECK_FALSE((written.is_done() || rejected.is_done() || task_has_run));
+
+  database->resume();
+  written.get();
+  CHECK(stored() == "x");
+  CHECK(rejected.error().type_name() == "test.Refused");
+  for (const char* text : {"by handle", "by name", "without the context"})
+    CHECK(probe.expect<Note>()->text == text);
+  kit.run();
+  CHECK(probe.pid().processed_count() == 6);
+}
+
+TEST_CASE_FIXTURE(Fixture, "messages that arrive during a save share the next one") {
+  const auto actor = start();
+  database->hold();
+  for (int i = 0; i < 100; ++i) kit.tell(actor, text_of("x"));
+  kit.run();
+  database->resume();
+  CHECK(read(actor).size() == 100);
+  CHECK((*database->connection->get_actor("journal/a"))->version == 2);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a rejection or a failure after a change discards it and its tells") {
+  const auto actor = start();
+  TestProbe probe = kit.probe();
+  const auto change = [&](Journal& self, ReceiveContext& ctx) {
+    self.append("lost");
+    self.record(text_of("lost"));
+    self.send<Journal>("b", text_of("lost"));
+    ctx.tell(probe.pid(), Note{"lost"});
+  };
+  kit.tell(actor, text_of("kept"));
+  const Error rejection = kit.ask_error(actor, Script{[&](Journal& self, ReceiveContext& ctx) {
+                                          change(self, ctx);
+                                          return Status(fail("test.No", "no"));
+                                        }});
+  CHECK(rejection.type_name() == "test.No");
+  const Error failure = kit.ask_error(actor, script([&](Journal& self, ReceiveContext& ctx) {
+                                        change(self, ctx);
+                                        ctx.response(Note{"too early"});
+                                        throw std::runtime_error("broken");
+                                      }));
+  CHECK(failure.is(ErrorCode::panic));
+  CHECK(read(actor) == "kept");
+  CHECK(stored() == "kept");
+  CHECK(messages().empty());
+  CHECK(database->connection->list_events(0, 10)->empty());
+  probe.expect_none();
+}
+
+TEST_CASE("a message whose changes are too large is rejected") {
+  Fixture f(100);
+  const auto actor = f.start();
+  f.kit.tell(actor, text_of("kept"));
+  CHECK(f.kit.ask_error(actor, text_of(std::string(100, 'x'))).is(ErrorCode::state_too_large));
+  CHECK(f.read(actor) == "kept");
+}
+
+TEST_CASE_FIXTURE(Fixture, "a restart after a failure keeps the changes of earlier messages") {
+  const auto actor = start("a", Directive::restart);
+  kit.allow_failures();
+  database->hold();
+  auto first = kit.begin_ask(actor, text_of("1"), 1min);
+  auto second = kit.begin_ask(actor, text_of("2"), 1min);
+  kit.tell(actor, script([](Journal&, ReceiveContext&) { throw std::runtime_error("broken"); }));
+  kit.advance(20s);
+  database->resume();
+  first.get();
+  second.get();
+  CHECK(read(actor) == "12");
+  CHECK(actor.restart_count() == 1);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a fenced activation commits nothing, shows nothing, and loads again") {
+  const auto actor = start();
+  kit.ask(actor, text_of("old"));
+  store("new");
+  SUBCASE("write") {
+    CHECK(kit.ask_error(actor, text_of("x")).is(ErrorCode::state_conflict));
+  }
+  SUBCASE("read") {
+    CHECK(kit.ask_error(actor, Read{}).is(ErrorCode::state_conflict));
+  }
+  SUBCASE("tell") {
+    kit.tell(actor, text_of("x"));
+    CHECK(kit.expect_dead_letter<StringValue>().reason.starts_with("durable state conflict"));
+  }
+  CHECK(read(actor) == "new");
+  CHECK(state_client(kit.system())->metrics().conflicts == 1);
+  CHECK(state_client(kit.system())->metrics().pending_bytes == 0);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a cached read needs no request, but waits for earlier changes") {
+  const auto actor = start<CachedJournal>();
+  database->hold();
+  CHECK(read(actor) == "");
+  kit.tell(actor, text_of("x"));
+  auto later = kit.begin_ask(actor, Read{});
+  kit.run();
+  CHECK_FALSE(later.is_done());
+  database->serve();
+  CHECK(later.get().text == "x");
+}
+
+TEST_CASE_FIXTURE(Fixture, "while the database is down, asks fail at once and tells wait") {
+  const auto actor = start();
+  database->hold();
+  kit.advance(6s);
+  CHECK_FALSE(state_client(kit.system())->health());
+  kit.tell(actor, text_of("1"));
+  const TimePoint asked = kit.clock().now();
+  CHECK(kit.ask_error(actor, text_of("x")).is(ErrorCode::state_unavailable));
+  CHECK(kit.clock().now() == asked);
+  kit.tell(actor, text_of("2"));
+  kit.run();
+  database->resume();
+  kit.run();
+  kit.tell(actor, text_of("3"));
+  CHECK(read(actor) == "123");
+}
+
+TEST_CASE_FIXTURE(Fixture, "an actor takes no messages while too many are unconfirmed") {
+  const auto actor = start();
+  database->hold();
+  for (int i = 0; i < 1'100; ++i) kit.tell(actor, text_of("x"));
+  kit.run();
+  CHECK(actor.processed_count() == 1'024);
+  database->resume();
+  CHECK(read(actor).size() == 1'100);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a stop waits for open commits, but not for ever") {
+  const auto actor = start();
+  database->hold();
+  auto sent = kit.begin_ask(actor, text_of("1"), 1min);
+  auto unsent = kit.begin_ask(actor, text_of("2"), 1min);
+  kit.run();
+  REQUIRE(actor.stop());
+  kit.advance(4s);
+  CHECK_FALSE(sent.is_done());
+  SUBCASE("the database responds") {
+    database->resume();
+    sent.get();
+    unsent.get();
+    CHECK(stored() == "12");
+  }
+  SUBCASE("it does not") {
+    CHECK(sent.error().is(ErrorCode::state_outcome_unknown));
+    CHECK(unsent.error().is(ErrorCode::state_unavailable));
+    database->resume();
+    kit.run();
+    CHECK(stored() == "1");
+  }
+  CHECK(read(start()) == stored());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a handler may wait before its first change, but not after it") {
+  const auto actor = start();
+  TestProbe oracle = kit.probe();
+  auto asked = kit.begin_ask(actor, AskThenWrite{oracle.pid()});
+  oracle.expect<Read>().reply(Note{"answer"});
+  asked.get();
+  const Error error = kit.ask_error(actor, AskThenWrite{oracle.pid(), true});
+  CHECK(error.message() == "a durable actor must not co_await after a change");
+  oracle.expect_none();
+  CHECK(read(actor) == "answer");
+}
+
+TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
+  struct Eager final : Journal {
+    Status pre_start(Context&) override {
+      append("x");
+      return {};
+    }
+  };
+
+  CHECK(kit.system().spawn<Eager>("eager").error().message().ends_with("only in a handler"));
+  CHECK_FALSE(kit.system().spawn<Journal>("b", {.stashing = true}));
+  CHECK_FALSE(kit.system().spawn<Journal>("b", {.keep_on_restart = true}));
+  const auto actor = start();
+  TestProbe probe = kit.probe();
+  kit.ask(actor, script([&](Journal&, ReceiveContext& ctx) {
+            CHECK_FALSE(ctx.spawn<Journal>("child"));
+            CHECK_FALSE(ctx.enable_reentrancy({ReentrancyMode::allow_all}));
+            CHECK(probe.pid().ask(Read{}, 1s).error().is(ErrorCode::invalid_argument));
+            CHECK_THROWS_AS(HeldMessage{ctx}, const Error&);
+          }));
+  probe.expect_none();
+}
+
+TEST_CASE_FIXTURE(Fixture, "an actor whose state cannot be read does not start") {
+  state::Value value;
+  SUBCASE("corrupt") {
+    value = {"google.protobuf.StringValue", "\xff\xff"};
+  }
+  SUBCASE("of another type") {
+    value = {"google.protobuf.Int64Value", ""};
+  }
+  store(value);
+  CHECK(kit.system().spawn<Journal>("a").error().is(ErrorCode::state_unreadable));
+  kit.run();
+  const auto row = *database->connection->get_actor("journal/a");
+  CHECK((row && row->state.type == value.type && row->state.bytes == value.bytes));
+}
+
+TEST_CASE_FIXTURE(Fixture, "upgrade converts a state of another type") {
+  struct Upgraded final : Journal {
+    Result<StringValue> upgrade(std::string_view, std::string_view bytes) override {
+      Int64Value old;
+      CHECK(old.ParseFromString(std::string(bytes)));
+      return text_of(std::to_string(old.value()));
+    }
+  };
+
+  Int64Value old;
+  old.set_value(42);
+  store({"google.protobuf.Int64Value", old.SerializeAsString()});
+  const auto actor = start<Upgraded>();
+  kit.ask_error(actor, text_of("!"));
+  kit.ask(actor, text_of("x"));
+  CHECK(stored() == "42x");
+}
+
+TEST_CASE_FIXTURE(Fixture, "durable messages wait for their receiver, and keep their order") {
+  kit.ask(start(), script([](Journal& self, ReceiveContext&) {
+            for (int i = 0; i < 600; ++i) self.send<Journal>("b", text_of(i % 2 == 0 ? "x" : "y"));
+          }));
+  kit.advance(1min);
+  CHECK(kit.dead_letters().empty());
+  start("b");
+  std::string expected;
+  for (int i = 0; i < 300; ++i) expected += "xy";
+  CHECK(stored("b") == expected);
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a rejected durable message is retried, and later ones overtake it") {
+  start("b");
+  kit.ask(start(), script([](Journal& self, ReceiveContext&) {
+            self.send<Journal>("b", text_of("!"));
+            self.send<Journal>("b", text_of("x"));
+          }));
+  kit.advance(2s);
+  CHECK(stored("b") == "x");
+  REQUIRE(messages().size() == 1);
+  CHECK(messages()[0].attempts == 2);
+  CHECK(messages()[0].error == "not now");
+  Journal::refuses = false;
+  kit.advance(2s);
+  CHECK(stored("b") == "x!");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a reminder fires once and not early, unless it is cancelled") {
+  const auto actor = start();
+  kit.ask(actor, script([](Journal& self, ReceiveContext&) {
+            self.remind("replaced", 1s, text_of("old"));
+            self.remind("replaced", 10s, text_of("new"));
+            self.remind("cancelled", 1s, text_of("cancelled"));
+            self.cancel_reminder("cancelled");
+          }));
+  kit.crash(actor);
+  kit.advance(9'999ms);
+  CHECK(read(actor) == "");
+  kit.advance(1s);
+  CHECK(read(actor) == "new");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a reminder that is cancelled during its fetch has no effect") {
+  const auto actor = start();
+  kit.ask(actor,
+          script([](Journal& self, ReceiveContext&) { self.remind("r", {}, text_of("x")); }));
+  database->hold();
+  REQUIRE(wake_durable(kit.system(), "journal/a"));
+  kit.tell(actor, script([](Journal& self, ReceiveContext&) { self.cancel_reminder("r"); }));
+  kit.run();
+  database->resume();
+  kit.advance(10s);
+  CHECK(read(actor) == "");
+}
+
+TEST_CASE_FIXTURE(Fixture, "an erased actor leaves only its events") {
+  const auto actor = start();
+  kit.ask(actor, script([](Journal& self, ReceiveContext&) {
+            self.append("x");
+            self.remind("r", 1h, text_of("x"));
+            self.record(text_of("event"));
+          }));
+  kit.ask(actor, script([](Journal& self, ReceiveContext&) { self.erase(); }));
+  CHECK(read(actor) == "");
+  REQUIRE(actor.stop());
+  kit.run();
+  const state::StoreStatus status = *database->connection->status();
+  CHECK(status.actors + status.empty_rows + status.reminders == 0);
+  CHECK(status.last_event == 1);
+}
+
+TEST_CASE("a crash in the test kit loses no acknowledged change") {
+  int lost = 0;
+  with_seeds(50, [&](TestKit& kit) {
+    const auto actor = kit.spawn<Journal>("a");
+    kit.ask(actor, text_of("acknowledged"));
+    for (int i = 0; i < 5; ++i) kit.tell(actor, text_of("x"));
+    kit.run_until([&] { return actor.processed_count() == 6; });
+    kit.crash(actor);
+    const std::string text = kit.ask(actor, Read{}).text;
+    CHECK(text.starts_with("acknowledged"));
+    if (!text.ends_with("xxxxx")) ++lost;
+  });
+  CHECK(lost > 0);
+}
+
+TEST_CASE("durable messages take effect once while threads restart the actors") {
+  constexpr int kMessages = 300;
+  const auto engine = state::open_memory();
+  const auto system = *ActorSystem::create("test", {.workers = 2, .state = {.engine = engine}});
+  REQUIRE(system->start());
+  const auto sender = *system->spawn<Journal>("a");
+  const auto receiver = *system->spawn<Journal>("b");
+  {
+    const std::jthread restarts([&](const std::stop_token& stopped) {
+      while (!stopped.stop_requested()) {
+        CHECK(sender.restart_blocking());
+        CHECK(receiver.restart_blocking());
+      }
+    });
+    const Script send =
+        script([](Journal& self, ReceiveContext&) { self.send<Journal>("b", text_of("x")); });
+    for (int i = 0; i < kMessages; ++i) CHECK(sender.ask(send, 1min));
+  }
+  const auto connection = engine->connect();
+  while (!connection->list_messages({})->empty()) std::this_thread::yield();
+  CHECK(receiver.ask(Read{}, 1min)->text.size() == kMessages);
+}
+
+}  // namespace durable_test
