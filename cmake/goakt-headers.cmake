@@ -29,7 +29,8 @@ endfunction()
 # Plugins include these headers. The build id depends on them alone.
 set(plugin_api goakt/goakt.h goakt/discovery/cancellation.h)
 # Tests of actors and programs with a node of their own also include these.
-set(embedding_api goakt/node/node.h goakt/testkit/testkit.h)
+set(embedding_api goakt/node/node.h goakt/testkit/testkit.h goakt/state/memory.h
+                  goakt/state/sqlite/sqlite.h goakt/state/postgres/postgres.h)
 # The headers of the adapters include these.
 set(adapter_api goakt/controlplane/control_plane.h goakt/backend/etcd/types.h
                 goakt/backend/nats/key_value.h goakt/base/goakt_version.h)

@@ -27,6 +27,7 @@ if(NOT BUILD_SHARED_LIBS)
   get_property(external GLOBAL PROPERTY GOAKT_LIBRARY_EXTERNAL)
   foreach(target IN LISTS external)
     string(REGEX REPLACE "::.*" "" package ${target})
+    string(REGEX REPLACE "^SQLite$" "SQLite3" package ${package})  # has the target SQLite::SQLite3
     # A plain name is a library of the linker's own path.
     if(target MATCHES "::" AND NOT package MATCHES "^(PkgConfig|Threads)$")
       list(APPEND GOAKT_STATIC_PACKAGES ${package})

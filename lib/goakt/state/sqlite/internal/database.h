@@ -1,0 +1,116 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+struct sqlite3;
+struct sqlite3_stmt;
+
+namespace goakt::state::sqlite {
+
+// A parameter that is stored as a BLOB.
+struct Blob {
+  std::string_view bytes;
+};
+
+// One connection of the SQLite library. After a statement has failed, the following ones do nothing
+// and return no rows, so a transaction needs only one check, at its end.
+//
+// Each `sql` must be a literal, because its address identifies the prepared statement.
+class Database {
+ public:
+  // The result of a query. Its parameters must outlive it.
+  class Rows {
+   public:
+    Rows(Database& database, sqlite3_stmt* statement)
+        : database_(database), statement_(statement) {}
+
+    Rows(const Rows&) = delete;
+    Rows& operator=(const Rows&) = delete;
+    ~Rows();
+
+    // Advances to the next row, or to the first. Returns false at the end.
+    bool next();
+    std::int64_t number(int column) const;
+    // Of a TEXT or a BLOB. NULL is empty.
+    std::string bytes(int column) const;
+
+   private:
+    Database& database_;
+    sqlite3_stmt* const statement_;
+  };
+
+  // Opens a file that exists, and switches it to a write-ahead log that is synced at each commit.
+  static Result<std::unique_ptr<Database>> open(const std::string& path, TimePoint deadline);
+
+  Database(const Database&) = delete;
+  Database& operator=(const Database&) = delete;
+  ~Database();
+
+  // Statements wait until then for the locks of other processes.
+  void set_deadline(TimePoint deadline) { deadline_ = deadline; }
+
+  // Returns true if the file was deleted or replaced after it was opened.
+  bool has_moved() const;
+
+  template <class... Parameters>
+  Rows query(const char* sql, const Parameters&... parameters) {
+    sqlite3_stmt* const statement = prepare(sql);
+    [[maybe_unused]] int index = 0;
+    if (statement != nullptr) (bind(statement, ++index, parameters), ...);
+    return Rows(*this, statement);
+  }
+
+  // Returns the first column of the first row, or 0 if there is none.
+  template <class... Parameters>
+  std::int64_t number(const char* sql, const Parameters&... parameters) {
+    Rows rows = query(sql, parameters...);
+    return rows.next() ? rows.number(0) : 0;
+  }
+
+  // Runs a statement without a result. Returns the number of rows that it has changed.
+  template <class... Parameters>
+  std::int64_t run(const char* sql, const Parameters&... parameters) {
+    query(sql, parameters...).next();
+    return changes();
+  }
+
+  // Runs several statements without parameters.
+  void run_script(const char* sql);
+
+  // Makes the transaction fail with state_unavailable, unless it has failed already.
+  void refuse(std::string_view reason);
+
+  bool has_failed() const { return error_.has_value(); }
+
+  // Commits the open transaction, if any. If a statement has failed, rolls back instead and returns
+  // its error, which is one of those of a Connection.
+  Status finish();
+
+ private:
+  explicit Database(std::string path) : path_(std::move(path)) {}
+
+  static int wait_for_lock(void* database, int attempts);
+  sqlite3_stmt* prepare(const char* sql);
+  void bind(sqlite3_stmt* statement, int index, std::int64_t number);
+  void bind(sqlite3_stmt* statement, int index, std::string_view text);
+  void bind(sqlite3_stmt* statement, int index, Blob blob);
+  std::int64_t changes() const;
+  void check(int code);
+
+  const std::string path_;
+  sqlite3* handle_ = nullptr;
+  std::unordered_map<const char*, sqlite3_stmt*> statements_;
+  TimePoint deadline_;
+  std::optional<Error> error_;
+};
+
+}  // namespace goakt::state::sqlite

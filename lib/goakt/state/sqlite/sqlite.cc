@@ -1,0 +1,424 @@
+#include "goakt/state/sqlite/sqlite.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/state/sqlite/internal/database.h"
+#include "goakt/state/sqlite/internal/files.h"
+#include "goakt/state/sqlite/internal/writer_queue.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <limits>
+#include <utility>
+
+namespace goakt::state {
+
+namespace sqlite {
+namespace {
+
+constexpr std::int64_t kLayout = 1;
+constexpr std::int64_t kMaxExpired = 10'000;  // events per poll
+
+// Times are nanoseconds since 1970. The name of a message is empty unless it is a reminder.
+// AUTOINCREMENT never uses a number again.
+constexpr const char* kSchema = R"(
+CREATE TABLE meta (store TEXT NOT NULL, layout INTEGER NOT NULL);
+CREATE TABLE actors (id TEXT PRIMARY KEY, token TEXT NOT NULL, version INTEGER NOT NULL DEFAULT 0,
+  type TEXT NOT NULL DEFAULT '', state BLOB NOT NULL DEFAULT x'');
+CREATE TABLE messages (n INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, name TEXT NOT NULL,
+  due INTEGER NOT NULL, wake INTEGER NOT NULL, attempts INTEGER NOT NULL DEFAULT 0,
+  error TEXT NOT NULL DEFAULT '', body BLOB NOT NULL);
+CREATE TABLE events (position INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL,
+  at INTEGER NOT NULL, type TEXT NOT NULL, body BLOB NOT NULL);
+CREATE INDEX messages_by_id ON messages (id);
+CREATE INDEX messages_by_wake ON messages (wake);
+CREATE INDEX reminders ON messages (id, name) WHERE name <> '';
+)";
+
+// What the connections of an engine share.
+struct Store {
+  const std::string path;
+  const EngineOptions options;
+  const Uuid id;
+  WriterQueue writers = {};
+};
+
+TimePoint deadline_of(const EngineOptions& options) {
+  return time_after(SystemClock::instance().now(), options.timeout);
+}
+
+// Returns the time of day after a delay, as it is stored.
+std::int64_t stored_time(Duration delay = {}) {
+  return time_after(SystemClock::instance().wall(), delay).time_since_epoch().count();
+}
+
+std::int64_t row_limit(std::size_t limit) {
+  return static_cast<std::int64_t>(
+      std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max()));
+}
+
+// Returns the id of the store, or fails the transaction.
+Uuid read_meta(Database& db) {
+  auto row = db.query("SELECT store, layout FROM meta");
+  const std::optional<Uuid> id = row.next() ? Uuid::parse(row.bytes(0)) : std::nullopt;
+  if (!id)
+    db.refuse("the table meta has no store id");
+  else if (row.number(1) > kLayout)
+    db.refuse("the store has layout " + std::to_string(row.number(1)) +
+              ", but this version supports only layout " + std::to_string(kLayout));
+  return id.value_or(Uuid());
+}
+
+// Creates the tables unless they exist. Returns the id of the store.
+Result<Uuid> set_up(Database& db) {
+  const auto has_tables = [&] {
+    return db.number("SELECT count(*) FROM sqlite_master WHERE name = 'meta'") != 0;
+  };
+  if (!has_tables()) {
+    db.run("BEGIN IMMEDIATE");
+    if (!has_tables()) {
+      db.run_script(kSchema);
+      db.run("INSERT INTO meta VALUES (?, ?)", Uuid::random().to_string(), kLayout);
+    }
+  }
+  const Uuid id = read_meta(db);
+  if (const Status done = db.finish(); !done)
+    return fail(ErrorCode::state_unavailable, done.error().message());
+  return id;
+}
+
+void apply_effect(Database& db, const std::string& id, const Effect& effect) {
+  constexpr const char* kAddMessage =
+      "INSERT INTO messages (id, name, due, wake, body) VALUES (?, ?, ?, ?, ?)";
+  switch (effect.op) {
+    case Effect::Op::send:
+      db.run(kAddMessage, effect.key, "", stored_time(), stored_time(kWakeInterval),
+             Blob{effect.body});
+      return;
+    case Effect::Op::done:
+      db.run("DELETE FROM messages WHERE id = ? AND n = ?", id, effect.number);
+      return;
+    case Effect::Op::fail: {
+      const auto attempts = db.number("SELECT attempts FROM messages WHERE n = ?", effect.number);
+      db.run(
+          "UPDATE messages SET attempts = attempts + 1, error = ?1, due = ?2, wake = ?2 "
+          "WHERE id = ?3 AND n = ?4",
+          effect.key, stored_time(retry_delay(static_cast<int>(attempts))), id, effect.number);
+      return;
+    }
+    case Effect::Op::forget:
+      if (effect.key.empty())
+        db.run("DELETE FROM messages WHERE id = ? AND name <> ''", id);
+      else
+        db.run("DELETE FROM messages WHERE id = ? AND name <> '' AND name = ?", id, effect.key);
+      return;
+    case Effect::Op::remind: {
+      const std::int64_t due = stored_time(saturated(std::chrono::milliseconds(effect.number)));
+      db.run(kAddMessage, id, effect.key, due, due, Blob{effect.body});
+      return;
+    }
+    case Effect::Op::event:
+      db.run("INSERT INTO events (id, at, type, body) VALUES (?, ?, ?, ?)", id, stored_time(),
+             effect.key, Blob{effect.body});
+      return;
+    case Effect::Op::release:
+      db.run("DELETE FROM actors WHERE id = ? AND type = ''", id);
+      return;
+  }
+}
+
+bool has_version(Database& db, const std::string& id, Uuid token, std::int64_t version) {
+  return db.number("SELECT 1 FROM actors WHERE id = ? AND token = ? AND version = ?", id,
+                   token.to_string(), version) != 0;
+}
+
+bool save_one(Database& db, const Save& save) {
+  const std::string token = save.token.to_string();
+  const std::int64_t updated =
+      save.state ? db.run(
+                       "UPDATE actors SET version = ?3, type = ?4, state = ?5 "
+                       "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
+                       save.id, token, save.version, save.state->type, Blob{save.state->bytes})
+                 : db.run(
+                       "UPDATE actors SET version = ?3 "
+                       "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
+                       save.id, token, save.version);
+  if (updated == 0) return has_version(db, save.id, save.token, save.version);
+  for (const Effect& effect : save.effects) apply_effect(db, save.id, effect);
+  return true;
+}
+
+Verified verify_one(Database& db, const Verify& verify) {
+  if (!has_version(db, verify.id, verify.token, verify.version)) return {};
+  std::vector<DueMessage> due;
+  if (verify.limit == 0) return due;
+  // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
+  auto row = db.query(
+      "SELECT n, name, body FROM messages "
+      "WHERE id = ? AND (due <= ? OR (name = '' AND attempts = 0)) ORDER BY n LIMIT ?",
+      verify.id, stored_time(), row_limit(verify.limit));
+  while (row.next()) due.push_back({row.number(0), row.bytes(1), row.bytes(2)});
+  return due;
+}
+
+// Returns the position up to which all events have expired, but at most that of the first `limit`.
+// Returns 0 if there are none.
+std::int64_t last_expired(Database& db, Duration retention, std::int64_t limit) {
+  std::int64_t last = 0;
+  if (retention <= Duration::zero()) return last;
+  const std::int64_t oldest = stored_time(-retention);
+  auto row = db.query("SELECT position, at FROM events ORDER BY position LIMIT ?", limit);
+  while (row.next() && row.number(1) < oldest) last = row.number(0);
+  return last;
+}
+
+class FileConnection final : public Connection {
+ public:
+  explicit FileConnection(std::shared_ptr<Store> store) : store_(std::move(store)) {}
+
+  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
+    return write<std::vector<Loaded>>([&](Database& db) {
+      std::vector<Loaded> rows;
+      for (const std::string_view id : ids) {
+        const Uuid token = Uuid::random();
+        db.run(
+            "INSERT INTO actors (id, token) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET token = ?2",
+            id, token.to_string());
+        auto row = db.query("SELECT version, type, state FROM actors WHERE id = ?", id);
+        if (row.next()) rows.push_back({token, row.number(0), {row.bytes(1), row.bytes(2)}});
+      }
+      return rows;
+    });
+  }
+
+  Result<std::vector<bool>> save(std::span<const Save* const> saves) override {
+    return write<std::vector<bool>>([&](Database& db) {
+      std::vector<bool> saved;
+      for (const Save* request : saves) saved.push_back(save_one(db, *request));
+      return saved;
+    });
+  }
+
+  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
+    return read<std::vector<Verified>>([&](Database& db) {
+      std::vector<Verified> results;
+      for (const Verify* request : verifies) results.push_back(verify_one(db, *request));
+      return results;
+    });
+  }
+
+  Result<std::vector<std::string>> poll() override {
+    const Duration retention = store_->options.event_retention;
+    // An idle poll does not take the write lock.
+    GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
+                return db.number("SELECT 1 FROM messages WHERE wake <= ?", stored_time()) != 0 ||
+                       last_expired(db, retention, 1) != 0;
+              }));
+    if (!has_work) return {};
+    return write<std::vector<std::string>>([&](Database& db) {
+      db.run("DELETE FROM events WHERE position <= ?", last_expired(db, retention, kMaxExpired));
+      std::vector<std::string> ids;
+      auto row = db.query(
+          "UPDATE messages SET wake = ? WHERE n IN "
+          "(SELECT n FROM messages WHERE wake <= ? ORDER BY wake LIMIT ?) RETURNING id",
+          stored_time(kWakeInterval), stored_time(), row_limit(kMaxPolled));
+      while (row.next()) ids.push_back(row.bytes(0));
+      return ids;
+    });
+  }
+
+  Result<Uuid> store_id() override {
+    return read<Uuid>([&](Database&) { return store_->id; });
+  }
+
+  Result<StoreStatus> status() override {
+    return read<StoreStatus>([&](Database& db) {
+      StoreStatus status{.store = store_->id, .version = "SQLite "};
+      if (auto row = db.query("SELECT sqlite_version(), sum(type <> ''), sum(type = '') FROM actors");
+          row.next()) {
+        status.version += row.bytes(0);
+        status.actors = row.number(1);
+        status.empty_rows = row.number(2);
+      }
+      if (auto row = db.query("SELECT sum(name = ''), sum(name <> ''), sum(attempts > 0), "
+                              "max(0, ? - min(due)) FROM messages",
+                              stored_time());
+          row.next()) {
+        status.messages = row.number(0);
+        status.reminders = row.number(1);
+        status.failed_messages = row.number(2);
+        status.message_delay = Duration(row.number(3));
+      }
+      status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
+      return status;
+    });
+  }
+
+  Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                            std::size_t limit) override {
+    return read<std::vector<ActorRow>>([&](Database& db) {
+      std::vector<ActorRow> rows;
+      auto row = db.query(
+          "SELECT id, version, length(state), type FROM actors "
+          "WHERE id >= ? AND id <> ? AND type <> '' ORDER BY id LIMIT ?",
+          std::max(prefix, after), after, row_limit(limit));
+      while (row.next() && row.bytes(0).starts_with(prefix))
+        rows.push_back({row.bytes(0),
+                        row.number(1),
+                        static_cast<std::size_t>(row.number(2)),
+                        {row.bytes(3), {}}});
+      return rows;
+    });
+  }
+
+  Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
+    return read<std::optional<ActorRow>>([&](Database& db) -> std::optional<ActorRow> {
+      auto row = db.query("SELECT version, type, state FROM actors WHERE id = ? AND type <> ''", id);
+      if (!row.next()) return {};
+      Value state{row.bytes(1), row.bytes(2)};
+      return ActorRow{std::string(id), row.number(0), state.bytes.size(), std::move(state)};
+    });
+  }
+
+  Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
+    return read<std::vector<MessageRow>>([&](Database& db) {
+      std::vector<MessageRow> rows;
+      // A BLOB sorts behind every TEXT.
+      auto row = db.query(
+          "SELECT id, n, name, body, due, attempts, error FROM messages "
+          "WHERE id BETWEEN max(?1, ?2) AND iif(?1 = '', x'', ?1) AND (id > ?2 OR n > ?3) "
+          "AND (attempts > 0 OR NOT ?4) AND (name <> '' OR NOT ?5) ORDER BY id, n LIMIT ?6",
+          query.id, query.after_id, query.after_number, query.only_failed, query.only_reminders,
+          row_limit(query.limit));
+      while (row.next())
+        rows.push_back({row.bytes(0),
+                        {row.number(1), row.bytes(2), row.bytes(3)},
+                        WallTime(Duration(row.number(4))),
+                        static_cast<int>(row.number(5)),
+                        row.bytes(6)});
+      return rows;
+    });
+  }
+
+  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
+    return write<bool>([&](Database& db) {
+      return db.run("UPDATE messages SET due = ?1, wake = ?1 WHERE id = ?2 AND n = ?3",
+                    stored_time(), id, number) != 0;
+    });
+  }
+
+  Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
+    return read<std::vector<EventRow>>([&](Database& db) {
+      std::vector<EventRow> rows;
+      auto row = db.query(
+          "SELECT position, id, type, body, at FROM events "
+          "WHERE position > ? ORDER BY position LIMIT ?",
+          after, row_limit(limit));
+      while (row.next())
+        rows.push_back({row.number(0),
+                        row.bytes(1),
+                        {row.bytes(2), row.bytes(3)},
+                        WallTime(Duration(row.number(4)))});
+      return rows;
+    });
+  }
+
+  Result<std::int64_t> delete_events(std::string_view id) override {
+    return write<std::int64_t>(
+        [&](Database& db) { return db.run("DELETE FROM events WHERE id = ?", id); });
+  }
+
+  Result<std::int64_t> prune() override {
+    return write<std::int64_t>(
+        [](Database& db) { return db.run("DELETE FROM actors WHERE type = ''"); });
+  }
+
+  Status backup(const std::string& path) override {
+    GOAKT_CHECK(store_id());
+    std::error_code error;
+    const std::string target = std::filesystem::absolute(path, error);
+    if (!error) error = create_private_file(target);
+    if (error)
+      return fail(ErrorCode::invalid_argument, "cannot create " + path + ": " + error.message());
+    db_->run("VACUUM INTO ?", target);
+    const Status copied = db_->finish();
+    if (copied) error = sync_file(target);
+    if (copied && !error) return {};
+    std::remove(target.c_str());
+    return fail(ErrorCode::internal, "cannot write " + path + ": " +
+                                         (copied ? error.message() : copied.error().message()));
+  }
+
+ private:
+  template <class T, class Body>
+  Result<T> read(Body body) {
+    return transact<T>("BEGIN", deadline_of(store_->options), body);
+  }
+
+  template <class T, class Body>
+  Result<T> write(Body body) {
+    const TimePoint deadline = deadline_of(store_->options);
+    WriterQueue::Place place(store_->writers);
+    if (!place.wait_for_turn(deadline))
+      return fail(ErrorCode::state_unavailable, store_->path + ": database is locked");
+    return transact<T>("BEGIN IMMEDIATE", deadline, body);
+  }
+
+  template <class T, class Body>
+  Result<T> transact(const char* begin_sql, TimePoint deadline, Body body) {
+    GOAKT_CHECK(begin(begin_sql, deadline));
+    T result = body(*db_);
+    GOAKT_CHECK(db_->finish());
+    return result;
+  }
+
+  Status begin(const char* sql, TimePoint deadline) {
+    // What is committed to a deleted file is lost.
+    if (db_ && db_->has_moved()) db_.reset();
+    if (!db_) {
+      GOAKT_TRY(db_, Database::open(store_->path, deadline));
+    }
+    db_->set_deadline(deadline);
+    db_->run(sql);
+    if (const Uuid id = read_meta(*db_); id != store_->id)
+      db_->refuse("the store has the id " + id.to_string() + " instead of " +
+                  store_->id.to_string());
+    if (!db_->has_failed()) return {};
+    const Status failed = db_->finish();
+    db_.reset();
+    return fail(ErrorCode::state_unavailable, failed.error().message());
+  }
+
+  const std::shared_ptr<Store> store_;
+  std::unique_ptr<Database> db_;
+};
+
+class FileEngine final : public Engine {
+ public:
+  FileEngine(std::string path, const EngineOptions& options, Uuid id)
+      : store_(new Store{std::move(path), options, id}) {}
+
+  std::unique_ptr<Connection> connect() override {
+    return std::make_unique<FileConnection>(store_);
+  }
+
+ private:
+  const std::shared_ptr<Store> store_;
+};
+
+}  // namespace
+}  // namespace sqlite
+
+Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const EngineOptions& options) {
+  // SQLite gives names such as ":memory:" a meaning of their own, but not absolute paths.
+  std::error_code error;
+  std::string file = std::filesystem::absolute(path, error);
+  if (!error) error = sqlite::create_private_file(file);
+  if (error && error != std::errc::file_exists)
+    return fail(ErrorCode::state_unavailable, "cannot create " + path + ": " + error.message());
+  GOAKT_TRY(const auto db, sqlite::Database::open(file, sqlite::deadline_of(options)));
+  GOAKT_TRY(const Uuid id, sqlite::set_up(*db));
+  return std::make_shared<sqlite::FileEngine>(std::move(file), options, id);
+}
+
+}  // namespace goakt::state
