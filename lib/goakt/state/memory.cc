@@ -1,5 +1,6 @@
 #include "goakt/state/memory.h"
 
+#include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 
@@ -78,7 +79,7 @@ class MemoryConnection final : public Connection {
       due.emplace();
       for (auto it = first_of(request->id); is_of(it, request->id) && due->size() < request->limit;
            ++it)
-        if (it->second.row.due <= now()) due->push_back(it->second.row.message);
+        if (is_due(it->second.row)) due->push_back(it->second.row.message);
     }
     return results;
   }
@@ -181,6 +182,11 @@ class MemoryConnection final : public Connection {
 
   WallTime now() const { return (db_->clock ? *db_->clock : SystemClock::instance()).wall(); }
 
+  // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
+  bool is_due(const MessageRow& row) const {
+    return row.due <= now() || (row.message.reminder.empty() && row.attempts == 0);
+  }
+
   Actor* find(const std::string& id, Uuid token) {
     const auto found = db_->actors.find(id);
     return found != db_->actors.end() && found->second.token == token ? &found->second : nullptr;
@@ -217,7 +223,7 @@ class MemoryConnection final : public Connection {
           it = forgets(effect, it->second.row.message) ? db_->messages.erase(it) : std::next(it);
         return;
       case Effect::Op::remind: {
-        const WallTime due = now() + std::chrono::milliseconds(effect.number);
+        const WallTime due = time_after(now(), std::chrono::milliseconds(effect.number));
         return add_message(id, effect.key, effect.body, due, due);
       }
       case Effect::Op::event:

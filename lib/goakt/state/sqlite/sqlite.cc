@@ -234,7 +234,8 @@ class FileConnection final : public Connection {
   Result<StoreStatus> status() override {
     return read<StoreStatus>([&](Database& db) {
       StoreStatus status{.store = store_->id, .version = "SQLite "};
-      if (auto row = db.query("SELECT sqlite_version(), sum(type <> ''), sum(type = '') FROM actors");
+      if (auto row =
+              db.query("SELECT sqlite_version(), sum(type <> ''), sum(type = '') FROM actors");
           row.next()) {
         status.version += row.bytes(0);
         status.actors = row.number(1);
@@ -273,7 +274,8 @@ class FileConnection final : public Connection {
 
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
     return read<std::optional<ActorRow>>([&](Database& db) -> std::optional<ActorRow> {
-      auto row = db.query("SELECT version, type, state FROM actors WHERE id = ? AND type <> ''", id);
+      auto row =
+          db.query("SELECT version, type, state FROM actors WHERE id = ? AND type <> ''", id);
       if (!row.next()) return {};
       Value state{row.bytes(1), row.bytes(2)};
       return ActorRow{std::string(id), row.number(0), state.bytes.size(), std::move(state)};

@@ -1,10 +1,9 @@
 #include "goakt/state/sqlite/internal/database.h"
 
-#include <sqlite3.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <sqlite3.h>
 #include <system_error>
 #include <thread>
 
@@ -52,8 +51,8 @@ std::string Database::Rows::bytes(int column) const {
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, TimePoint deadline) {
   std::unique_ptr<Database> db(new Database(path));
   db->set_deadline(deadline);
-  db->check(sqlite3_open_v2(path.c_str(), &db->handle_,
-                            SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nullptr));
+  db->check(sqlite3_open_v2(path.c_str(), &db->handle_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX,
+                            nullptr));
   if (db->has_failed()) return unexpected(std::move(*db->error_));
   sqlite3_busy_handler(db->handle_, &wait_for_lock, db.get());
 

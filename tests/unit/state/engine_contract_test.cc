@@ -1,0 +1,498 @@
+// What state/engine.h promises, on each engine.
+
+#include "goakt/state/memory.h"
+#include "tests/unit/state/stores.h"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <atomic>
+#include <limits>
+#include <map>
+#include <set>
+#include <thread>
+
+namespace engine_test {
+namespace {
+
+using Op = Effect::Op;
+using Ids = std::vector<std::string>;
+
+// All nodes share one engine, which has the options of the first.
+class MemoryStore final : public TestStore {
+ public:
+  std::shared_ptr<Engine> open(const EngineOptions& options) override {
+    if (!engine_) engine_ = open_memory(clock_, options);
+    return engine_;
+  }
+
+  void pass(std::chrono::seconds time) override { clock_->set_wall(clock_->wall() + time); }
+
+  WallTime now() const override { return clock_->wall(); }
+
+ private:
+  const std::shared_ptr<FakeClock> clock_ = std::make_shared<FakeClock>();
+  std::shared_ptr<Engine> engine_;
+};
+
+// Runs the test case once for each engine.
+#define ON_EACH_ENGINE(name) ON_EACH_ENGINE_(name, GOAKT_CONCAT(contract_, __LINE__))
+#define ON_EACH_ENGINE_(name, function)            \
+  void function(TestStore& store, Connection& db); \
+  TEST_CASE("engine: " name) {                     \
+    SUBCASE("memory") {                            \
+      run_on<MemoryStore>(function);               \
+    }                                              \
+    SUBCASE("SQLite") {                            \
+      run_on<SqliteStore>(function);               \
+    }                                              \
+  }                                                \
+  void function([[maybe_unused]] TestStore& store, Connection& db)
+
+constexpr auto kRetention = 24h;
+
+template <class Store>
+void run_on(void (*test)(TestStore&, Connection&)) {
+  Store store;
+  test(store, *store.connect({.timeout = kPatient.timeout, .event_retention = kRetention}));
+}
+
+Effect send_to(std::string id, std::string body) {
+  return {Op::send, std::move(id), 0, std::move(body)};
+}
+
+Effect reminder(std::string name, std::chrono::milliseconds delay, std::string body) {
+  return {Op::remind, std::move(name), delay.count(), std::move(body)};
+}
+
+Effect event(std::string body) {
+  return {Op::event, "test.Event", 0, std::move(body)};
+}
+
+Ids polled(Connection& db) {
+  Ids ids = value_of(db.poll());
+  std::ranges::sort(ids);
+  return ids;
+}
+
+// Returns the events as POSITION=BODY.
+std::string feed(Connection& db, std::int64_t after = 0, std::size_t limit = 100) {
+  value_of(db.poll());
+  std::string text;
+  for (const EventRow& row : value_of(db.list_events(after, limit)))
+    text += (text.empty() ? "" : " ") + std::to_string(row.position) + "=" + row.event.bytes;
+  return text;
+}
+
+std::string listed(Connection& db, const MessageQuery& query = {}) {
+  std::string bodies;
+  for (const MessageRow& row : value_of(db.list_messages(query))) bodies += row.message.body;
+  return bodies;
+}
+
+// Checks that a time is `delay` after a moment between `begin` and now.
+void check_time(TestStore& store, WallTime time, WallTime begin, Duration delay) {
+  CHECK(time >= std::chrono::floor<std::chrono::microseconds>(begin) + delay);
+  CHECK(time <= store.now() + delay);
+}
+
+ON_EACH_ENGINE("a load returns what was saved") {
+  Writer first(db, "a/1");
+  CHECK(first.row.version == 0);
+  CHECK(first.row.state.type.empty());
+  first.write("one");
+  first.commit({});
+
+  Writer second(db, "a/1");
+  CHECK(second.row.version == 2);
+  CHECK(second.row.state.type == "test.State");
+  CHECK(second.row.state.bytes == "one");
+
+  const std::string large(1 << 20, 'x');
+  second.write(large);
+  CHECK((Writer(db, "a/1").row.state.bytes == large));
+  Writer(db, "a/1").write("");
+  const Writer empty(db, "a/1");
+  CHECK(empty.row.state.type == "test.State");
+  CHECK(empty.row.state.bytes.empty());
+}
+
+ON_EACH_ENGINE("a load fences earlier activations") {
+  Writer old(db, "a/1");
+  const Save applied = old.next({}, Value{"test.State", "one"});
+  REQUIRE(old.save(applied));
+  CHECK(old.is_current());
+
+  const auto other_node = store.connect();
+  Writer current(*other_node, "a/1");
+  CHECK(!old.is_current());
+  CHECK(!old.save(applied));
+  CHECK(!old.save(old.next({send_to("a/1", "x"), event("x")}, Value{"test.State", "two"})));
+  CHECK(current.due() == "");
+  CHECK(feed(db) == "");
+  CHECK(value_of(db.get_actor("a/1")).value().state.bytes == "one");
+}
+
+ON_EACH_ENGINE("a repeated save has no effects, and a late or early one is refused") {
+  Writer actor(db, "a/1");
+  const Save first = actor.next({send_to("a/1", "x"), event("x")}, Value{"test.State", "one"});
+  CHECK(actor.save(first));
+  CHECK(actor.save(first));
+  CHECK(actor.due() == "x");
+
+  const Effect done{Op::done, {}, actor.fetch().at(0).number};
+  CHECK(actor.save(actor.next({done}, Value{"test.State", "two"})));
+  CHECK(!actor.save(first));
+  CHECK(actor.due() == "");
+
+  ++actor.row.version;
+  CHECK(!actor.is_current());
+  CHECK(!actor.save(actor.next({event("y")})));
+  CHECK(feed(db) == "1=x");
+  CHECK(value_of(db.get_actor("a/1")).value().state.bytes == "two");
+}
+
+ON_EACH_ENGINE("the results of a batch have the order of its requests") {
+  Ids names;
+  for (int i = 1000; i < 2000; ++i) names.push_back("a/" + std::to_string(i));
+  const std::vector<std::string_view> ids(names.begin(), names.end());
+  const std::vector<Loaded> rows = value_of(db.load(ids));
+  REQUIRE(rows.size() == names.size());
+
+  std::vector<Save> saves;
+  std::vector<Verify> verifies;
+  std::vector<bool> accepted;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    accepted.push_back(i % 3 != 0);
+    const Uuid token = accepted[i] ? rows[i].token : rows[i ^ 1].token;
+    saves.push_back({names[i], token, 1, Value{"t", names[i]}, {send_to(names[i], names[i])}});
+    verifies.push_back({names[i], token, 1, i % 2});
+  }
+  const auto pointers = []<class T>(const std::vector<T>& requests) {
+    std::vector<const T*> result;
+    for (const T& request : requests) result.push_back(&request);
+    return result;
+  };
+  CHECK(value_of(db.save(pointers(saves))) == accepted);
+
+  const std::vector<Verified> verified = value_of(db.verify(pointers(verifies)));
+  const std::vector<Loaded> again = value_of(db.load(ids));
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    REQUIRE(again.at(i).state.bytes == (accepted[i] ? names[i] : ""));
+    REQUIRE(verified.at(i).has_value() == accepted[i]);
+    if (!accepted[i]) continue;
+    REQUIRE(verified[i]->size() == i % 2);
+    for (const DueMessage& message : *verified[i]) REQUIRE(message.body == names[i]);
+  }
+}
+
+ON_EACH_ENGINE("messages wait in order until their receiver is done with them") {
+  Writer sender(db, "a/1");
+  sender.commit({send_to("b/1", "x"), send_to("b/2", "-"), send_to("b/1", "y")});
+  sender.commit({send_to("b/1", "z")});
+  Writer receiver(db, "b/1");
+  CHECK(receiver.due() == "xyz");
+  CHECK(receiver.due(2) == "xy");
+  CHECK(receiver.due(0) == "");
+
+  const std::vector<DueMessage> due = receiver.fetch();
+  CHECK(due.at(0).reminder.empty());
+  sender.commit({{Op::done, {}, due.at(0).number}, {Op::fail, "not mine", due.at(1).number}});
+  CHECK(receiver.due() == "xyz");
+  receiver.commit({{Op::done, {}, due.at(0).number}, {Op::done, {}, due.at(2).number}});
+  CHECK(receiver.due() == "y");
+
+  sender.commit({send_to("b/1", "w")});
+  CHECK(receiver.fetch().at(1).number > due.at(2).number);
+}
+
+ON_EACH_ENGINE("messages keep their order if the clock steps back") {
+  Writer actor(db, "a/1");
+  actor.commit({send_to("a/1", "x")});
+  store.pass(-1h);
+  CHECK(value_of(db.status()).message_delay == 0s);
+  actor.commit({send_to("a/1", "y")});
+  CHECK(actor.due() == "xy");
+}
+
+ON_EACH_ENGINE("a failed message is due again after a growing delay") {
+  Writer actor(db, "a/1");
+  actor.commit({send_to("a/1", "x"), send_to("a/1", "y")});
+  const std::int64_t number = actor.fetch().at(0).number;
+  for (int failures = 0; failures < 70; ++failures) {
+    const WallTime begin = store.now();
+    const std::string error = "error " + std::to_string(failures);
+    actor.commit({{Op::fail, error, number}});
+    const MessageRow row = value_of(db.list_messages({})).at(0);
+    REQUIRE(row.attempts == failures + 1);
+    CHECK(row.error == error);
+    check_time(store, row.due, begin, retry_delay(failures));
+  }
+  CHECK(actor.due() == "y");
+  actor.commit({{Op::done, {}, actor.fetch().at(0).number}});
+  store.pass(1min);
+  CHECK(polled(db).empty());
+  store.pass(9min);
+  CHECK(actor.due() == "x");
+  CHECK(polled(db) == Ids{"a/1"});
+}
+
+ON_EACH_ENGINE("a reminder is due after its delay") {
+  Writer actor(db, "a/1");
+  const WallTime begin = store.now();
+  actor.commit(
+      {reminder("later", 1h, "x"), reminder("now", 0s, "y"),
+       reminder("never", std::chrono::floor<std::chrono::milliseconds>(Duration::max()), "z")});
+  check_time(store, value_of(db.list_messages({})).at(0).due, begin, 1h);
+  CHECK(value_of(db.list_messages({})).at(2).due > begin + std::chrono::years(100));
+  CHECK(actor.due() == "y");
+  CHECK(actor.fetch().at(0).reminder == "now");
+  CHECK(polled(db) == Ids{"a/1"});
+  store.pass(1h);
+  CHECK(actor.due() == "xy");
+  CHECK(polled(db) == Ids{"a/1", "a/1"});
+}
+
+ON_EACH_ENGINE("an actor forgets only its own reminders") {
+  Writer actor(db, "a/1");
+  Writer(db, "a/2").commit({reminder("one", 1h, "-"), send_to("a/1", "m")});
+  actor.commit({reminder("one", 1h, "x"), reminder("two", 1h, "y"), reminder("three", 1h, "z")});
+  actor.commit({{Op::forget, "one"}, reminder("one", 1h, "X"), {Op::forget, "two"}});
+  CHECK(listed(db) == "mzX-");
+  actor.commit({{Op::forget, ""}});
+  CHECK(listed(db) == "m-");
+}
+
+ON_EACH_ENGINE("a release removes only a row without a state") {
+  Writer actor(db, "a/1");
+  actor.write("one");
+  actor.commit({{Op::release}});
+  CHECK(actor.is_current());
+
+  const Save erase = actor.next({send_to("a/1", "x"), {Op::release}}, Value{});
+  CHECK(actor.save(erase));
+  CHECK(!actor.save(erase));
+  CHECK(value_of(db.status()).empty_rows == 0);
+
+  Writer again(db, "a/1");
+  CHECK(again.row.version == 0);
+  CHECK(again.row.token != actor.row.token);
+  CHECK(again.due() == "x");
+}
+
+ON_EACH_ENGINE("a poll returns the receiver of a waiting message at intervals") {
+  WallTime begin = store.now();
+  Writer(db, "a/1").commit({send_to("b/1", "x")});
+  for (int round = 0; round < 2; ++round) {
+    const Ids early = polled(db);
+    // The clock of a real database runs on, and the machine may have been that slow.
+    CHECK((early.empty() || store.now() - begin >= kWakeInterval));
+    store.pass(kWakeInterval);
+    begin = store.now();
+    CHECK(polled(db) == Ids{"b/1"});
+  }
+}
+
+ON_EACH_ENGINE("a poll returns a limited number of messages, and the next one the others") {
+  std::vector<Effect> effects;
+  for (std::size_t i = 0; i < kMaxPolled + 10; ++i)
+    effects.push_back(send_to("b/" + std::to_string(i), "x"));
+  Writer(db, "a/1").commit(effects);
+  store.pass(1h);
+  const Ids first = polled(db);
+  CHECK(first.size() == kMaxPolled);
+  std::set<std::string> all(first.begin(), first.end());
+  for (const std::string& id : polled(db)) all.insert(id);
+  CHECK(all.size() == effects.size());
+}
+
+ON_EACH_ENGINE("events are listed by position") {
+  const WallTime begin = store.now();
+  Writer(db, "a/2").commit({event("x"), event("y")});
+  Writer(db, "a/1").commit({event("z")});
+  CHECK(feed(db) == "1=x 2=y 3=z");
+  CHECK(feed(db, 1, 1) == "2=y");
+  CHECK(feed(db, 3) == "");
+  const EventRow row = value_of(db.list_events(2, 1)).at(0);
+  CHECK(row.id == "a/1");
+  CHECK(row.event.type == "test.Event");
+  check_time(store, row.at, begin, 0s);
+
+  CHECK(value_of(db.delete_events("a/1")) == 1);
+  CHECK(value_of(db.status()).last_event == 3);
+  Writer(db, "a/1").commit({event("w")});
+  CHECK(feed(db) == "1=x 2=y 4=w");
+}
+
+ON_EACH_ENGINE("events expire, and their positions are not used again") {
+  Writer actor(db, "a/1");
+  actor.commit({event("x"), event("y")});
+  store.pass(kRetention - 1h);
+  actor.commit({event("z")});
+  CHECK(feed(db) == "1=x 2=y 3=z");
+  store.pass(2h);
+  CHECK(feed(db) == "3=z");
+  store.pass(kRetention);
+  CHECK(feed(db) == "");
+  actor.commit({event("w")});
+  CHECK(feed(db) == "4=w");
+}
+
+TEST_CASE("engine: without a retention, events stay") {
+  const auto check = [](TestStore&& store) {
+    const auto db = store.connect();
+    Writer(*db, "a/1").commit({event("x")});
+    store.pass(std::chrono::years(10));
+    CHECK(feed(*db) == "1=x");
+  };
+  check(MemoryStore());
+  check(SqliteStore());
+}
+
+ON_EACH_ENGINE("a reader of the feed misses nothing while several nodes write and poll") {
+  constexpr int kWriters = 4, kSaves = 40;
+  const std::shared_ptr<Engine> nodes[] = {store.open(kPatient), store.open(kPatient)};
+  std::atomic<int> running = kWriters;
+  std::vector<std::jthread> threads;
+  for (int i = 0; i < kWriters; ++i) {
+    std::shared_ptr<Connection> connection = nodes[i % 2]->connect();
+    threads.emplace_back([&running, connection,
+                          actor = Writer(*connection, "a/" + std::to_string(i))]() mutable {
+      for (int n = 0; n < 2 * kSaves; n += 2) {
+        CHECK(actor.try_save(actor.next({event(std::to_string(n)), event(std::to_string(n + 1))}))
+                  .value_or(false));
+        CHECK(connection->poll().has_value());
+      }
+      --running;
+    });
+  }
+
+  std::int64_t position = 0;
+  std::map<std::string, int> counts;
+  for (bool is_last = false; !is_last;) {
+    is_last = running == 0;
+    value_of(db.poll());
+    for (const EventRow& row : value_of(db.list_events(position, 1000))) {
+      REQUIRE(row.position == ++position);
+      REQUIRE(row.event.bytes == std::to_string(counts[row.id]++));
+    }
+  }
+  CHECK(position == 2 * kWriters * kSaves);
+}
+
+ON_EACH_ENGINE("ids, names, types, bodies and errors may contain any bytes") {
+  std::string bytes;
+  for (int byte = 0; byte < 256; ++byte) bytes += static_cast<char>(byte);
+  Writer actor(db, "a/" + bytes);
+  REQUIRE(actor.save(actor.next(
+      {send_to(actor.id, bytes), reminder(bytes, 0s, bytes), {Op::event, bytes, 0, bytes}},
+      Value{bytes, bytes})));
+  CHECK(polled(db).at(0) == actor.id);
+  CHECK(actor.due() == bytes + bytes);
+  CHECK(actor.fetch().at(1).reminder == bytes);
+
+  actor.commit({{Op::fail, bytes, actor.fetch().at(0).number}, {Op::forget, bytes}});
+  const std::vector<MessageRow> messages = value_of(db.list_messages({.id = actor.id}));
+  REQUIRE(messages.size() == 1);
+  CHECK(messages[0].id == actor.id);
+  CHECK(messages[0].error == bytes);
+  const EventRow row = value_of(db.list_events(0, 1)).at(0);
+  CHECK(row.id + row.event.type + row.event.bytes == actor.id + bytes + bytes);
+  const Value loaded = Writer(db, actor.id).row.state;
+  CHECK(loaded.type + loaded.bytes == bytes + bytes);
+
+  for (const char byte : bytes) Writer(db, std::string("b/") + byte).write("x");
+  std::string order;
+  for (const ActorRow& each : value_of(db.list_actors("b/", "", 1000))) order += each.id.substr(2);
+  CHECK(order == bytes);
+}
+
+ON_EACH_ENGINE("operators list and read actors without fencing them") {
+  for (const char* id : {"b/2", "a/1", "b/10", "b_/1", "B/1", "c/1"}) Writer(db, id).write("x");
+  Writer actor(db, "b/1");
+  actor.write("four");
+  const Writer empty(db, "b/0");
+
+  const auto list = [&](std::string_view prefix, std::string_view after, std::size_t limit) {
+    Ids ids;
+    for (const ActorRow& row : value_of(db.list_actors(prefix, after, limit)))
+      ids.push_back(row.id);
+    return ids;
+  };
+  CHECK(list("", "", std::numeric_limits<std::size_t>::max()) ==
+        Ids{"B/1", "a/1", "b/1", "b/10", "b/2", "b_/1", "c/1"});
+  CHECK(list("b/", "", 2) == Ids{"b/1", "b/10"});
+  CHECK(list("b/", "b/10", 2) == Ids{"b/2"});
+  CHECK(list("b/1", "a/1", 9) == Ids{"b/1", "b/10"});
+  CHECK(list("b_", "", 9) == Ids{"b_/1"});
+  CHECK(list("b/", "c", 9).empty());
+
+  const ActorRow summary = value_of(db.list_actors("b/", "", 1)).at(0);
+  const ActorRow full = value_of(db.get_actor("b/1")).value();
+  for (const ActorRow& row : {summary, full}) {
+    CHECK(row.id == "b/1");
+    CHECK(row.version == 1);
+    CHECK(row.size == 4);
+    CHECK(row.state.type == "test.State");
+  }
+  CHECK(summary.state.bytes.empty());
+  CHECK(full.state.bytes == "four");
+  CHECK(!value_of(db.get_actor("b/0")));
+  CHECK(!value_of(db.get_actor("b/3")));
+  CHECK(actor.is_current());
+}
+
+ON_EACH_ENGINE("operators list and retry messages") {
+  Writer actor(db, "a/2");
+  actor.commit(
+      {send_to("a/3", "z"), send_to("a/2", "x"), reminder("r", 1h, "y"), send_to("a/1", "w")});
+  const std::int64_t number = actor.fetch().at(0).number;
+  actor.commit(std::vector<Effect>(11, {Op::fail, "no", number}));
+
+  CHECK(listed(db) == "wxyz");
+  CHECK(listed(db, {.limit = 2}) == "wx");
+  CHECK(listed(db, {.after_id = "a/2", .after_number = number}) == "yz");
+  CHECK(listed(db, {.id = "a/2"}) == "xy");
+  CHECK(listed(db, {.id = "a/2", .after_id = "a/2", .after_number = number}) == "y");
+  CHECK(listed(db, {.id = "a/1", .after_id = "a/2"}) == "");
+  CHECK(listed(db, {.only_failed = true}) == "x");
+  CHECK(listed(db, {.only_reminders = true}) == "y");
+
+  CHECK(!value_of(db.retry_message("a/1", number)));
+  CHECK(actor.due() == "");
+  CHECK(value_of(db.retry_message("a/2", number)));
+  CHECK(actor.due() == "x");
+  CHECK(std::ranges::count(polled(db), "a/2") == 1);
+}
+
+ON_EACH_ENGINE("the status counts rows, and pruning fences actors without a state") {
+  const StoreStatus blank = value_of(db.status());
+  CHECK(!blank.store.is_none());
+  CHECK(blank.store == value_of(store.connect()->store_id()));
+  CHECK(!blank.version.empty());
+  CHECK(blank.actors + blank.empty_rows + blank.messages + blank.reminders + blank.last_event == 0);
+  CHECK(blank.message_delay == 0s);
+
+  Writer full(db, "a/1"), empty(db, "a/2"), also_empty(db, "a/3");
+  full.write("x");
+  full.commit({send_to("a/1", "x"), send_to("a/2", "x"), send_to("a/2", "x")});
+  full.commit(std::vector<Effect>(4, reminder("r", 24h, "x")));
+  full.commit({{Op::fail, "no", full.fetch().at(0).number}});
+  store.pass(1h);
+  const StoreStatus status = value_of(db.status());
+  CHECK(status.actors == 1);
+  CHECK(status.empty_rows == 2);
+  CHECK(status.messages == 3);
+  CHECK(status.reminders == 4);
+  CHECK(status.failed_messages == 1);
+  CHECK(status.message_delay >= 1h);
+  CHECK(status.message_delay < 2h);
+
+  CHECK(value_of(db.prune()) == 2);
+  CHECK(full.is_current());
+  CHECK(!empty.is_current());
+  CHECK(Writer(db, "a/2").due() == "xx");
+}
+
+}  // namespace
+}  // namespace engine_test
