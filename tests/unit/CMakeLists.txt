@@ -33,7 +33,7 @@ unit_tests(test_unit_actor CONCURRENT FOLDERS actor LINK actor)
 set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 unit_tests(test_unit_state CONCURRENT FOLDERS state SOURCES ../interop/server_process.cc
-           LINK testkit state/sqlite protobuf::libprotobuf SQLite::SQLite3)
+           LINK testkit state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
 
 # This program replaces malloc.
 unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)

@@ -37,16 +37,19 @@ class MemoryStore final : public TestStore {
 
 // Runs the test case once for each engine.
 #define ON_EACH_ENGINE(name) ON_EACH_ENGINE_(name, GOAKT_CONCAT(contract_, __LINE__))
-#define ON_EACH_ENGINE_(name, function)            \
-  void function(TestStore& store, Connection& db); \
-  TEST_CASE("engine: " name) {                     \
-    SUBCASE("memory") {                            \
-      run_on<MemoryStore>(function);               \
-    }                                              \
-    SUBCASE("SQLite") {                            \
-      run_on<SqliteStore>(function);               \
-    }                                              \
-  }                                                \
+#define ON_EACH_ENGINE_(name, function)                                   \
+  void function(TestStore& store, Connection& db);                        \
+  TEST_CASE("engine: " name) {                                            \
+    SUBCASE("memory") {                                                   \
+      run_on<MemoryStore>(function);                                      \
+    }                                                                     \
+    SUBCASE("SQLite") {                                                   \
+      run_on<SqliteStore>(function);                                      \
+    }                                                                     \
+    SUBCASE("PostgreSQL") {                                               \
+      if (PostgresStore::is_installed()) run_on<PostgresStore>(function); \
+    }                                                                     \
+  }                                                                       \
   void function([[maybe_unused]] TestStore& store, Connection& db)
 
 constexpr auto kRetention = 24h;
@@ -347,6 +350,7 @@ TEST_CASE("engine: without a retention, events stay") {
   };
   check(MemoryStore());
   check(SqliteStore());
+  if (PostgresStore::is_installed()) check(PostgresStore());
 }
 
 ON_EACH_ENGINE("a reader of the feed misses nothing while several nodes write and poll") {

@@ -1,10 +1,70 @@
 #include "tests/unit/state/stores.h"
 
+#include "goakt/state/postgres/postgres.h"
 #include "goakt/state/sqlite/sqlite.h"
+#include "tests/skip.h"
 
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <libpq-fe.h>
 #include <sqlite3.h>
+#include <thread>
 
 namespace engine_test {
+
+namespace {
+
+template <class Condition>
+bool becomes_true(Condition condition) {
+  const auto deadline = std::chrono::steady_clock::now() + kPatient.timeout;
+  while (!condition()) {
+    if (std::chrono::steady_clock::now() > deadline) return false;
+    std::this_thread::sleep_for(10ms);
+  }
+  return true;
+}
+
+std::string content_of(const std::filesystem::path& path) {
+  std::ifstream file(path);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+// The server of tests/support/postgres.py.
+struct PostgresServer {
+  PostgresServer() {
+    const std::filesystem::path log = folder.path() / "python.log", ready = folder.path() / "port";
+    process.start({"env", "PYTHONPATH=" GOAKT_SOURCE_DIR "/tests", "/usr/bin/python3", "-B", "-m",
+                   "support.postgres", folder.path()},
+                  log);
+    becomes_true(
+        [&] { return exists(ready) || content_of(log).find("Error") != std::string::npos; });
+    port = content_of(ready);
+    if (port.empty()) FAIL("PostgreSQL has not started: ", content_of(log));
+  }
+
+  ~PostgresServer() {
+    process.kill();
+    becomes_true([&] { return !exists(folder.path() / "postgres/data/postmaster.pid"); });
+  }
+
+  const TestFolder folder;
+  ServerProcess process;
+  std::string port;
+};
+
+const PostgresServer& postgres_server() {
+  static PostgresServer server;
+  return server;
+}
+
+std::shared_ptr<void> open_session(const std::string& url) {
+  const std::shared_ptr<PGconn> session(PQconnectdb(url.c_str()), PQfinish);
+  if (PQstatus(session.get()) != CONNECTION_OK) FAIL(std::string(PQerrorMessage(session.get())));
+  return session;
+}
+
+}  // namespace
 
 std::shared_ptr<Engine> SqliteStore::open(const EngineOptions& options) {
   return value_of(open_sqlite(path, options));
@@ -25,6 +85,56 @@ void SqliteStore::sql(const std::string& statements) {
   auto* const session = static_cast<sqlite3*>(session_.get());
   if (sqlite3_exec(session, statements.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
     FAIL(std::string(sqlite3_errmsg(session)));
+}
+
+bool PostgresStore::is_installed() {
+  if (postgres_server().port != "none") return true;
+  testing::skip_case("PostgreSQL is not installed (Debian package postgresql)");
+  return false;
+}
+
+std::string PostgresStore::endpoint() {
+  return "127.0.0.1:" + postgres_server().port;
+}
+
+std::string PostgresStore::certificate() {
+  return postgres_server().folder.path() / "postgres/server.pem";
+}
+
+PostgresStore::PostgresStore() : name("test" + std::to_string(Uuid::random().low())) {
+  const std::string local =
+      "user=goakt host=" + (postgres_server().folder.path() / "postgres").string() +
+      " port=" + postgres_server().port + " dbname=";
+  session_ = open_session(local + "postgres");
+  sql("CREATE DATABASE " + name);
+  session_ = open_session(local + name);
+}
+
+std::string PostgresStore::url(const std::string& endpoints, const std::string& credentials) const {
+  return "postgresql://" + credentials + "@" + endpoints + "/" + name;
+}
+
+std::shared_ptr<Engine> PostgresStore::open(const EngineOptions& options) {
+  return open_postgres([text = url()] { return text; }, options);
+}
+
+void PostgresStore::pass(std::chrono::seconds time) {
+  const std::string shift = " - interval '" + std::to_string(time.count()) + " seconds'";
+  sql("UPDATE goakt.messages SET due = due" + shift + ", wake = wake" + shift +
+      "; UPDATE goakt.events SET at = at" + shift);
+}
+
+std::string PostgresStore::sql(const std::string& statements) {
+  const std::shared_ptr<PGresult> result(
+      PQexec(static_cast<PGconn*>(session_.get()), statements.c_str()), PQclear);
+  const std::string error = PQresultErrorMessage(result.get());
+  if (!error.empty()) FAIL(error);
+  return PQntuples(result.get()) == 0 ? "" : PQgetvalue(result.get(), 0, 0);
+}
+
+void PostgresStore::wait_until(const std::string& query, const std::string& expected) {
+  INFO(query);
+  REQUIRE(becomes_true([&] { return sql(query) == expected; }));
 }
 
 void check_all_refused(Writer& writer, std::string_view text) {

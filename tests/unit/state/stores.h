@@ -73,6 +73,32 @@ class SqliteStore final : public TestStore {
   std::shared_ptr<void> session_;
 };
 
+// A database of its own in a server that all test cases share. It requires TLS and a password.
+class PostgresStore final : public TestStore {
+ public:
+  static constexpr const char* kPassword = "hunter2-secret";
+
+  // Starts the server. If it is not installed, reports the test case as skipped and returns false.
+  static bool is_installed();
+  static std::string endpoint();
+  static std::string certificate();
+
+  PostgresStore();
+  std::shared_ptr<Engine> open(const EngineOptions& options) override;
+  void pass(std::chrono::seconds time) override;
+  // Runs statements in a session that lasts as long as this object. Returns the first value.
+  std::string sql(const std::string& statements);
+  // Repeats a query until its first value is `expected`.
+  void wait_until(const std::string& query, const std::string& expected);
+  std::string url(const std::string& endpoints = endpoint(),
+                  const std::string& credentials = std::string("goakt:") + kPassword) const;
+
+  const std::string name;
+
+ private:
+  std::shared_ptr<void> session_;
+};
+
 // A row, as its activation knows it.
 struct Writer {
   Writer(Connection& connection, std::string actor) : db(connection), id(std::move(actor)) {

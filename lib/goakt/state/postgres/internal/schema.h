@@ -1,0 +1,147 @@
+#pragma once
+
+namespace goakt::state::postgres {
+
+// One statement that creates the schema `goakt` unless it has tables. Several nodes may run it at
+// once. A later layout must keep the function `guard`, with which older nodes refuse it.
+//
+// Texts are escaped as values.h describes. The functions fix their plans, because one that was made
+// for empty tables would stay in the cache while they grow.
+inline constexpr const char* kCreateSchema = R"sql(DO $create$ DECLARE f regprocedure; BEGIN
+PERFORM pg_advisory_xact_lock(x'676f616b74'::bigint);  -- "goakt"
+IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'goakt' AND tablename = 'meta') THEN RETURN; END IF;
+-- IF NOT EXISTS would require the privilege to create it.
+IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'goakt') THEN CREATE SCHEMA goakt; END IF;
+SET LOCAL search_path = goakt, pg_temp;
+
+CREATE TABLE meta AS SELECT gen_random_uuid() AS store, 1 AS layout, 0::bigint AS last_event;
+CREATE TABLE actors (id text COLLATE "C" PRIMARY KEY, token uuid, version bigint DEFAULT 0,
+  type text DEFAULT '', state bytea DEFAULT '') WITH (fillfactor = 70);
+CREATE TABLE messages (id text COLLATE "C", n bigserial, name text, body bytea,
+  due timestamptz, wake timestamptz, attempts int DEFAULT 0, error text, PRIMARY KEY (id, n));
+CREATE TABLE events (n bigserial, position bigint, id text, type text, body bytea, at timestamptz);
+CREATE INDEX ON messages (wake);
+CREATE INDEX ON messages (id, name) WHERE name IS NOT NULL;
+CREATE INDEX ON events (position, n);
+
+CREATE FUNCTION after(milliseconds float8) RETURNS timestamptz STABLE
+  RETURN now() + milliseconds * interval '1 millisecond';
+CREATE FUNCTION retry(attempts int) RETURNS timestamptz STABLE
+  RETURN after(1000 * least(2 ^ least(attempts, 10), 600));
+
+-- Part of every request, because settings can change, and a pooler can change the server.
+CREATE FUNCTION guard(expected uuid) RETURNS bool STABLE AS $$ DECLARE m record; problem text; BEGIN
+  SELECT store, layout INTO STRICT m FROM goakt.meta;
+  problem := CASE
+    WHEN m.store <> expected THEN format('the store has the id %s instead of %s', m.store, expected)
+    WHEN m.layout > 1 THEN
+      format('the store has layout %s, but this version supports only layout 1', m.layout)
+    WHEN current_setting('transaction_read_only') = 'on' THEN 'the server is read-only'
+    WHEN current_setting('fsync') = 'off' THEN 'with fsync = off, a crash loses commits'
+    WHEN current_setting('synchronous_commit') = 'off' THEN
+      'with synchronous_commit = off, a crash loses commits'
+  END;
+  IF problem IS NOT NULL THEN
+    RAISE object_not_in_prerequisite_state USING MESSAGE = problem;
+  END IF;
+  -- Only a warning tells that a commit has not reached the standby.
+  IF current_setting('client_min_messages') = 'error' THEN
+    PERFORM set_config('client_min_messages', 'warning', true);
+  END IF;
+  RETURN true;
+END $$ LANGUAGE plpgsql;
+
+-- The first half of a load. It returns only tokens, because the server keeps the row locks while it
+-- waits to send a large result to a node that hangs.
+CREATE FUNCTION fence(expected uuid, ids text[]) RETURNS SETOF uuid AS $$ BEGIN
+  PERFORM guard(expected);
+  RETURN QUERY WITH fenced AS (
+    INSERT INTO actors (id, token) SELECT unnest(ids), gen_random_uuid()
+      ON CONFLICT (id) DO UPDATE SET token = excluded.token RETURNING id, token)
+    SELECT token FROM fenced ORDER BY id;
+END $$ LANGUAGE plpgsql;
+
+-- The second half. A row that was removed in between had no state.
+CREATE FUNCTION read(expected uuid, ids text[]) RETURNS TABLE (v bigint, t text, b bytea) AS $$ BEGIN
+  PERFORM guard(expected);
+  RETURN QUERY SELECT coalesce(version, 0), type, state FROM unnest(ids) WITH ORDINALITY w (i, o)
+    LEFT JOIN LATERAL (SELECT * FROM actors WHERE id = i LIMIT 1) a ON true ORDER BY o;
+END $$ LANGUAGE plpgsql;
+
+-- Each actor has one 'save' row, followed by its effects. Returns for each whether it is saved.
+CREATE FUNCTION save(expected uuid, ids text[], tokens uuid[], ops text[], keys text[], nums bigint[],
+  bodies bytea[]) RETURNS SETOF bool AS $$
+DECLARE i text; t uuid; op text; k text; x bigint; b bytea; fresh bool; BEGIN
+  PERFORM guard(expected);
+  FOR i, t, op, k, x, b IN SELECT * FROM unnest(ids, tokens, ops, keys, nums, bodies) LOOP
+    IF op = 'save' THEN
+      UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state)
+        WHERE id = i AND token = t AND version = x - 1;
+      fresh := FOUND;
+      -- A repetition writes too, so that its commit waits for the standby.
+      IF NOT fresh THEN UPDATE actors SET version = x WHERE id = i AND token = t AND version = x; END IF;
+      RETURN NEXT FOUND;
+    ELSIF fresh THEN CASE op
+      WHEN 'send' THEN INSERT INTO messages (id, body, due, wake) VALUES (k, b, now(), after(x));
+      WHEN 'done' THEN DELETE FROM messages WHERE id = i AND n = x;
+      WHEN 'fail' THEN UPDATE messages SET attempts = attempts + 1, error = k,
+        due = retry(attempts), wake = retry(attempts) WHERE id = i AND n = x;
+      WHEN 'forget' THEN
+        IF k = '' THEN DELETE FROM messages WHERE id = i AND name IS NOT NULL;
+        ELSE DELETE FROM messages WHERE id = i AND name = k; END IF;
+      WHEN 'remind' THEN INSERT INTO messages (id, name, body, due, wake) VALUES (i, k, b, after(x), after(x));
+      WHEN 'event' THEN INSERT INTO events (id, type, body, at) VALUES (i, k, b, now());
+      WHEN 'release' THEN DELETE FROM actors WHERE id = i AND type = '';
+    END CASE; END IF;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- Returns at least one row for each request that is accepted. A sent message is due even if the
+-- clock has stepped back, so that no later one overtakes it.
+CREATE FUNCTION verify(expected uuid, ids text[], tokens uuid[], versions bigint[], limits bigint[])
+RETURNS TABLE (request bigint, num bigint, reminder text, message bytea) AS $$ BEGIN
+  PERFORM guard(expected);
+  RETURN QUERY SELECT o - 1, n, name, body
+    FROM unnest(ids, tokens, versions, limits) WITH ORDINALITY w (i, t, v, l, o)
+    LEFT JOIN LATERAL (SELECT * FROM messages
+      WHERE id = i AND (due <= now() OR (name IS NULL AND attempts = 0)) ORDER BY n LIMIT l) m ON true
+    WHERE (SELECT token = t AND version = v FROM actors WHERE id = i) ORDER BY o, n;
+END $$ LANGUAGE plpgsql;
+
+-- Never waits for a lock, and writes nothing if there is nothing to do. Times are in milliseconds.
+CREATE FUNCTION poll(expected uuid, most bigint, wake_interval bigint, retention bigint)
+RETURNS SETOF text AS $$
+DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; recorded timestamptz;
+  i text; x bigint; BEGIN
+  PERFORM guard(expected);
+  IF (SELECT true FROM events WHERE position IS NULL ORDER BY position, n LIMIT 1)
+     OR (SELECT at < oldest FROM events ORDER BY position LIMIT 1) THEN
+    -- Events get their positions after their commit, from one node at a time. So they become
+    -- visible in the order of the positions.
+    SELECT last_event INTO last FROM meta FOR UPDATE SKIP LOCKED;
+  END IF;
+  IF last IS NOT NULL THEN
+    FOR e IN SELECT ctid FROM events WHERE position IS NULL ORDER BY position, n LIMIT 20000 LOOP
+      last := last + 1;
+      UPDATE events SET position = last WHERE ctid = e;
+    END LOOP;
+    UPDATE meta SET last_event = last WHERE last_event <> last;
+    FOR e, recorded IN SELECT ctid, at FROM events WHERE position IS NOT NULL ORDER BY position LIMIT 20000 LOOP
+      EXIT WHEN oldest IS NULL OR recorded >= oldest;
+      DELETE FROM events WHERE ctid = e;
+    END LOOP;
+  END IF;
+  FOR i, x IN SELECT id, n FROM messages WHERE wake <= now() ORDER BY wake LIMIT most
+      FOR UPDATE SKIP LOCKED LOOP
+    UPDATE messages SET wake = after(wake_interval) WHERE id = i AND n = x;
+    RETURN NEXT i;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+FOREACH f IN ARRAY '{fence, read, save, verify, poll}'::regproc[] LOOP
+  EXECUTE format('ALTER FUNCTION %s SET search_path = goakt, pg_temp SET enable_seqscan = off '
+    'SET jit = off SET plan_cache_mode = force_generic_plan SET lock_timeout = ''2s''', f);
+END LOOP;
+END $create$)sql";
+
+}  // namespace goakt::state::postgres

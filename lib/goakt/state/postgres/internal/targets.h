@@ -1,0 +1,20 @@
+#pragma once
+
+#include "goakt/base/result.h"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace goakt::state::postgres {
+
+// The connection options of libpq for one server, by keyword.
+using Target = std::map<std::string, std::string>;
+
+// Splits a connection string into one target for each host, and at least one. libpq could try the
+// hosts itself, but without blocking it never gives up one that hangs.
+//
+// Error: state_unavailable, with no part of the string, because any part may be the password.
+Result<std::vector<Target>> parse_targets(const std::string& url);
+
+}  // namespace goakt::state::postgres

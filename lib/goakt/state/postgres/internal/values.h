@@ -1,0 +1,84 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/uuid.h"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+struct pg_result;
+
+// Parameters and results in PostgreSQL's binary format.
+//
+// Ids, names and errors may be any bytes, but a `text` must be valid in the database's encoding and
+// has no NUL. So the bytes 0 and 1 are stored as byte 1, and those from 127 on as byte 127, each
+// followed by its value in hexadecimal. This keeps the order and the prefixes of ids.
+namespace goakt::state::postgres {
+
+// The object ids of the built-in types.
+enum class Type : unsigned {
+  boolean = 16,
+  bytea = 17,
+  bigint = 20,
+  text = 25,
+  uuid = 2950,
+  bytea_array = 1001,
+  text_array = 1009,
+  bigint_array = 1016,
+  uuid_array = 2951,
+};
+
+struct Parameter {
+  Type type;
+  std::string bytes;
+};
+
+Parameter boolean(bool value);
+Parameter bigint(std::int64_t value);
+Parameter text(std::string_view value);
+Parameter uuid(Uuid value);
+
+// Builds an array of one dimension. All elements must have its type.
+class Array {
+ public:
+  explicit Array(Type element);
+
+  void add(const Parameter& element) { add_bytes(element.bytes); }
+
+  void add_bytes(std::string_view bytes);
+  void add_null();
+  Parameter finish() &&;
+
+ private:
+  const Type element_;
+  std::uint32_t size_ = 0;
+  std::string bytes_;
+};
+
+// The rows that a statement has returned. NULL reads as 0 or as empty.
+class Table {
+ public:
+  explicit Table(pg_result* result) : result_(result) {}
+
+  const pg_result* get() const { return result_.get(); }
+
+  int rows() const;
+  bool is_null(int row, int column) const;
+  // Of an int, a bigint or a bool.
+  std::int64_t number(int row, int column) const;
+  std::string_view bytes(int row, int column) const;
+  std::string text(int row, int column) const;
+  Uuid uuid(int row, int column) const;
+  WallTime time(int row, int column) const;
+
+ private:
+  struct Clear {
+    void operator()(pg_result* result) const;
+  };
+
+  std::unique_ptr<pg_result, Clear> result_;
+};
+
+}  // namespace goakt::state::postgres
