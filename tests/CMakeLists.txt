@@ -11,6 +11,8 @@ get_property(concurrent GLOBAL PROPERTY GOAKT_CONCURRENT_TESTS)
 add_custom_target(concurrent_tests DEPENDS ${concurrent})
 
 if(BUILD_SHARED_LIBS)
-  goakt_add_subdirectories(cli/plugin cli/twin faults/plugin integration/plugin interop/plugin)
-  add_custom_target(test_plugins DEPENDS behaviours_plugin cli_plugin cli_twin faults_plugin interop_plugin)
+  goakt_add_subdirectories(cli/plugin cli/twin faults/plugin integration/plugin
+                           integration/durable_plugin interop/plugin)
+  add_custom_target(test_plugins DEPENDS behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
+                                         interop_plugin)
 endif()

@@ -208,6 +208,8 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
     checks.requires_value(server + ".tls.cert", server + ".tls.key");
     checks.requires_value(server + ".tls.key", server + ".tls.cert");
   }
+  if (settings.text("state.engine") == "postgres")
+    checks.requires_value("state.engine", "state.postgres.url");
   check_remoting(settings, checks);
   check_cluster(settings, checks);
   if (check_files) {
@@ -241,6 +243,8 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
       settings.number("cluster.replica-count") == 1)
     checks.report("cluster.replica-count",
                   "with a single copy, the records of a lost member are lost");
+  if (!settings.text("state.postgres.url").empty() && settings.text("state.engine") != "postgres")
+    checks.report("state.postgres.url", "has no effect unless state.engine is \"postgres\"");
   if (settings.text("admin.listen").empty() && settings.text("admin.socket").empty())
     checks.report("admin.listen",
                   "admin.listen and admin.socket are empty: goaktctl cannot reach this node");

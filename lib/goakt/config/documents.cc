@@ -142,6 +142,7 @@ std::string section_doc(std::string_view section) {
            std::pair{"cluster", "Cluster membership and the distributed map."},
            std::pair{"discovery", "How members of a cluster find each other."},
            std::pair{"datacenter", "Connections between clusters in several datacenters."},
+           std::pair{"state", "The database of durable actors."},
            std::pair{"tls", "TLS between nodes."},
            std::pair{"admin", "Admin API, which goaktctl uses."},
            std::pair{"log", "Log output."},

@@ -49,9 +49,16 @@ int dev_port(std::string_view key, int number) {
   return std::stoi(std::string(config::find_key(key)->default_value)) + 100 * number;
 }
 
-// Adds the settings of a cluster member for --dev: trust in the other members on this machine,
-// ports of its own and, unless the command line names others, the first members as seeds.
+std::filesystem::path dev_directory(const std::string& name) {
+  return std::filesystem::temp_directory_path() /
+         ("goaktd-" + std::to_string(::geteuid()) + "-" + name);
+}
+
+// Adds the settings of a cluster member for --dev: trust in the other members on this machine, a
+// database for all of them, ports of its own and, unless the command line names others, the first
+// members as seeds.
 void add_dev_cluster(int number, CommandLine& line) {
+  line.presets.emplace_back("state.sqlite.path", dev_directory("dev") / "state.db");
   line.presets.emplace_back("remoting.trust-loopback", "true");
   for (const char* port : {"remoting.port", "cluster.discovery-port", "cluster.peers-port"})
     line.presets.emplace_back(port, std::to_string(dev_port(port, number)));
@@ -71,8 +78,7 @@ void add_dev_node(int number, CommandLine& line) {
   line.presets = {
       {"admin.listen", "127.0.0.1:" + std::to_string(kAdminPort + 100 * number)},
       {"admin.socket", folder / ("admin-" + name + ".sock")},
-      {"data.dir", std::filesystem::temp_directory_path() /
-                       ("goaktd-" + std::to_string(::geteuid()) + "-" + name)},
+      {"data.dir", dev_directory(name)},
   };
   const config::Settings::KeyValues::value_type clustered{"cluster.enabled", "true"};
   if (std::find(line.flags.begin(), line.flags.end(), clustered) != line.flags.end())
@@ -159,7 +165,7 @@ void add_commands(CLI::App& app, CommandLine& line) {
       at->add_flag("--json", line.json, "as JSON");
     }
     if (command == "config check")
-      at->add_flag("--connect", line.connect, "also try the servers that a cluster needs");
+      at->add_flag("--connect", line.connect, "also try the servers and the database that the node needs");
     if (command == "config check" || command == "config convert" || command == "docs")
       at->add_option("WHAT", line.arguments, "file or document");
     if (command == "token new") {

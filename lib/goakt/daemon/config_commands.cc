@@ -10,6 +10,7 @@
 #include "goakt/daemon/node_log.h"
 #include "goakt/daemon/registration.h"
 #include "goakt/node/server_check.h"
+#include "goakt/node/state_engine.h"
 
 #include <algorithm>
 #include <csignal>
@@ -17,6 +18,7 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace goakt::daemon {
 
@@ -35,10 +37,10 @@ using KeyNames = std::set<std::string, std::less<>>;
 
 // Checks the files that the settings refer to as a start would, without creating any. Prints all
 // errors, except for those that may be due to the defaults of `invalid_keys`. Returns the exit code
-// for the first one, which is where a start would end. Sets `adapters` to those of the program and
+// for the first one, which is where a start would end. Sets `registered` to the kinds of the program and
 // its plugins.
 int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
-                const Program& program, Adapters& adapters) {
+                const Program& program, Kinds& registered) {
   const bool knows_kinds =
       std::none_of(invalid_keys.begin(), invalid_keys.end(), [](const std::string& key) {
         return key.starts_with("plugins.") || key.starts_with("demo.");
@@ -52,7 +54,9 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
     if (const auto kinds = register_kinds(settings, program); !kinds) {
       report(kPlugin, kinds.error());
     } else {
-      adapters = kinds->adapters();
+      registered = *kinds;
+      if (const Status shared = node::check_state_engine(settings, *kinds); !shared)
+        report(kConfiguration, shared.error());
       for (const Error& error : read_initial_actors(settings, *kinds).errors)
         report(kConfiguration, error);
     }
@@ -69,24 +73,26 @@ int check(const CommandLine& line, const Program& program) {
   if (!line.arguments.empty()) with_file.config_file = line.arguments.front();
   const config::Sources sources = sources_of(with_file);
   const auto settings = config::Settings::load(sources);
-  Adapters adapters;
+  Kinds kinds;
   if (!settings) {
     const int exit = print_errors(settings.error());
     KeyNames invalid_keys;
     if (const auto valid = config::Settings::load_valid(sources, invalid_keys))
-      check_files(*valid, invalid_keys, program, adapters);
+      check_files(*valid, invalid_keys, program, kinds);
     return exit;
   }
   for (const config::Diagnostic& warning : settings->warnings())
     std::fprintf(stderr, "warning: %s: %s\n", warning.location.c_str(), warning.text.c_str());
-  if (const int exit = check_files(*settings, {}, program, adapters); exit != kOk) return exit;
+  if (const int exit = check_files(*settings, {}, program, kinds); exit != kOk) return exit;
   // Factories get valid settings only: their errors could repeat a password that is part of a URL.
-  if (const Status made = node::check_adapters(*settings, adapters); !made)
+  if (const Status made = node::check_adapters(*settings, kinds.adapters()); !made)
     return report_error(kConfiguration, made.error(), &*settings);
   if (line.connect) {
     // A server that closes its connection must not end the process.
     std::signal(SIGPIPE, SIG_IGN);
-    const auto errors = node::check_servers(*settings, adapters);
+    auto errors = node::check_servers(*settings, kinds.adapters());
+    if (Status tried = node::try_state_engine(*settings, kinds); !tried)
+      errors.push_back(std::move(tried).error());
     for (const Error& error : errors) report_error(kUnavailable, error, &*settings);
     if (!errors.empty()) return kUnavailable;
   }

@@ -3,6 +3,7 @@
 #include "goakt/admin/service.h"
 #include "goakt/admin/settings_check.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/config/data_directory.h"
 #include "goakt/config/settings.h"
 #include "goakt/daemon/bundle_file.h"
 #include "goakt/daemon/command_line.h"

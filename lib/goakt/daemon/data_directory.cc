@@ -1,7 +1,5 @@
 #include "goakt/daemon/data_directory.h"
 
-#include "goakt/daemon/environment.h"
-
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -10,22 +8,6 @@
 #include <unistd.h>
 
 namespace goakt::daemon {
-
-std::string data_directory(const config::Settings& settings) {
-  const std::string& path = settings.text("data.dir");
-  if (path != "auto") return path;
-  // systemd separates several directories by colons. The first one is ours.
-  if (const std::string state = variable("STATE_DIRECTORY"); !state.empty())
-    return state.substr(0, state.find(':'));
-  if (::geteuid() == 0) return "/var/lib/goaktd";
-  if (const std::string state = variable("XDG_STATE_HOME"); state.starts_with('/'))
-    return state + "/goaktd";
-  if (const std::string home = variable("HOME"); home.starts_with('/'))
-    return home + "/.local/state/goaktd";
-  return (std::filesystem::temp_directory_path() / ("goaktd-" + std::to_string(::geteuid())) /
-          "state")
-      .string();
-}
 
 namespace {
 

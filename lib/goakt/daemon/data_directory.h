@@ -8,10 +8,6 @@
 
 namespace goakt::daemon {
 
-// Returns the directory for persistent data: data.dir or, if that is "auto", the state directory of
-// systemd, /var/lib/goaktd for root, or a directory in the user's home.
-std::string data_directory(const config::Settings& settings);
-
 // Creates a directory if it does not exist, and checks that files can be created in it.
 // Error: internal.
 [[nodiscard]] Status prepare_data_directory(const std::string& path);

@@ -60,6 +60,8 @@ int start_exit(const Error& error) {
       return kConfiguration;
     case ErrorCode::permission_denied:
       return kPermission;
+    case ErrorCode::state_unavailable:
+      return kIo;
     case ErrorCode::cluster_quorum:
       return kBootstrap;
     case ErrorCode::unreachable:

@@ -8,7 +8,7 @@ std::span<const ExitMeaning> exit_meanings() {
       {kFailed, "an actor or a start hook failed at the start, or the actor system later"},
       {kUsage, "unknown flag, command or token name"},
       {kPlugin, "a plugin or a descriptor set is invalid"},
-      {kUnavailable, "a server that the cluster needs does not respond: `config check --connect`"},
+      {kUnavailable, "a server that the node needs does not respond: `config check --connect`"},
       {kInternal, "a violated invariant: a bug in goaktd; the stack is in the log"},
       {kOsRefusal, "a configured address is in use, or another system call failed"},
       {kNoDataDirectory, "data.dir cannot be written"},

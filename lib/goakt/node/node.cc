@@ -3,6 +3,7 @@
 #include "goakt/actor/inspect.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/shutdown_hook.h"
+#include "goakt/actor/state_access.h"
 #include "goakt/actor/tuning.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
@@ -31,7 +32,9 @@
 #include "goakt/node/internal/system_options.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
+#include "goakt/node/state_engine.h"
 #include "goakt/remoting/client.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 
@@ -96,6 +99,11 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   }
   GOAKT_TRY(SystemOptions system_options, node::system_options(settings));
   system_options.logger = options.log.named("system");
+  GOAKT_CHECK(check_state_engine(settings, kinds));
+  if (needs_state_engine(settings, kinds)) {
+    GOAKT_TRY(system_options.state.engine,
+              open_state_engine(settings, [url = settings.text("state.postgres.url")] { return url; }));
+  }
   auto shutdown = std::make_shared<ShutdownState>();
   shutdown->on_failure = options.on_failure;
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
@@ -261,6 +269,7 @@ Status Node::start() {
     return joined;
   }
   if (datacenters_) start_datacenters(*this, datacenters_);
+  if (state::Client* const client = state_client(*system_)) client->start_polling();
   started_ = true;
   return {};
 }

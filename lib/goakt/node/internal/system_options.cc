@@ -58,6 +58,9 @@ Result<SystemOptions> system_options(const config::Settings& settings) {
   options.dead_letters_kept = static_cast<std::size_t>(settings.number("system.dead-letters"));
   options.metrics = settings.flag("system.metrics");
   options.message_retention = settings.duration("system.message-retention");
+  options.state.connections = static_cast<std::size_t>(settings.number("state.connections"));
+  options.state.timeout = settings.duration("state.timeout");
+  options.state.max_size = static_cast<std::size_t>(settings.number("state.max-size"));
   return options;
 }
 

@@ -1,0 +1,27 @@
+#include "goakt/config/data_directory.h"
+
+#include <filesystem>
+#include <unistd.h>
+
+namespace goakt::config {
+
+std::string data_directory(const Settings& settings) {
+  const std::string& path = settings.text("data.dir");
+  if (path != "auto") return path;
+  const auto variable = [](const char* name) {
+    return Settings::process_environment(name).value_or("");
+  };
+  // systemd separates several directories by colons. The first one is ours.
+  if (const std::string state = variable("STATE_DIRECTORY"); !state.empty())
+    return state.substr(0, state.find(':'));
+  if (::geteuid() == 0) return "/var/lib/goaktd";
+  if (const std::string state = variable("XDG_STATE_HOME"); state.starts_with('/'))
+    return state + "/goaktd";
+  if (const std::string home = variable("HOME"); home.starts_with('/'))
+    return home + "/.local/state/goaktd";
+  return (std::filesystem::temp_directory_path() / ("goaktd-" + std::to_string(::geteuid())) /
+          "state")
+      .string();
+}
+
+}  // namespace goakt::config

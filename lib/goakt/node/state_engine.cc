@@ -1,0 +1,82 @@
+#include "goakt/node/state_engine.h"
+
+#include "goakt/config/data_directory.h"
+#include "goakt/state/engine.h"
+#include "goakt/state/memory.h"
+#include "goakt/state/postgres/postgres.h"
+#include "goakt/state/sqlite/sqlite.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+std::filesystem::path sqlite_path(const config::Settings& settings) {
+  const std::string& path = settings.text("state.sqlite.path");
+  return path.empty() ? config::data_directory(settings) + "/state.db" : path;
+}
+
+Result<std::shared_ptr<state::Engine>> open_sqlite_file(const std::filesystem::path& path,
+                                                        const state::EngineOptions& options) {
+  std::error_code ignored;  // SQLite reports a directory that is missing.
+  std::filesystem::create_directories(path.parent_path(), ignored);
+  auto engine = state::open_sqlite(path, options);
+  if (engine) return engine;
+  return unexpected(
+      Error(ErrorCode::state_unavailable, "state.sqlite.path: " + engine.error().message())
+          .with_hint("the user that runs the node must be able to write " + path.string() +
+                     " and its directory"));
+}
+
+}  // namespace
+
+bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
+  return !settings.is_default("state.engine") ||
+         std::ranges::any_of(kinds.all(),
+                             [](const Kind* kind) { return kind->durable.has_value(); });
+}
+
+Status check_state_engine(const config::Settings& settings, const Kinds& kinds) {
+  const std::string& engine = settings.text("state.engine");
+  const bool is_private =
+      engine == "memory" || (engine == "sqlite" && settings.text("state.sqlite.path").empty());
+  if (!is_private || !settings.flag("cluster.enabled") || !needs_state_engine(settings, kinds))
+    return {};
+  return unexpected(
+      Error(ErrorCode::invalid_argument,
+            std::string("state.engine: the members of a cluster must share the database of their "
+                        "durable actors, but each would have its own in ") +
+                (engine == "memory" ? "memory" : "data.dir"))
+          .with_hint("set state.engine = \"postgres\" and state.postgres.url; members on one "
+                     "machine can use SQLite with the same state.sqlite.path"));
+}
+
+Result<std::shared_ptr<state::Engine>> open_state_engine(const config::Settings& settings,
+                                                         std::function<Result<std::string>()> url) {
+  const state::EngineOptions options{.timeout = settings.duration("state.timeout"),
+                                     .event_retention = settings.duration("state.event-retention")};
+  const std::string& engine = settings.text("state.engine");
+  if (engine == "memory") return state::open_memory(nullptr, options);
+  if (engine == "postgres") return state::open_postgres(std::move(url), options);
+  return open_sqlite_file(sqlite_path(settings), options);
+}
+
+Status try_state_engine(const config::Settings& settings, const Kinds& kinds) {
+  if (!needs_state_engine(settings, kinds)) return {};
+  const bool is_sqlite = settings.text("state.engine") == "sqlite";
+  if (std::error_code error;
+      is_sqlite && !std::filesystem::exists(sqlite_path(settings), error) && !error)
+    return {};
+  GOAKT_TRY(const auto engine,
+            open_state_engine(settings, [&] { return settings.text("state.postgres.url"); }));
+  auto id = engine->connect()->store_id();
+  if (id) return {};
+  return unexpected(
+      std::move(id).error().while_doing(is_sqlite ? "state.sqlite.path" : "state.postgres.url"));
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/config/settings.h"
+#include "goakt/node/kinds.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace goakt::state {
+class Engine;
+}
+
+// The database of durable actors that the settings state.* name.
+namespace goakt::node {
+
+// Returns true if a kind is durable, or if state.engine is set.
+GOAKT_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
+
+// Error: invalid_argument if the node needs an engine, and other members could not share it.
+[[nodiscard]] GOAKT_API Status check_state_engine(const config::Settings& settings,
+                                                  const Kinds& kinds);
+
+// Opens the engine. Creates the file of SQLite, but does not connect to PostgreSQL yet: `url` is
+// called for each connection. Error: state_unavailable.
+[[nodiscard]] Result<std::shared_ptr<state::Engine>> open_state_engine(
+    const config::Settings& settings, std::function<Result<std::string>()> url);
+
+// Connects to the database, if the node needs one, and reads from it. Creates no file. Blocks.
+[[nodiscard]] GOAKT_API Status try_state_engine(const config::Settings& settings,
+                                                const Kinds& kinds);
+
+}  // namespace goakt::node

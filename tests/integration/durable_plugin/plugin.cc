@@ -1,0 +1,71 @@
+// Durable kinds, in a plugin of their own: a cluster that loads it needs a shared database.
+#include "durable.pb.h"
+#include "goakt/goakt.h"
+
+#include <chrono>
+#include <csignal>
+#include <cstddef>
+#include <cstdint>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+
+namespace {
+
+using namespace durable;
+
+class Counter final : public goakt::Durable<Count> {
+  Count get(const Get&) const { return state(); }
+
+  goakt::Result<Count> add(const Add& order) {
+    increase(order.amount());
+    if (order.then() == "record") record(order);
+    if (order.then() == "reject") return goakt::fail("durable.Refused", "refused as ordered");
+    if (order.then() == "throw") throw std::runtime_error("thrown as ordered");
+    if (order.then() == "crash") std::raise(SIGSEGV);
+    return state();
+  }
+
+  Count transfer(const Transfer& order) {
+    increase(-order.amount());
+    Add credit;
+    credit.set_amount(order.amount());
+    credit.set_then(order.then());
+    send<Counter>(order.to(), credit);
+    return state();
+  }
+
+  Count set_reminder(const Remind& order) {
+    Add later;
+    later.set_amount(order.amount());
+    if (order.cancel())
+      cancel_reminder(order.name());
+    else
+      remind(order.name(), std::chrono::milliseconds(order.delay_ms()), later);
+    return state();
+  }
+
+  Get pad(const Pad& order) {
+    change().set_padding(std::string(static_cast<std::size_t>(order.bytes()), 'x'));
+    return {};
+  }
+
+  Count forget(const Erase&) {
+    erase();
+    return state();
+  }
+
+  void increase(std::int32_t amount) { change().set_value(state().value() + amount); }
+
+ public:
+  static constexpr std::string_view kind = "durable.counter";
+  static constexpr auto handles =
+      goakt::handlers(&Counter::get, &Counter::add, &Counter::transfer, &Counter::set_reminder,
+                      &Counter::pad, &Counter::forget);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("durable", plugin) {
+  plugin.actor<Counter>();
+}
