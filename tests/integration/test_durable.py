@@ -1,0 +1,320 @@
+"""Tests durable actors with real processes on SQLite."""
+import concurrent.futures
+import contextlib
+import json
+import os
+import resource
+import signal
+import sqlite3
+import threading
+
+import pytest
+
+from support import build
+from support.actors import actors_of
+from support.admin import metric, request, status_of
+from support.certificates import make_certificate, tls_flags
+from support.cluster import CRASH_DETECTION, Cluster, events, three_nodes, wait_for_members
+from support.etcd import SHORT_LEASE
+from support.findings import check_says, check_says_healthy
+from support.node import Node, run_goaktd
+from support.ports import free_ports
+from support.sanitizers import OPTIONS
+from support.waiting import eventually
+
+PLUGIN = f"--plugin={build.plugin('durable_plugin')}"
+KIND = "durable.counter"
+
+
+def shared(folder, name="state.db"):
+    return f"--state.sqlite.path={folder / name}"
+
+
+def configured(*names):
+    return [f"--actors={json.dumps({'name': name, 'kind': KIND})}" for name in names]
+
+
+@contextlib.contextmanager
+def running(node):
+    """The log of an earlier process continues, so it does not tell whether this one is ready."""
+    with node:
+        eventually("the node is ready", lambda: request(node, "GET", "/readyz")[0] == 200)
+        yield node
+
+
+def alone(folder, *flags, **more):
+    return running(Node(folder, PLUGIN, shared(folder), *flags, **more))
+
+
+def cluster_of(folder, size, *flags):
+    cluster = Cluster(folder, size, PLUGIN, shared(folder), "--remoting.insecure=true", *flags)
+    cluster.seeds = cluster.gossip[:1]
+    return cluster
+
+
+def spawn(node, name, *flags, code=0):
+    return node.ctl("spawn", name, "--kind", KIND, *flags, code=code)
+
+
+def call(node, actor, kind, **message):
+    """Returns the status and the document of an ask, which is never repeated."""
+    while True:
+        status, document = request(node, "POST", f"/v1/actors/{actor}/ask",
+                                   {"type": f"durable.{kind}", "message": message, "timeoutMs": 30_000})
+        if status != 429 or document["code"] != "rate-limited":
+            return status, document
+
+
+def ask(node, actor, kind="Get", **message):
+    status, document = call(node, actor, kind, **message)
+    assert status == 200, document
+    return document["message"].get("value", 0)
+
+
+def wait_for_value(node, actor, value):
+    eventually(f"{actor} has {value}", lambda: ask(node, actor) == value)
+
+
+def sql(folder, statement, *values):
+    with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=30, isolation_level=None)) as database:
+        return database.execute(statement, values).fetchall()
+
+
+@contextlib.contextmanager
+def locked(folder):
+    with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=30, isolation_level=None)) as database:
+        database.execute("BEGIN IMMEDIATE")
+        yield
+
+
+def crashing():
+    """Arguments of a node that is going to crash. A sanitizer would report that, which fails a test."""
+    return {"environment": {name: f"{os.environ[name]}:handle_segv=0" for name in OPTIONS},
+            "preexec_fn": lambda: resource.setrlimit(resource.RLIMIT_CORE, (0, 0))}
+
+
+def test_without_configuration_the_state_is_back_after_a_kill(folder):
+    environment = {"STATE_DIRECTORY": str(folder / "data")}
+    for expected in (5, 10):
+        with running(Node(folder, PLUGIN, environment=environment)) as node:
+            spawn(node, "a")
+            assert ask(node, "a", "Add", amount=5) == expected
+    assert (folder / "data/state.db").exists()
+
+
+@pytest.mark.parametrize("flags", [(), ("--state.engine=sqlite",)])
+def test_a_node_without_durable_kinds_opens_a_database_only_on_request(folder, flags):
+    with running(Node(folder, f"--data.dir={folder}/data", *flags)) as node:
+        assert (folder / "data/state.db").exists() == bool(flags)
+        assert ("goakt_state_up 1" in node.ctl("api", "GET", "/metrics")) == bool(flags)
+
+
+def test_restart_passivation_and_stop_keep_the_state(folder):
+    with alone(folder) as node:
+        spawn(node, "a")
+        ask(node, "a", "Add", amount=1)
+        node.ctl("actor", "restart", "a")
+        assert ask(node, "a", "Add", amount=1) == 2
+        node.ctl("kill", "a", "-y")
+        spawn(node, "a", "--passivate-after", "100ms")
+        eventually("the passivation", lambda: "a" not in actors_of(node))
+        spawn(node, "a")
+        assert ask(node, "a") == 2
+        assert metric(node, "goakt_state_batch_size_count") == metric(node, 'goakt_state_batch_size_bucket{le="1"}') == 2
+        assert metric(node, "goakt_state_pending_bytes") == metric(node, "goakt_state_conflicts_total") == 0
+
+
+def test_a_reminder_that_becomes_due_during_an_outage_fires_afterwards(folder):
+    with alone(folder, *configured("a")) as node:
+        ask(node, "a", "Remind", name="later", delayMs=3_600_000, amount=7)
+    assert sql(folder, "UPDATE messages SET due = 0, wake = 0 RETURNING name") == [("later",)]
+    with alone(folder, *configured("a")) as node:
+        wait_for_value(node, "a", 7)
+        ask(node, "a", "Remind", name="soon", delayMs=100, amount=1)
+        wait_for_value(node, "a", 8)
+
+
+@pytest.mark.parametrize("column, value, reason", [("state", b"\xff", "corrupt"), ("type", "other.Type", "other.Type")])
+def test_an_actor_with_unreadable_state_does_not_start_and_overwrites_nothing(folder, column, value, reason):
+    with alone(folder, "--system.actor-init-max-retries=1") as node:
+        spawn(node, "a")
+        ask(node, "a", "Add", amount=1)
+        node.ctl("kill", "a", "-y")
+        sql(folder, f"UPDATE actors SET {column} = ?", value)
+        before = sql(folder, "SELECT version, type, state FROM actors")
+        status, problem = request(node, "POST", "/v1/actors", {"name": "a", "kind": KIND})
+        assert (status, problem["code"]) == (424, "state-unreadable") and reason in problem["detail"]
+        assert "a" not in actors_of(node)
+        node.stop()
+    assert sql(folder, "SELECT version, type, state FROM actors") == before
+
+
+def test_a_durable_message_that_crashes_a_single_node_is_postponed(folder):
+    with alone(folder, *configured("a", "b"), **crashing()) as node:
+        call(node, "a", "Transfer", to="b", amount=1, then="crash")
+        node.ends(-signal.SIGSEGV)
+    with alone(folder, *configured("a", "b")) as node:
+        assert sql(folder, "SELECT error FROM messages") == [("the process has crashed: SIGSEGV while handling durable.Add",)]
+        ask(node, "a", "Transfer", to="b", amount=5)
+        wait_for_value(node, "b", 5)
+        eventually("the metric", lambda: metric(node, "goakt_state_messages_failed") == 1)
+
+
+@pytest.mark.slow
+def test_a_durable_message_that_crashes_two_members_has_its_actor_quarantined(folder, etcd):
+    cluster = cluster_of(folder, 3, *etcd.store_flags, SHORT_LEASE)
+    cluster.process = crashing()
+    cluster.environment = cluster.process.pop("environment")
+    with three_nodes(cluster, [], ["--cluster.roles=work"], ["--cluster.roles=work"]) as (first, second, third):
+        spawn(first, "a")
+        spawn(second, "b", "--role", "work")
+        ask(first, "a", "Transfer", to="b", amount=1, then="crash")
+        eventually("the quarantine", lambda: events(first, "actor.quarantined") == ["b"], CRASH_DETECTION)
+        for node in (second, third):
+            node.ends(-signal.SIGSEGV)
+        assert "quarantined" in spawn(first, "b", code=4)
+        assert ask(first, "a") == -1 and sql(folder, "SELECT id FROM messages") == [(f"{KIND}/b",)]
+
+
+def test_a_cluster_refuses_a_database_for_each_member(folder):
+    for words in ([], ["config", "check"], ["--state.engine=memory"]):
+        result = run_goaktd(PLUGIN, "--cluster", f"--data.dir={folder}/data", *words)
+        assert result.returncode == 78, result.stderr
+        assert "must share the database" in result.stderr and "state.sqlite.path" in result.stderr
+    assert not (folder / "data/state.db").exists()
+    paths = {line for number in "12" for line in run_goaktd("--dev", number, "--cluster", "config", "show").stdout.splitlines()
+             if line.startswith("sqlite.path")}
+    assert len(paths) == 1 and "state.db" in paths.pop()
+
+
+def test_config_check_tries_the_database(folder):
+    check = (PLUGIN, shared(folder), "config", "check")
+    assert run_goaktd(*check, "--connect").returncode == 0 and not (folder / "state.db").exists()
+    (folder / "state.db").write_text("something else " * 100)
+    assert run_goaktd(*check).returncode == 0
+    result = run_goaktd(*check, "--connect")
+    assert result.returncode == 69 and "state.sqlite.path" in result.stderr
+
+
+@pytest.mark.parametrize("url", ["postgresql://user:hunter2@127.0.0.1:{}/db", "postgresql://user:hunter2@[:{}", "port={} hunter2"])
+def test_the_password_of_a_database_that_fails_is_never_shown(folder, url):
+    (folder / "url").write_text(url.format(*free_ports(1)))
+    environment = {"GOAKTD_STATE_ENGINE": "postgres", "GOAKTD_STATE_POSTGRES_URL_FILE": str(folder / "url")}
+    check = run_goaktd("config", "check", "--connect", env={**os.environ, **environment})
+    assert check.returncode == 69 and "state.postgres.url" in check.stderr
+    shown = run_goaktd("config", "show", env={**os.environ, **environment}).stdout
+    with Node(folder, "--state.timeout=100ms", environment=environment) as node:
+        node.ready().said("a request to the state store has failed")
+        eventually("the health fails", lambda: status_of(node, "/readyz") == 503)
+        shown += check.stderr + node.ctl("health", code=11) + node.ctl("api", "GET", "/v1/config") + node.log() + node.stderr()
+    assert "postgres" in shown and "hunter2" not in shown
+
+
+def test_durable_messages_and_errors_reach_other_nodes(folder):
+    make_certificate(folder, "nodes")
+    cluster = cluster_of(folder, 3, *tls_flags(folder, "nodes", authority="nodes"), "--state.max-size=1KiB")
+    with three_nodes(cluster) as (first, second, third):
+        spawn(first, "a")
+        assert ask(third, "a", "Transfer", to="b", amount=1) == -1
+        spawn(second, "b")
+        wait_for_value(third, "b", 1)
+
+        # No poll finds these messages, so only the wake-up of the sender's node delivers them.
+        sql(folder, "CREATE TRIGGER no_poll AFTER INSERT ON messages BEGIN UPDATE messages SET wake = 9e18; END")
+        for value, target in ((2, 2), (3, 1), (4, 0)):
+            ask(first, "a", "Transfer", to="b", amount=1)
+            wait_for_value(third, "b", value)
+            third.ctl("actor", "move", "b", "--to", cluster.id(target))
+        sql(folder, "DROP TRIGGER no_poll")
+
+        status, problem = call(third, "a", "Pad", bytes=2000)
+        assert (status, problem["code"], problem["retryable"]) == (424, "state-too-large", False)
+        assert call(third, "a", "Add", amount=9, then="reject")[1]["errorType"] == "durable.Refused"
+        sql(folder, "UPDATE actors SET token = randomblob(length(token)) WHERE id = ?", f"{KIND}/a")
+        status, problem = call(third, "a", "Add", amount=9)
+        assert (status, problem["code"], problem["retryable"]) == (503, "state-conflict", True)
+        assert ask(third, "a") == -4 and metric(first, "goakt_state_conflicts_total") == 1
+        check_says_healthy(first)
+
+
+def test_findings_and_health_report_the_database_and_its_messages(folder):
+    cluster = cluster_of(folder, 2, "--state.timeout=1s")
+    with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        spawn(first, "a")
+        ask(first, "a", "Transfer", to="a", amount=1, then="reject")
+        ask(first, "a", "Transfer", to="nobody", amount=1)
+        sql(folder, "UPDATE messages SET due = 1 WHERE id = ?", f"{KIND}/nobody")
+        check_says(second, {"messages-failed": "have failed", "messages-delayed": "has been due"})
+        eventually("the metric", lambda: metric(second, "goakt_state_message_delay_seconds") > 60)
+        with locked(folder):
+            first.ctl("send", "a", "--type", "durable.Add", "--json", '{"amount": 10}')
+            eventually("the health fails", lambda: status_of(first, "/readyz") == 503)
+            assert "state-store" in first.ctl("health", code=11) and status_of(first, "/livez") == 200
+            assert "goakt_state_up 0" in first.ctl("api", "GET", "/metrics")
+            check_says(second, {"state-store": cluster.id(0)})
+            status, problem = call(second, "a", "Add", amount=100)
+            assert (status, problem["code"], problem["retryable"]) == (503, "state-unavailable", True)
+        eventually("the actor continues", lambda: call(second, "a", "Get")[1].get("message") == {"value": 8})
+
+
+def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(folder):
+    cluster = Cluster(folder, 2, PLUGIN, "--state.timeout=1s", "--system.actor-init-max-retries=1")
+    cluster.seeds = cluster.gossip[:1]
+    with running(cluster.start(0, shared(folder, "old.db"))) as first, cluster.start(1, shared(folder)) as second:
+        second.ready().said("this node runs no durable actors")
+        spawn(first, "a")
+        assert ask(second, "a", "Add", amount=1) == 1
+        assert "uses another one" in spawn(second, "b", "--retries", "0", code=6)
+        assert "uses another one" in second.ctl("health", code=11)
+        assert check_says(first, {"state-mismatch": cluster.id(0)})["state-mismatch"]["subject"] == cluster.id(1)
+        assert sql(folder, "SELECT id FROM actors") == []
+    with running(cluster.start(0, shared(folder))) as first, running(cluster.start(1, shared(folder))) as second:
+        spawn(second, "a")
+        assert ask(first, "a") == 0
+
+
+def test_of_members_that_start_together_with_different_databases_one_is_refused(folder):
+    cluster = Cluster(folder, 2, PLUGIN, "--cluster.minimum-peers-quorum=2")
+    with cluster.start(0, shared(folder, "0.db")) as first, cluster.start(1, shared(folder, "1.db")) as second:
+        nodes = [first.ready(), second.ready()]
+        [refused] = eventually("the refusal", lambda: [node for node in nodes if node.lines("this node runs no durable actors")])
+        nodes.remove(refused)
+        spawn(nodes[0], "a")
+
+
+def test_moves_and_a_drain_under_load_fail_no_call(folder):
+    cluster = cluster_of(folder, 3)
+    names = ["a", "b", "c"]
+    with three_nodes(cluster) as (first, second, third), concurrent.futures.ThreadPoolExecutor() as pool:
+        done = threading.Event()
+
+        def count_up(name):
+            value = 0
+            while not done.wait(0.01):
+                value += 1
+                assert ask(first, name, "Add", amount=1) == value
+            return value
+
+        for name in names:
+            spawn(second, name)
+        callers = [pool.submit(count_up, name) for name in names]
+        try:
+            for target in (2, 1, 2):
+                for name in names:
+                    second.ctl("actor", "move", name, "--to", cluster.id(target))
+            third.stop()
+        finally:
+            done.set()
+        assert [caller.result() for caller in callers] == [ask(second, name) for name in names]
+
+
+@pytest.mark.slow
+def test_an_actor_is_relocated_with_its_state_after_a_kill(folder, etcd):
+    cluster = cluster_of(folder, 2, *etcd.store_flags, SHORT_LEASE)
+    with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
+        spawn(second, "a")
+        assert ask(first, "a", "Add", amount=3) == 3
+        second.kill()
+        eventually("the relocation", lambda: "a" in actors_of(first), CRASH_DETECTION)
+        assert ask(first, "a") == 3
