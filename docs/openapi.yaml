@@ -36,6 +36,7 @@ tags:
   - {name: actor}
   - {name: message}
   - {name: schedule}
+  - {name: state, description: "durable actors; 501 feature-disabled on a node without a durable kind"}
   - {name: observation}
   - {name: operation}
   - {name: debug}
@@ -186,6 +187,49 @@ paths:
     delete: {tags: [schedule], operationId: cancelSchedule, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Cancels a schedule, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the schedule is cancelled}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/schedules/{ref}/pause: {parameters: [{$ref: "#/components/parameters/ref"}], post: {tags: [schedule], operationId: pauseSchedule, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pauses a schedule, responses: {"200": {$ref: "#/components/responses/ScheduleOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/schedules/{ref}/resume: {parameters: [{$ref: "#/components/parameters/ref"}], post: {tags: [schedule], operationId: resumeSchedule, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Resumes a schedule, responses: {"200": {$ref: "#/components/responses/ScheduleOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
+
+  /v1/state: {get: {tags: [state], operationId: getStateStore, x-role: viewer, summary: The database and the numbers of its rows, responses: {"200": {description: store, content: {application/json: {schema: {$ref: "#/components/schemas/StateStore"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/prune: {post: {tags: [state], operationId: pruneState, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the rows without a state, which fences their actors", responses: {"200": {description: the number of rows, content: {application/json: {schema: {$ref: "#/components/schemas/StatePruned"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/backup: {post: {tags: [state], operationId: backUpState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Copies a SQLite store to a new file on the machine of the node, requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/actors: {get: {tags: [state], operationId: listStoredStates, x-role: viewer, summary: "The actors that have a state, by id, without the state", parameters: [{name: prefix, in: query, schema: {type: string}}, {$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/statePage"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredStateList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/actors/{id}:
+    parameters: [{$ref: "#/components/parameters/stateId"}]
+    get: {tags: [state], operationId: getStoredState, x-role: operator, summary: The stored state; the actor is not affected, responses: {"200": {description: state, content: {application/json: {schema: {$ref: "#/components/schemas/StoredState"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    put: {tags: [state], operationId: putStoredState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Replaces the state and fences the actor; 412 if the state has another version", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/StateRequest"}}}}, responses: {"200": {description: state, content: {application/json: {schema: {$ref: "#/components/schemas/StoredState"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {tags: [state], operationId: deleteStoredState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: events, in: query, schema: {type: boolean}, description: also delete the events of the actor}], summary: Deletes the state and the reminders and fences the actor, responses: {"200": {description: what was deleted, content: {application/json: {schema: {$ref: "#/components/schemas/StateDeleted"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/state/actors/{id}/reminders/{reminder}:
+    parameters: [{$ref: "#/components/parameters/stateId"}, {name: reminder, in: path, required: true, schema: {type: string}}]
+    delete: {tags: [state], operationId: cancelReminder, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Cancels a reminder and fences the actor, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: cancelled}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/state/messages:
+    get:
+      tags: [state]
+      operationId: listStoredMessages
+      x-role: viewer
+      summary: The durable messages and reminders that are waiting; operators also see their contents
+      parameters:
+        - {name: to, in: query, schema: {type: string}, description: KIND/NAME of the receiver}
+        - {name: failed, in: query, schema: {type: boolean}, description: only those whose last attempt has failed}
+        - {name: reminders, in: query, schema: {type: boolean}, description: only reminders}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/statePage"}
+      responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredMessageList"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/state/messages/{id}: {parameters: [{$ref: "#/components/parameters/messageId"}], delete: {tags: [state], operationId: dropStoredMessage, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deletes a waiting message and fences its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: dropped}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes a waiting message due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/events:
+    get:
+      tags: [state]
+      operationId: listStoredEvents
+      x-role: operator
+      summary: "The feed of recorded events, oldest first; with follow, a stream that continues with new ones"
+      description: A stream ends if the database fails or its next events have expired. Reconnect with the last position.
+      parameters:
+        - {name: after, in: query, schema: {type: integer, minimum: 0}, description: "begin after this position; 410 page-expired if the next events have expired or the feed ends before it. By default, the list begins with the oldest event"}
+        - {$ref: "#/components/parameters/follow"}
+        - {$ref: "#/components/parameters/maxAge"}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/statePage"}
+        - {name: Last-Event-ID, in: header, schema: {type: string}, description: a position that replaces `after`}
+      responses: {"200": {description: events, content: {application/json: {schema: {$ref: "#/components/schemas/StoredEventList"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/StoredEvent"}}, text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}
 
   /v1/events:
     get:
@@ -350,6 +394,9 @@ components:
     kind: {name: kind, in: path, required: true, schema: {type: string}}
     ref: {name: ref, in: path, required: true, schema: {type: string}}
     id: {name: id, in: path, required: true, schema: {type: string}}
+    stateId: {name: id, in: path, required: true, schema: {type: string}, description: KIND%2FNAME of a durable actor}
+    messageId: {name: id, in: path, required: true, schema: {type: string}, description: KIND%2FNAME%2FNUMBER of a durable message}
+    statePage: {name: page, in: query, schema: {type: string}, description: "the value of `next` in the previous page; it does not expire, and is valid on all nodes"}
     topic: {name: topic, in: path, required: true, schema: {type: string}}
     nodePath: {name: node, in: path, required: true, schema: {type: string}, description: "an id, an id prefix, self or leader; for ping also the remoting address IP:PORT of any GoAkt node"}
     nodeQuery: {name: node, in: query, schema: {type: string}, description: "self, leader, an id, an id prefix, or the remoting address IP:PORT of any GoAkt node. For nodes that are not goaktd members of this cluster, operators can use actors, tree, messages and ask. Other requests then return 501 peer-unsupported, and members that remoting does not provide are absent"}
@@ -939,6 +986,68 @@ components:
     StreamObject: {anyOf: [{$ref: "#/components/schemas/Event"}, {$ref: "#/components/schemas/Gap"}, {$ref: "#/components/schemas/Heartbeat"}, {$ref: "#/components/schemas/StreamEnd"}]}
     LogLine: {type: object, required: [ts, level, msg], properties: {ts: {type: string}, level: {type: string}, logger: {type: string}, msg: {type: string}}}
     LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
+    StateStore:
+      type: object
+      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent]
+      properties:
+        kind: {const: StateStore}
+        id: {type: string, description: identifies the database; a backup has the same id}
+        database: {type: string, examples: [SQLite 3.40.1]}
+        actors: {type: integer, minimum: 0, description: rows with a state}
+        emptyRows: {type: integer, minimum: 0, description: rows without a state}
+        messages: {type: integer, minimum: 0, description: "waiting messages, without reminders"}
+        reminders: {type: integer, minimum: 0}
+        failedMessages: {type: integer, minimum: 0, description: messages and reminders whose last attempt has failed}
+        messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}
+        lastEvent: {type: integer, minimum: 0, description: the highest position of the feed}
+    StoredState:
+      type: object
+      required: [kind, id, version, type, size]
+      properties:
+        kind: {const: StoredState}
+        id: {type: string, examples: [account/4711]}
+        version: {type: integer, minimum: 1}
+        type: {type: string}
+        size: {type: integer, minimum: 0, description: in bytes}
+        state: {description: "absent in lists; {\"@type\", \"@raw\"} with base64 if the type is unknown or the bytes are corrupt"}
+    StoredStateList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredState"}}, next: {type: string}}}
+    StateRequest:
+      type: object
+      additionalProperties: false
+      required: [ifVersion, state]
+      properties:
+        ifVersion: {type: integer, minimum: 0, description: the stored version; 0 if the actor has no state}
+        type: {type: string, description: by default the stored type}
+        state: {description: the whole state in protobuf's JSON mapping}
+    StateDeleted: {type: object, required: [id, deletedEvents], properties: {id: {type: string}, deletedEvents: {type: integer, minimum: 0}}}
+    StatePruned: {type: object, required: [deletedRows], properties: {deletedRows: {type: integer, minimum: 0}}}
+    BackupRequest: {type: object, additionalProperties: false, required: [file], properties: {file: {type: string, description: an absolute path that does not exist}}}
+    StoredMessage:
+      type: object
+      required: [kind, id, to, due, attempts]
+      properties:
+        kind: {const: StoredMessage}
+        id: {type: string, examples: [account/4711/17]}
+        to: {type: string}
+        due: {$ref: "#/components/schemas/Time"}
+        attempts: {type: integer, minimum: 0, description: attempts that have failed}
+        reminder: {type: string, description: the name of a reminder}
+        error: {type: string, description: of the last attempt}
+        from: {type: string}
+        messageType: {type: string}
+        message: {description: for operators and admins only}
+    StoredMessageList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredMessage"}}, next: {type: string}}}
+    StoredEvent:
+      type: object
+      required: [kind, position, time, actor, messageType, message]
+      properties:
+        kind: {const: StoredEvent}
+        position: {type: integer, minimum: 1}
+        time: {$ref: "#/components/schemas/Time"}
+        actor: {type: string}
+        messageType: {type: string}
+        message: {}
+    StoredEventList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredEvent"}}, next: {type: string}}}
     DeadLetter:
       type: object
       required: [id, time, node, from, to, type, reason, replayable]

@@ -12,7 +12,7 @@ std::vector<Command> all_commands() {
         bench_commands,      wait_commands,       cluster_commands,    placement_commands,
         topic_commands,      context_commands,    api_commands,        schema_commands,
         debug_commands,      completion_commands, help_commands,       discovery_commands,
-        datacenter_commands, quarantine_commands}) {
+        datacenter_commands, quarantine_commands, state_commands}) {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;
@@ -45,7 +45,9 @@ std::string_view about_noun(std::string_view noun) {
       {"op", "Manage long-running operations"},
       {"placement", "Manage the placement of actors on nodes"},
       {"quarantine", "Manage actors that have crashed their processes"},
+      {"reminder", "Manage the reminders of durable actors"},
       {"schedule", "Manage scheduled messages"},
+      {"state", "Inspect and repair the stored state of durable actors"},
       {"topic", "Inspect and use publish-subscribe topics"},
       {"type", "Inspect message types"},
   };

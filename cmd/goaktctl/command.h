@@ -74,6 +74,7 @@ std::vector<Command> placement_commands();
 std::vector<Command> quarantine_commands();
 std::vector<Command> schedule_commands();
 std::vector<Command> schema_commands();
+std::vector<Command> state_commands();
 std::vector<Command> top_commands();
 std::vector<Command> topic_commands();
 std::vector<Command> trace_commands();

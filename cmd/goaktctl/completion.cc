@@ -54,6 +54,8 @@ constexpr Source kSources[] = {
     {"@schedule", "/v1/schedules?limit=50", "target"},
     {"@topic", "/v1/topics", "subscribers"},
     {"@deadletter", "/v1/deadletters?limit=50", "type"},
+    {"@state", "/v1/state/actors?limit=50", "type"},
+    {"@message", "/v1/state/messages?limit=50&fields=id,messageType", "messageType"},
 };
 
 // Fetches candidates from the node. Errors result in an empty list and are not printed, because
@@ -70,7 +72,7 @@ class CandidateFetcher {
     if (!ready_) return {};
     Query query(session_.with_node(source.target));
     const std::string_view name = source.name;
-    if (name == "@actor" || name == "@type") query.add("prefix", prefix);
+    if (name == "@actor" || name == "@type" || name == "@state") query.add("prefix", prefix);
     const fs::path cache = cache_file(query.target());
     if (auto cached = read_cache(cache)) return *cached;
     auto client = session_.new_client(kNodeTimeout);

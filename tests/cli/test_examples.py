@@ -43,6 +43,9 @@ NEEDS = {
     r"prod.token": "mkdir -p .config/goaktctl; echo t > .config/goaktctl/prod.token; chmod 600 .config/goaktctl/prod.token",
     r"zfunc|fish/completions": "mkdir -p .zfunc .config/fish/completions",
     r"config check": "touch goaktd.toml base.toml site.toml",
+    r"account/4711": "goaktctl spawn 4711 --kind durable.counter -q; "
+        "goaktctl ask 4711 --type durable.Add --json '{}' -q",
+    r"4711/17|interest": "goaktctl ask 4711 --type durable.Remind --json '{\"name\":\"interest\",\"delayMs\":3600000}' -q",
     r"op-3f2a": "goaktctl bench tell --for 5s --detach -q",
 }
 # Names in examples that differ on this node.
@@ -51,6 +54,10 @@ NAMES = {
     r"replay 17 18": "replay $(goaktctl dead-letters -o name | sed s,deadletter/,, | tail -2)",
     r"10\.0\.0\.4:3320": "self",
     r"/tmp/": "./",
+    r"/var/lib/goaktd/": "$PWD/",
+    r"account/4711/17": "durable.counter/4711/1",
+    r"account/4711": "durable.counter/4711",
+    r'"balance": 100': '"value": 100',
 }
 # Commands that document 13 but succeed on this node.
 HERE = {"node ping", "debug stacks", "actor spawn", "actor top", "actor get", "actor ask"}
@@ -95,7 +102,8 @@ def examples():
 
 @pytest.mark.parametrize("command, example, as_json", examples())
 def test_example(folder, command, example, as_json):
-    line, wanted = example, 13 if 13 in command.exits and command.path not in HERE else 0
+    is_durable = command.path.startswith(("state ", "reminder "))
+    line, wanted = example, 13 if 13 in command.exits and command.path not in HERE and not is_durable else 0
     if example in ENDS:
         wanted, long, short = ENDS[example]
         line = line.replace(long, short)
@@ -105,7 +113,8 @@ def test_example(folder, command, example, as_json):
         line += " -o json"
 
     shell = Shell(folder, GOAKTCTL_YES="1")
-    with shell.node("--admin.rate=0", "--demo.kinds=true", f"--plugins.load={build.plugin('bank')}"):
+    plugin = build.plugin("durable_plugin" if is_durable else "bank")
+    with shell.node("--admin.rate=0", "--demo.kinds=true", f"--plugins.load={plugin}"):
         for need, preparation in NEEDS.items():
             if re.search(need, example):
                 made = bash(shell, "set -e; " + preparation)

@@ -40,6 +40,8 @@ SHOWN_BY = {
 OWN = {"Context", "Count", "Condition"}
 # These objects need crashes; test_crashing_actors.py checks their columns.
 AFTER_CRASHES = {"QuarantinedActor"}
+# These objects need durable actors; test_state_commands.py checks their columns.
+DURABLE = {"StateStore", "StoredState", "StoredMessage", "StoredEvent"}
 # Columns that this node cannot fill.
 NOT_HERE = {("Node", "problem"),          # of a member with invalid metadata
             ("Partition", "backups"),     # of several members
@@ -129,7 +131,7 @@ def test_every_column_of_every_table_is_filled(folder):
         node.ready()
         make_objects(node)
         schemas = {each["name"] for each in objects(node.ctl("schema", "-o", "json"))}
-        assert schemas == set(SHOWN_BY) | OWN | AFTER_CRASHES
+        assert schemas == set(SHOWN_BY) | OWN | AFTER_CRASHES | DURABLE
         of_topics = topic(node)
         empty = []
         for schema, commands in SHOWN_BY.items():

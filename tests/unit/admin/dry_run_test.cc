@@ -137,8 +137,9 @@ TEST_CASE("with dryRun every changing route returns its plan or a problem, and c
     } else {
       const auto details = refusals().find(name);
       CHECK(response.status >= 400);
-      CHECK(contains(response.body,
-                     details == refusals().end() ? "not-clustered\"" : details->second + "\""));
+      const char* const usual =
+          route.path.starts_with("/v1/state") ? "feature-disabled" : "not-clustered";
+      CHECK(contains(response.body, (details == refusals().end() ? usual : details->second) + "\""));
     }
     CHECK(state_of_node(running.node()) == before);
   }

@@ -9,6 +9,8 @@
 
 namespace goakt::admin {
 
+// Returns nothing unless the whole text is a decimal integer.
+std::optional<std::int64_t> parse_integer(std::string_view text);
 // A query parameter that is an integer, or `otherwise` if it is absent. Error: invalid_argument if
 // it is not a number from `min` to `max`.
 tl::expected<std::int64_t, ProblemDetails> query_number(const Request& request,

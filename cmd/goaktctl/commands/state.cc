@@ -1,0 +1,353 @@
+#include "command.h"
+#include "exit_codes.h"
+#include "requests/each_target.h"
+#include "requests/object.h"
+#include "requests/operation.h"
+#include "requests/paging.h"
+#include "requests/query.h"
+#include "requests/read_argument.h"
+#include "requests/stream.h"
+#include "session.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goaktctl {
+
+namespace {
+
+// Removes the prefix that `-o name` prints, unless that word is the kind of the actor.
+std::string plain_stored_id(std::string_view noun, const std::string& id, int slashes) {
+  return std::ranges::count(id, '/') > slashes ? std::string(plain_id(noun, id)) : id;
+}
+
+std::string state_id(const std::string& id) {
+  return plain_stored_id("state", id, 1);
+}
+
+std::string message_id(const std::string& id) {
+  return plain_stored_id("message", id, 2);
+}
+
+std::string state_target(const std::string& id, std::string_view rest = {}) {
+  return item_target("/v1/state/actors", state_id(id), rest);
+}
+
+// Asks for the confirmation of a change of several objects: "Drop" and "messages".
+std::optional<int> confirm_each(Session& session, const std::string& action, const char* objects,
+                                const std::vector<std::string>& ids) {
+  const std::string what =
+      ids.size() == 1 ? ids.front() : std::to_string(ids.size()) + " " + objects;
+  return session.confirm(action + " " + what, ids.front());
+}
+
+Command state_status_command() {
+  return {
+      .noun = "state",
+      .verb = "status",
+      .summary = "Show the database of durable actors and count its rows",
+      .http = "GET /v1/state",
+      .examples = {"goaktctl state status"},
+      .run = [](Session& session) { return get_object(session, schema_of("store"), "/v1/state"); },
+  };
+}
+
+Command state_list_command() {
+  auto prefix = std::make_shared<std::string>();
+  auto paging = std::make_shared<Paging>();
+  return {
+      .noun = "state",
+      .verb = "list",
+      .summary = "List the actors that have a stored state, whether they run or not",
+      .http = "GET /v1/state/actors",
+      .examples = {"goaktctl state list", "goaktctl state list account/ -o name"},
+      .flags = with_list_flags({{"PREFIX", prefix.get(), "only ids that begin with it"}}, *paging),
+      .run = [prefix, paging](Session& session) -> int {
+        return print_pages(session, schema_of("state"),
+                           Query("/v1/state/actors").add("prefix", *prefix), *paging);
+      },
+  };
+}
+
+Command state_get_command() {
+  auto id = std::make_shared<std::string>();
+  return {
+      .noun = "state",
+      .verb = "get",
+      .summary = "Show the stored state of an actor, without affecting the actor",
+      .http = "GET /v1/state/actors/{id}",
+      .examples = {"goaktctl state get account/4711",
+                   "goaktctl state get account/4711 --jq .state"},
+      .flags = {{"ID", id.get(), "KIND/NAME of the actor", true, "@state"}},
+      .run = [id](Session& session) -> int {
+        int exit = Exit::ok;
+        const auto row = session.get(state_target(*id), exit);
+        if (!row) return exit;
+        session.out().object(schema_of("state"), *row);
+        if (const Json* state = row->find("state"); state && session.out().is_plain_table())
+          session.out().raw("\n" + state->dump(2) + "\n");
+        return exit;
+      },
+      .exits = {Exit::not_found},
+  };
+}
+
+Command state_put_command() {
+  struct Options {
+    std::string id, state, type;
+    std::int64_t version = 0;
+  };
+
+  auto o = std::make_shared<Options>();
+  return {
+      .noun = "state",
+      .verb = "put",
+      .summary = "Replace the stored state of an actor; if it runs, it restarts with that state",
+      .http = "PUT /v1/state/actors/{id}",
+      .examples = {R"(goaktctl state put account/4711 '{"balance": 100}' --if-version 1)"},
+      .flags = {{"ID", &o->id, "KIND/NAME of the actor", true, "@state"},
+                {"STATE", &o->state, "the whole state as JSON, @FILE, or - for stdin", true},
+                {"--if-version", &o->version,
+                 "the version that state get has shown; 0 if the actor has no state", true},
+                {"--type", &o->type, "protobuf type of the state (default: the stored type)", false,
+                 "@type"}},
+      .run = [o](Session& session) -> int {
+        std::string error;
+        auto state = json_argument(o->state, error);
+        if (!state) return session.usage(error);
+        Json body = {{"ifVersion", o->version}, {"state", *std::move(state)}};
+        if (!o->type.empty()) body["type"] = o->type;
+        const std::string id = state_id(o->id);
+        if (const auto exit = session.confirm("Replace the state of " + id, id)) return *exit;
+        int exit = Exit::ok;
+        const auto row =
+            session.send({"PUT", state_target(id), body.dump(), "application/json", {}}, exit);
+        if (row) session.out().object(schema_of("state"), *row);
+        return exit;
+      },
+      .exits = {Exit::not_found, Exit::conflict},
+  };
+}
+
+Command state_delete_command() {
+  auto ids = std::make_shared<std::vector<std::string>>();
+  auto events = std::make_shared<bool>();
+  return {
+      .noun = "state",
+      .verb = "delete",
+      .summary = "Delete the stored state and the reminders of actors; if they run, they restart",
+      .http = "DELETE /v1/state/actors/{id}",
+      .examples = {"goaktctl state delete account/4711 --events -y"},
+      .flags = {{"ID", ids.get(), "KIND/NAME of actors", true, "@state"},
+                {"--events", events.get(), "also delete their events from the feed"}},
+      .run = [ids, events](Session& session) -> int {
+        const char* const action =
+            *events ? "Delete the state and the events of" : "Delete the state of";
+        if (const auto exit = confirm_each(session, action, "actors", *ids)) return *exit;
+        return change_each(
+            session, *ids,
+            {.objects = "actors",
+             .schema = schema_of("state"),
+             .request = [&](const std::string& id) -> goakt::admin::Call {
+               return {"DELETE", state_target(id, *events ? "?events=true" : ""), {}, {}, {}};
+             },
+             .line =
+                 [&](const Json& row) {
+                   return "deleted " + row.text("id") +
+                          (*events ? " and " + row.text("deletedEvents") + " of its events" : "");
+                 }});
+      },
+      .exits = {Exit::not_found, Exit::partial},
+  };
+}
+
+Command state_prune_command() {
+  return {
+      .noun = "state",
+      .verb = "prune",
+      .summary = "Delete the rows without a state; durable actors that run without one restart",
+      .http = "POST /v1/state/prune",
+      .examples = {"goaktctl state prune -y"},
+      .run = [](Session& session) -> int {
+        if (const auto exit = session.confirm("Delete the rows without a state", "prune"))
+          return *exit;
+        int exit = Exit::ok;
+        const auto result = session.post("/v1/state/prune", Json::object(), exit);
+        if (result && session.out().is_table())
+          session.out().raw("deleted rows: " + cell_at(*result, "deletedRows") + "\n");
+        else if (result)
+          session.out().document(*result);
+        return exit;
+      },
+  };
+}
+
+// Completes `state messages` and `reminder list`.
+Command listing_messages(Command command, const char* target) {
+  struct Options {
+    std::string actor;
+    bool failed = false;
+    Paging paging;
+  };
+
+  auto o = std::make_shared<Options>();
+  command.http = "GET /v1/state/messages";
+  command.flags =
+      with_list_flags({{"ACTOR", &o->actor, "only those for the actor KIND/NAME", false, "@state"},
+                       {"--failed", &o->failed, "only those whose last attempt has failed"}},
+                      o->paging);
+  command.run = [o, target](Session& session) -> int {
+    Query query(target);
+    query.add("to", state_id(o->actor)).add_switch("failed", o->failed);
+    return print_pages(session, schema_of("message"), query, o->paging);
+  };
+  return command;
+}
+
+// Completes `state retry` and `state drop`. `question` is null if no confirmation is needed.
+Command changing_messages(Command command, const char* method, const char* rest,
+                          const char* outcome, const char* question) {
+  auto ids = std::make_shared<std::vector<std::string>>();
+  command.noun = "state";
+  command.flags = {{"ID", ids.get(), "KIND/NAME/NUMBER of messages", true, "@message"}};
+  command.run = [=](Session& session) -> int {
+    if (question != nullptr)
+      if (const auto exit = confirm_each(session, question, "messages", *ids)) return *exit;
+    return change_each(
+        session, *ids,
+        {.objects = "messages",
+         .schema = schema_of("message"),
+         .request = [&](const std::string& id) -> goakt::admin::Call {
+           return {method, item_target("/v1/state/messages", message_id(id), rest), {}, {}, {}};
+         },
+         .result = [&](const std::string& id, const Json&) -> Json {
+           return {{"id", message_id(id)}, {"state", outcome}};
+         },
+         .line = [](const Json& row) { return row.text("id") + " is " + row.text("state"); }});
+  };
+  command.exits = {Exit::not_found, Exit::partial};
+  return command;
+}
+
+Command state_events_command() {
+  struct Options {
+    std::string after;
+    bool follow = false;
+    Paging paging;
+  };
+
+  auto o = std::make_shared<Options>();
+  return {
+      .noun = "state",
+      .verb = "events",
+      .summary = "Print the events that durable actors have recorded, oldest first",
+      .http = "GET /v1/state/events",
+      .examples = {"goaktctl state events", "goaktctl state events --after 0 -o ndjson"},
+      .flags = {{"--after", &o->after,
+                 "begin after this position; exit with 3 if the next events have expired"},
+                {"-f,--follow", &o->follow, "print new events until interrupted"},
+                {"--limit", &o->paging.limit, "maximum number of events, without --follow"},
+                {"--all", &o->paging.all, "show all rows; tables stop at 10 000 rows otherwise"}},
+      .run = [o](Session& session) -> int {
+        if (o->follow && o->paging.limit != 0)
+          return session.usage("--limit cannot be used with --follow");
+        const Query query = Query("/v1/state/events").add("after", o->after);
+        const Schema& schema = schema_of("StoredEvent");
+        return o->follow ? print_stream(session, schema, query)
+                         : print_pages(session, schema, query, o->paging);
+      },
+      .exits = {Exit::not_found},
+  };
+}
+
+Command state_backup_command() {
+  auto file = std::make_shared<std::string>();
+  return {
+      .noun = "state",
+      .verb = "backup",
+      .summary = "Copy a SQLite store to a new file on the machine of the node, while it runs",
+      .http = "POST /v1/state/backup",
+      .examples = {"goaktctl state backup /var/lib/goaktd/backup.db"},
+      .flags = {{"FILE", file.get(), "absolute path; the node writes it and never overwrites it",
+                 true, "@file"}},
+      .run = [file](Session& session) -> int {
+        return start_operation(session, "/v1/state/backup", Json{{"file", *file}});
+      },
+      .exits = {Exit::conflict, Exit::impossible},
+  };
+}
+
+Command reminder_cancel_command() {
+  auto actor = std::make_shared<std::string>();
+  auto names = std::make_shared<std::vector<std::string>>();
+  return {
+      .noun = "reminder",
+      .verb = "cancel",
+      .summary = "Cancel reminders of a durable actor; if it runs, it restarts",
+      .http = "DELETE /v1/state/actors/{id}/reminders/{reminder}",
+      .examples = {"goaktctl reminder cancel account/4711 interest -y"},
+      .flags = {{"ACTOR", actor.get(), "KIND/NAME of the actor", true, "@state"},
+                {"NAME", names.get(), "names of its reminders", true}},
+      .run = [actor, names](Session& session) -> int {
+        const std::string id = state_id(*actor);
+        if (const auto exit = confirm_each(session, id + ": cancel", "reminders", *names))
+          return *exit;
+        return change_each(
+            session, *names,
+            {.objects = "reminders",
+             .schema = schema_of("message"),
+             .request = [&](const std::string& name) -> goakt::admin::Call {
+               return {"DELETE", item_target(state_target(id, "/reminders"), name), {}, {}, {}};
+             },
+             .result = [&](const std::string& name, const Json&) -> Json {
+               return {{"to", id}, {"reminder", name}, {"state", "cancelled"}};
+             },
+             .line = [](const Json& row) { return "cancelled " + row.text("reminder"); }});
+      },
+      .exits = {Exit::not_found, Exit::partial},
+  };
+}
+
+}  // namespace
+
+std::vector<Command> state_commands() {
+  std::vector<Command> commands = {
+      state_status_command(),
+      state_list_command(),
+      state_get_command(),
+      state_put_command(),
+      state_delete_command(),
+      state_prune_command(),
+      listing_messages({.noun = "state",
+                        .verb = "messages",
+                        .summary = "List the durable messages and reminders that are waiting",
+                        .examples = {"goaktctl state messages --failed",
+                                     "goaktctl state messages account/4711 -o wide"}},
+                       "/v1/state/messages"),
+      changing_messages({.verb = "retry",
+                         .summary = "Make waiting messages or reminders due at once",
+                         .http = "POST /v1/state/messages/{id}/retry",
+                         .examples = {"goaktctl state retry account/4711/17"}},
+                        "POST", "/retry", "due", nullptr),
+      changing_messages({.verb = "drop",
+                         .summary = "Delete waiting messages; if their receivers run, they restart",
+                         .http = "DELETE /v1/state/messages/{id}",
+                         .examples = {"goaktctl state drop account/4711/17 -y"}},
+                        "DELETE", "", "dropped", "Drop"),
+      state_events_command(),
+      state_backup_command(),
+      listing_messages({.noun = "reminder",
+                        .verb = "list",
+                        .summary = "List the reminders of durable actors",
+                        .examples = {"goaktctl reminder list", "goaktctl reminder list --failed"}},
+                       "/v1/state/messages?reminders=true"),
+      reminder_cancel_command()};
+  // A node without durable kinds has no store.
+  for (Command& command : commands) command.exits.push_back(Exit::unsupported);
+  return commands;
+}
+
+}  // namespace goaktctl

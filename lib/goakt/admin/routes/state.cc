@@ -1,0 +1,306 @@
+#include "goakt/actor/state_access.h"
+#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/operation_json.h"
+#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/api/state_store.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/config/settings.h"
+#include "goakt/node/message_json.h"
+#include "goakt/node/node.h"
+#include "goakt/state/client.h"
+#include "goakt/state/message_body.h"
+#include "goakt/state/repair.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+// The rows of durable actors: their state, and the messages and reminders that wait for them.
+namespace goakt::admin {
+
+namespace {
+
+// -- Repairs
+
+// Makes the repair and returns the version that it has saved. `unmet` is the problem if its
+// condition is false.
+tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
+                                                      const state::Repair& repair,
+                                                      const ProblemDetails& unmet) {
+  const auto version = state::apply_repair(*store.database, repair);
+  store.wake(repair.id);  // A repair that has failed may have fenced the actor, too.
+  if (!version) return problem(version.error());
+  if (!*version) return problem(unmet);
+  return **version;
+}
+
+// Returns the plan if the condition of the repair is true.
+Prepared plan_if(const StateStore& store, const state::Repair& repair, const ProblemDetails& unmet,
+                 PlannedChange plan) {
+  const auto applies = repair.condition(*store.database);
+  if (!applies) return read_problem(applies.error());
+  if (!*applies) return problem(unmet);
+  return plan;
+}
+
+// Completes the plan of a repair that has no result.
+Prepared plan_removal(const StateStore& store, const state::Repair& repair,
+                      const ProblemDetails& unmet, PlannedChange plan) {
+  plan.run = [=] { return run_repair(store, repair, unmet).map([](auto) { return no_content(); }); };
+  return plan_if(store, repair, unmet, std::move(plan));
+}
+
+// -- The store
+
+HandlerResult get_store(const Request&, const StateStore& store) {
+  const auto status = store.database->status();
+  if (!status) return read_problem(status.error());
+  Json json;
+  json.set("kind", "StateStore").set("id", status->store.to_string());
+  json.set("database", status->version).set("actors", status->actors);
+  json.set("emptyRows", status->empty_rows).set("messages", status->messages);
+  json.set("reminders", status->reminders).set("failedMessages", status->failed_messages);
+  json.set("messageDelaySeconds", std::chrono::duration<double>(status->message_delay).count());
+  json.set("lastEvent", status->last_event);
+  return json_response(json);
+}
+
+Prepared prune_store(const Request&, const StateStore& store) {
+  return PlannedChange{"state.prune", "store", "would delete the rows that have no state",
+                       [store]() -> HandlerResult {
+                         const auto rows = store.database->prune();
+                         if (!rows) return problem(rows.error());
+                         return json_response(Json{{"deletedRows", *rows}});
+                       }};
+}
+
+// {"file"}
+Prepared back_up_store(const Request& request, const StateStore& store) {
+  if (store.node.settings().text("state.engine") != "sqlite")
+    return problem(ProblemDetails(Problem::feature_disabled, "only a SQLite store can be copied")
+                       .with_hint("for PostgreSQL, use pg_dump or pg_basebackup"));
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const std::string file = fields.required_text("file");
+  if (!file.empty() && (!file.starts_with('/') || file.find('\0') != std::string::npos))
+    fields.add_error("file", "must be an absolute path on the machine of the node");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const std::string place = file + " on " + store.node.id();
+  if (std::error_code ignored; exists(std::filesystem::symlink_status(file, ignored)))
+    return problem(Problem::already_exists, place + " exists");
+  const node::OperationRequest spec{"state.backup", file, request.caller, request.request_id};
+  const auto work = [database = store.database, file](node::Operation& operation) -> Status {
+    return operation.commit() ? database->backup(file) : Status();
+  };
+  return PlannedChange{spec.type, file, "would copy the store to " + place,
+                       [store, spec, work]() -> HandlerResult {
+                         const auto operation = store.node.operations().start(spec, work);
+                         if (!operation) return problem(operation.error());
+                         return accepted_response(**operation);
+                       }};
+}
+
+// -- State
+
+Json stored_state_json(const state::ActorRow& row) {
+  Json json;
+  json.set("kind", "StoredState").set("id", row.id).set("version", row.version);
+  return json.set("type", row.state.type).set("size", row.size);
+}
+
+ProblemDetails no_state(const std::string& id) {
+  return ProblemDetails(Problem::not_found, "no state is stored for \"" + id + "\"")
+      .with_hint("ids have the form KIND/NAME; see goaktctl state list");
+}
+
+HandlerResult list_states(const Request& request, const StateStore& store) {
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  const auto rows =
+      store.database->list_actors(request.query_value("prefix"), page->after, page->limit);
+  if (!rows) return read_problem(rows.error());
+  std::vector<Json> items;
+  for (const state::ActorRow& row : *rows) items.push_back(stored_state_json(row));
+  return page->respond(std::move(items));
+}
+
+HandlerResult get_state(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const auto row = store.database->get_actor(id);
+  if (!row) return read_problem(row.error());
+  if (!*row) return problem(no_state(id));
+  return json_response(stored_state_json(**row).set_raw("state", store.json_of((*row)->state)));
+}
+
+Result<state::Value> encode_state(node::Node& node, std::string type, std::string_view json) {
+  GOAKT_TRY(const Message message, node::message_from_json(*node.types(), type, json));
+  const auto* const unknown = message.as<UnknownMessage>();
+  GOAKT_TRY(std::string bytes, unknown ? Result<std::string>(unknown->bytes) : message.serialize());
+  if (const auto limit = state_client(node.system())->options().max_size; bytes.size() > limit)
+    return fail(ErrorCode::invalid_message, "the state has " + std::to_string(bytes.size()) +
+                                                " bytes, and the limit is " + std::to_string(limit));
+  return state::Value{std::move(type), std::move(bytes)};
+}
+
+// {"ifVersion", "type", "state"}
+Prepared replace_state(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  if (std::ranges::count(id, '/') != 1 || id.starts_with('/') || id.ends_with('/'))
+    return problem(Problem::invalid_argument, "the id must have the form KIND/NAME");
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const auto expected = fields.integer("ifVersion", 0, INT64_MAX);
+  const auto type = fields.text("type");
+  const auto json = fields.raw("state");
+  if (!body->find("ifVersion")) fields.add_error("ifVersion", "is required");
+  if (!json) fields.add_error("state", "is required");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+
+  const auto stored = store.database->get_actor(id);
+  if (!stored) return read_problem(stored.error());
+  if (!*stored && *expected != 0) return problem(no_state(id));
+  if (!*stored && !type)
+    return problem(Problem::invalid_argument, "type is required, because " + id + " has no state");
+  const auto value = encode_state(store.node, type ? *type : (*stored)->state.type, *json);
+  if (!value) return problem(value.error());
+  const state::Repair repair = state::put_state(id, *expected, *value);
+  const auto unmet = ProblemDetails(Problem::version_mismatch,
+                                    id + " does not have version " + std::to_string(*expected))
+                         .with_hint("read it again: goaktctl state get " + id);
+  const auto run = [=]() -> HandlerResult {
+    const auto version = run_repair(store, repair, unmet);
+    if (!version) return problem(version.error());
+    const state::ActorRow row{id, *version, repair.state->bytes.size(), *repair.state};
+    return json_response(stored_state_json(row).set_raw("state", store.json_of(row.state)));
+  };
+  return plan_if(store, repair, unmet, {"state.put", id, "would replace the state of " + id, run});
+}
+
+Prepared remove_state(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const bool with_events = query_flag(request, "events");
+  const state::Repair repair = state::delete_state(id);
+  const auto run = [=]() -> HandlerResult {
+    const auto removed = run_repair(store, repair, no_state(id));
+    if (!removed && removed.error().code() != Problem::not_found) return problem(removed.error());
+    const auto events = with_events ? store.database->delete_events(id) : Result<std::int64_t>(0);
+    if (!events) return problem(events.error());
+    if (!removed && *events == 0) return problem(removed.error());
+    return json_response(Json{{"id", id}, {"deletedEvents", *events}});
+  };
+  const char* const what = with_events ? "state, reminders and events" : "state and reminders";
+  PlannedChange plan{"state.delete", id, std::string("would delete the ") + what + " of " + id, run};
+  // Events outlive the state of their actor.
+  return with_events ? plan : plan_if(store, repair, no_state(id), plan);
+}
+
+// -- Messages and reminders
+
+// The id of a message is ACTOR/NUMBER, and ACTOR is KIND/NAME.
+struct MessageId {
+  std::string actor;
+  std::int64_t number = 0;
+
+  static std::optional<MessageId> parse(std::string_view text) {
+    const auto slash = text.rfind('/');
+    const auto number = parse_integer(text.substr(slash + 1));
+    if (slash == std::string_view::npos || slash == 0 || !number || *number < 1)
+      return std::nullopt;
+    return MessageId{std::string(text.substr(0, slash)), *number};
+  }
+};
+
+ProblemDetails no_message(const std::string& id) {
+  return ProblemDetails(Problem::not_found, "no message \"" + id + "\" is waiting")
+      .with_hint("ids have the form KIND/NAME/NUMBER; see goaktctl state messages");
+}
+
+Json stored_message_json(const state::MessageRow& row, const StateStore& store, Role role) {
+  Json json;
+  json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
+  json.set("to", row.id).set("due", time_text(row.due)).set("attempts", row.attempts);
+  if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
+  if (!row.error.empty()) json.set("error", row.error);
+  const auto body = state::decode_message_body(row.message.body);
+  if (!body) return json;
+  json.set("from", body->sender).set("messageType", body->message.type);
+  if (role >= Role::operate) json.set_raw("message", store.json_of(body->message));
+  return json;
+}
+
+HandlerResult list_stored_messages(const Request& request, const StateStore& store) {
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  const auto after = page->after.empty() ? MessageId() : MessageId::parse(page->after);
+  if (!after) return IdPage::invalid();
+  const auto rows = store.database->list_messages({.id = std::string(request.query_value("to")),
+                                                   .only_failed = query_flag(request, "failed"),
+                                                   .only_reminders = query_flag(request, "reminders"),
+                                                   .after_id = after->actor,
+                                                   .after_number = after->number,
+                                                   .limit = page->limit});
+  if (!rows) return read_problem(rows.error());
+  std::vector<Json> items;
+  for (const state::MessageRow& row : *rows)
+    items.push_back(stored_message_json(row, store, request.role));
+  return page->respond(std::move(items));
+}
+
+Prepared retry_stored_message(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const auto message = MessageId::parse(id);
+  if (!message) return problem(no_message(id));
+  const auto run = [=]() -> HandlerResult {
+    const auto is_due = store.database->retry_message(message->actor, message->number);
+    if (!is_due) return problem(is_due.error());
+    if (!*is_due) return problem(no_message(id));
+    store.wake(message->actor);
+    return no_content();
+  };
+  // What can be dropped can be retried.
+  return plan_if(store, state::drop_message(message->actor, message->number), no_message(id),
+                 {"state.retry", id, "would deliver the message " + id + " now", run});
+}
+
+Prepared drop_stored_message(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const auto message = MessageId::parse(id);
+  if (!message) return problem(no_message(id));
+  return plan_removal(store, state::drop_message(message->actor, message->number), no_message(id),
+                      {"state.drop", id, "would drop the message " + id, {}});
+}
+
+Prepared cancel_stored_reminder(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const std::string name(request.param("reminder"));
+  const std::string what = "reminder \"" + name + "\" of " + id;
+  return plan_removal(
+      store, state::cancel_reminder(id, name),
+      ProblemDetails(Problem::not_found, "there is no " + what).with_hint("goaktctl reminder list"),
+      {"reminder.cancel", id, "would cancel the " + what, {}});
+}
+
+}  // namespace
+
+void add_state_routes(Router& router, node::Node& node) {
+  const auto with = [&node](auto function) { return with_store(node, function); };
+  router.add("GET", "/v1/state", Role::viewer, with(get_store));
+  router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));
+  router.change("POST", "/v1/state/backup", Role::admin, with(back_up_store));
+  router.add("GET", "/v1/state/actors", Role::viewer, with(list_states));
+  router.add("GET", "/v1/state/actors/{id}", Role::operate, with(get_state));
+  router.change("PUT", "/v1/state/actors/{id}", Role::admin, with(replace_state),
+                Router::kMessageBody);
+  router.change("DELETE", "/v1/state/actors/{id}", Role::admin, with(remove_state));
+  router.change("DELETE", "/v1/state/actors/{id}/reminders/{reminder}", Role::admin,
+                with(cancel_stored_reminder));
+  router.add("GET", "/v1/state/messages", Role::viewer, with(list_stored_messages));
+  router.change("POST", "/v1/state/messages/{id}/retry", Role::operate, with(retry_stored_message));
+  router.change("DELETE", "/v1/state/messages/{id}", Role::admin, with(drop_stored_message));
+}
+
+}  // namespace goakt::admin

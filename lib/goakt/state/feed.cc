@@ -1,0 +1,34 @@
+#include "goakt/state/feed.h"
+
+#include <utility>
+
+namespace goakt::state {
+
+Result<FeedPage> continue_feed(Connection& database, std::optional<std::int64_t> after,
+                               std::size_t limit) {
+  GOAKT_TRY(auto events, database.list_events(after.value_or(0), limit));
+  if (after && !events.empty() && events.front().position - 1 > *after) {
+    // The oldest events expire first.
+    GOAKT_TRY(const auto oldest, database.list_events(0, 1));
+    if (oldest.empty() || oldest.front().position > *after)
+      return FeedPage{.nearest = events.front().position - 1};
+  }
+  return FeedPage{std::move(events)};
+}
+
+Result<FeedPage> read_feed(Connection& database, std::optional<std::int64_t> after,
+                           std::size_t limit) {
+  GOAKT_TRY(FeedPage page, continue_feed(database, after, limit));
+  if (!after || page.nearest || !page.events.empty()) return page;
+  // The usual reason for an empty page is that the reader has the newest event.
+  GOAKT_TRY(const auto newest, database.list_events(*after - 1, 1));
+  if (!newest.empty()) return page;
+  GOAKT_TRY(const StoreStatus status, database.status());
+  // Read after the status, so that an event which was just recorded does not count as expired.
+  GOAKT_TRY(const auto oldest, database.list_events(0, 1));
+  if (status.last_event < *after || (status.last_event > *after && oldest.empty()))
+    page.nearest = status.last_event;
+  return page;
+}
+
+}  // namespace goakt::state

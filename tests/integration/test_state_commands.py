@@ -1,0 +1,183 @@
+"""Tests goaktctl state and goaktctl reminder with running actors, restarts and a cluster. cli/state.txt has their forms."""
+import contextlib
+import json
+import shutil
+import subprocess
+import threading
+
+import jsonschema
+import yaml
+
+from support import build
+from support.admin import request
+from support.cluster import Cluster, rows, wait_for_members
+from support.node import Node
+from support.waiting import DEADLINE, eventually
+
+A, B = "durable.counter/a", "durable.counter/b"
+
+
+def durable_flags(folder):
+    return f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db"
+
+
+@contextlib.contextmanager
+def node_with(folder, *names, flags=()):
+    with Node(folder, *durable_flags(folder), *flags) as node:
+        node.ready()
+        for name in names:
+            node.ctl("spawn", name, "--kind", "durable.counter")
+        yield node
+
+
+def ask(node, name, message, **fields):
+    reply = node.ctl("ask", name, "--type", f"durable.{message}", "--json", json.dumps(fields), "-o", "json")
+    return json.loads(reply)["message"].get("value", 0)
+
+
+def stored(node, actor):
+    return json.loads(node.ctl("state", "get", actor, "-o", "json"))
+
+
+def wait_for_restart(node, name):
+    eventually("the actor has restarted", lambda: (actor := json.loads(node.ctl("get", name, "-o", "json")))["state"] == "running"
+               and actor["metrics"]["restarts"] == 1)
+
+
+def test_repairs_through_another_member_reach_the_running_actor(folder):
+    cluster = Cluster(folder, 2, *durable_flags(folder), "--remoting.insecure=true")
+    with cluster.start(0) as first, cluster.start(1) as second:
+        for node in (first, second):
+            wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+        for name in "ab":
+            first.ctl("spawn", name, "--kind", "durable.counter", "--placement", "local")
+            ask(first, name, "Add", amount=5)
+        second.ctl("state", "put", A, '{"value": 70}', "--if-version", str(stored(second, A)["version"]), "-y")
+        # It has received no message, so only the wake-up can have restarted it.
+        wait_for_restart(first, "a")
+        assert ask(second, "a", "Add", amount=1) == 71
+
+        second.ctl("state", "delete", B, "-y", "--node", cluster.id(0))
+        wait_for_restart(first, "b")
+        assert ask(second, "b", "Get") == 0
+        assert [row["id"] for row in rows(first, "state", "list", "--node", cluster.id(1))[0]] == [A]
+
+
+def test_a_failed_message_is_listed_and_dropped_and_a_reminder_is_retried(folder):
+    with node_with(folder, "a", "b") as node:
+        ask(node, "a", "Remind", name="later", delayMs=3_600_000, amount=100)
+        ask(node, "a", "Transfer", to="b", amount=3, then="reject")
+        [failed] = eventually("a failed message", lambda: rows(node, "state", "messages", "--failed")[0])
+        assert (failed["to"], failed["from"], failed["message"]["amount"]) == (B, A, 3)
+        assert "refused as ordered" in failed["error"]
+        node.ctl("state", "drop", failed["id"], "-y")
+
+        [reminder] = rows(node, "state", "messages")[0]
+        node.ctl("state", "retry", reminder["id"])
+        eventually("the reminder is handled", lambda: stored(node, A)["state"] == {"value": 97})
+        assert rows(node, "state", "messages")[0] == []
+
+
+def test_a_repair_of_a_busy_actor_loses_no_acknowledged_change(folder):
+    with node_with(folder, "a") as node:
+        names = [f"r{number}" for number in range(3)]
+        for name in names:
+            ask(node, "a", "Remind", name=name, delayMs=3_600_000)
+        statuses, done = [], threading.Event()
+
+        def add():
+            while not done.is_set():
+                statuses.append(request(node, "POST", "/v1/actors/a/ask", {"type": "durable.Add", "message": {"amount": 1}})[0])
+
+        adder = threading.Thread(target=add)
+        adder.start()
+        try:
+            for name in names:
+                eventually("the actor works", lambda before=statuses.count(200): statuses.count(200) > before)
+                node.ctl("reminder", "cancel", A, name, "-y")
+        finally:
+            done.set()
+            adder.join()
+        assert rows(node, "reminder", "list")[0] == []
+        assert statuses.count(200) <= stored(node, A)["state"]["value"] <= statuses.count(200) + statuses.count(504)
+
+
+def test_a_follower_gets_each_event_once_although_the_node_restarts(folder):
+    output = folder / "events.ndjson"
+
+    def amounts():
+        return [json.loads(line)["message"]["amount"] for line in output.read_text(encoding="utf-8").split("\n")[:-1]]
+
+    with node_with(folder, "a") as node, open(output, "w", encoding="utf-8") as file:
+        for amount in (1, 2):
+            ask(node, "a", "Add", amount=amount, then="record")
+        follower = subprocess.Popen(
+            [build.goaktctl(), "state", "events", "--after", "1", "--follow", "-o", "ndjson", "--timeout", f"{DEADLINE}s"],
+            env=node.environment, stdout=file, stderr=subprocess.DEVNULL)
+        try:
+            ask(node, "a", "Add", amount=3, then="record")
+            eventually("the first events", lambda: amounts() == [2, 3])
+            node.kill()
+            node.log_path.unlink()
+            with node_with(folder, "a") as again:
+                ask(again, "a", "Add", amount=4, then="record")
+                eventually("the next event", lambda: 4 in amounts())
+        finally:
+            follower.kill()
+            follower.wait(DEADLINE)
+    assert amounts() == [2, 3, 4]
+
+
+def test_a_reader_learns_that_its_next_events_have_expired(folder):
+    with node_with(folder, "a", flags=["--state.event-retention=1s"]) as node:
+        for _ in range(2):
+            ask(node, "a", "Add", amount=1, then="record")
+        eventually("the events have expired", lambda: not rows(node, "state", "events")[0])
+        for flags in ([], ["--follow"]):
+            assert "the events 2 to 2 have expired" in node.ctl("state", "events", "--after", "1", *flags, code=3)
+        assert rows(node, "state", "events", "--after", "2")[0] == []
+
+
+def test_a_restored_backup_has_the_state_and_the_messages_on_their_way(folder):
+    backup = folder / "backup.db"
+    with node_with(folder / "node", "a") as node:
+        ask(node, "a", "Add", amount=10, then="record")
+        ask(node, "a", "Transfer", to="b", amount=3)
+        node.ctl("state", "backup", str(backup))
+        assert backup.stat().st_mode & 0o777 == 0o600
+        ask(node, "a", "Add", amount=100, then="record")
+        node.ctl("state", "backup", str(backup), code=4)
+        node.stop()
+    for file in [*node.folder.glob("state.db*"), node.log_path]:
+        file.unlink()
+    shutil.copy(backup, node.folder / "state.db")
+    with node_with(folder / "node", "a", "b") as node:
+        assert ask(node, "a", "Get") == 7
+        eventually("the transfer arrives", lambda: ask(node, "b", "Get") == 3)
+        assert "the feed ends at position 1" in node.ctl("state", "events", "--after", "2", code=3)
+
+
+def test_state_of_an_unknown_type_is_shown_as_base64(folder):
+    with node_with(folder, "a") as node:
+        ask(node, "a", "Add", amount=5)
+    with Node(folder / "plain", "--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db") as node:
+        assert stored(node.ready(), A)["state"] == {"@type": "durable.Count", "@raw": "CAU="}
+        assert "unknown message type" in node.ctl("state", "put", A, "{}", "--if-version", "1", "-y", code=2)
+
+
+def test_the_objects_have_their_documented_schemas_and_fill_all_columns(folder):
+    components = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))["components"]
+    with node_with(folder, "a") as node:
+        ask(node, "a", "Add", amount=1, then="record")
+        ask(node, "a", "Remind", name="later", delayMs=3_600_000)
+        ask(node, "a", "Transfer", to="a", amount=1, then="reject")
+        eventually("a failed message", lambda: rows(node, "state", "messages", "--failed")[0])
+        shown = {"StateStore": [json.loads(node.ctl("state", "status", "-o", "json"))],
+                 "StoredState": [stored(node, A), *rows(node, "state", "list")[0]],
+                 "StoredMessage": rows(node, "state", "messages")[0],
+                 "StoredEvent": rows(node, "state", "events")[0]}
+        for schema, objects in shown.items():
+            for each in objects:
+                jsonschema.validate(each, {"$ref": f"#/components/schemas/{schema}", "components": components})
+            for column in rows(node, "schema", schema, "--table")[0]:
+                assert any(column["path"] in each for each in objects), f"{schema}.{column['path']}"
