@@ -1,107 +1,66 @@
 #pragma once
 
+#include "account.h"
 #include "bank.pb.h"
 
 #include <goakt/goakt.h>
 
+#include <algorithm>
 #include <chrono>
-#include <memory>
 #include <random>
-#include <sstream>
 #include <string>
 #include <string_view>
-#include <utility>
 
 namespace bank {
 
-// The transfers that a branch has to make, as text: "FIRST LAST ACCOUNTS". They have the numbers
-// from FIRST to LAST. If the branch starts again on another node, its orders are sent along.
-class Orders final : public goakt::Dependency {
- public:
-  std::string id() const override { return "orders"; }
+// Makes random transfers. It counts them in the transaction that sends them, so a crash neither
+// repeats nor skips one.
+class Branch final : public goakt::Durable<Orders> {
+  // Durable messages have no back-pressure, so the branch sends them in rounds.
+  static constexpr int kRound = 300;
+  static constexpr std::chrono::milliseconds kPause{100};
 
-  std::string type_name() const override { return "bank.Orders"; }
-
-  goakt::Result<std::string> marshal() const override {
-    std::ostringstream text;
-    text << first << ' ' << last << ' ' << accounts;
-    return text.str();
+  goakt::Result<Orders> order(const Orders& m) {
+    if (m.transfers() < 1 || m.accounts() < 2)
+      return goakt::fail("bank.InvalidOrders", "orders need a transfer and two accounts");
+    change() = m;
+    remind("round", kPause, NextRound());
+    return m;
   }
 
-  goakt::Status unmarshal(std::string_view bytes) override {
-    std::istringstream text{std::string(bytes)};
-    if (text >> first >> last >> accounts && first >= 0 && accounts > 1) return {};
-    return goakt::fail("bank.InvalidOrders", "expected FIRST LAST ACCOUNTS");
+  void round(const NextRound&) {
+    const int count = std::min(kRound, state().transfers());
+    for (int i = 0; i < count; ++i) send_transfer();
+    change().set_transfers(state().transfers() - count);
+    if (state().transfers() > 0)
+      remind("round", kPause, NextRound());
+    else
+      erase();
   }
 
-  int first = 0;
-  int last = 0;
-  int accounts = 0;
-};
-
-// Makes one transfer after the other.
-class Clerk final : public goakt::Actor {
-  struct Next {};
-
-  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) { ctx.tell(ctx.self(), Next()); }
-
-  // Without a reply, it is unknown whether the transfer was made. So the clerk repeats it with the
-  // same id. When it starts again, it repeats all: the accounts ignore those that they know.
-  goakt::Task<void> next(const Next&, goakt::ReceiveContext& ctx) {
-    using namespace std::chrono_literals;
-    if (number_ > orders_->last) co_return;
-    // The number determines the transfer.
-    std::minstd_rand random(static_cast<unsigned>(number_));
-    const int from = below(orders_->accounts, random);
-    const int to = (from + 1 + below(orders_->accounts - 1, random)) % orders_->accounts;
-    Debit debit;
-    debit.set_transfer(std::to_string(number_));
-    debit.set_to("account-" + std::to_string(to));
-    debit.set_amount(1 + below(100, random));
-
-    const std::string account = "account-" + std::to_string(from);
-    const auto receipt = co_await ctx.ask<Receipt>(account, debit, 5s);
-    if (receipt)
-      number_ += step_;
-    else if (!co_await ctx.sleep(100ms))
-      co_return;  // this actor is being stopped
-    ctx.tell(ctx.self(), Next());
+  void send_transfer() {
+    const int from = below(state().accounts());
+    Transfer transfer;
+    transfer.set_to(account_name((from + 1 + below(state().accounts() - 1)) % state().accounts()));
+    transfer.set_amount(1 + below(100));
+    send<Account>(account_name(from), transfer);
   }
 
-  static int below(int limit, std::minstd_rand& random) {
-    return std::uniform_int_distribution(0, limit - 1)(random);
-  }
+  int below(int limit) { return std::uniform_int_distribution(0, limit - 1)(random_); }
 
-  std::shared_ptr<const Orders> orders_;
-  int step_;
-  int number_;
+  std::mt19937 random_;
 
  public:
-  // Makes the transfers with the numbers first, first + step, ...
-  Clerk(std::shared_ptr<const Orders> orders, int first, int step)
-      : orders_(std::move(orders)), step_(step), number_(first) {}
-
-  static constexpr auto handles = goakt::handlers(&Clerk::begin, &Clerk::next);
-};
-
-// Makes transfers. Its clerks, who share the work, are its children: they stop with the branch, and
-// `goaktctl tree` shows them below it.
-class Branch final : public goakt::Actor {
-  static constexpr int kClerks = 64;
-
-  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
-    const auto orders = std::dynamic_pointer_cast<const Orders>(ctx.dependency("orders"));
-    if (!orders)
-      return ctx.err(goakt::Error::user("bank.NoOrders", "this actor needs bank.Orders"));
-    for (int i = 0; i < kClerks; ++i) {
-      auto clerk =
-          ctx.spawn<Clerk>("clerk-" + std::to_string(i), {}, orders, orders->first + i, kClerks);
-      if (!clerk) return ctx.err(std::move(clerk).error());
-    }
+  goakt::Status pre_start(goakt::Context& ctx) override {
+    // The name and the remaining orders determine the transfers, so that tests can be repeated.
+    const std::string seed = std::string(ctx.actor_name()) + std::to_string(state().transfers());
+    std::seed_seq sequence(seed.begin(), seed.end());
+    random_.seed(sequence);
+    return {};
   }
 
- public:
-  static constexpr auto handles = goakt::handlers(&Branch::begin);
+  static constexpr std::string_view kind = "bank.branch";
+  static constexpr auto handles = goakt::handlers(&Branch::order, &Branch::round);
 };
 
 }  // namespace bank

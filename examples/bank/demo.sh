@@ -2,19 +2,28 @@
 # Runs the bank on a cluster of three nodes. While it makes transfers, one node is killed and another
 # one leaves. Then checks that no money was lost.
 #
-#   examples/bank/demo.sh BUILD_DIR          keeps the cluster running until Ctrl-C
-#   examples/bank/demo.sh BUILD_DIR --once   stops it; exits with 0 if all checks passed
+#   examples/bank/demo.sh BUILD_DIR              keeps the cluster running until Ctrl-C
+#   examples/bank/demo.sh BUILD_DIR --once       stops it; exits with 0 if all checks passed
+#   examples/bank/demo.sh BUILD_DIR --postgres   uses a PostgreSQL server of its own instead of SQLite
 set -euo pipefail
 
 build=$(cd "$1" && pwd)
-once=${2:-}
+once=
+engine=sqlite
+for option in "${@:2}"; do
+  case $option in
+    --once) once=$option ;;
+    --postgres) engine=postgres ;;
+    *) echo "demo: unknown option $option" >&2; exit 2 ;;
+  esac
+done
 transfers=${GOAKT_DEMO_TRANSFERS:-100000}
 accounts=1000
 balance=10000
 money=$((accounts * balance))
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/goakt-bank.XXXXXX")
-export BANK_DATABASE="$work/bank.db"
+database=(--state.sqlite.path="$work/bank.db")
 export GOAKTCTL_ENDPOINTS="unix://$work/1.sock"
 nodes=(- - - -)  # process ids of the nodes 1 to 3
 ctl() { "$build/bin/goaktctl" "$@"; }
@@ -28,10 +37,32 @@ print_command() {
 show() { print_command "$@"; ctl "$@"; }
 die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
 
+# Runs a program of PostgreSQL, which refuses to run as root. Debian does not put these programs in PATH.
+postgres() {
+  local user=()
+  [ "$(id -u)" -ne 0 ] || user=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
+  (cd "$work/postgres" && PATH=$PATH$(printf ':%s' /usr/lib/postgresql/*/bin) "${user[@]}" "$@") >>"$work/postgres.log" 2>&1
+}
+
+# The server listens only on a socket in its private directory.
+start_postgres() {
+  mkdir -m 700 "$work/postgres"
+  if [ "$(id -u)" -eq 0 ]; then
+    chmod o+x "$work"
+    chown nobody "$work/postgres"
+  fi
+  postgres initdb --pgdata=data --username=bank --auth=trust --encoding=UTF8 --no-locale --no-sync &&
+    postgres pg_ctl start --pgdata=data --options="-c listen_addresses= -k '$work/postgres'" ||
+    die "cannot start PostgreSQL: $(tail -n 5 "$work/postgres.log")"
+  database=(--state.engine=postgres)
+  export GOAKTD_STATE_POSTGRES_URL="host='$work/postgres' port=${PGPORT:-5432} user=bank dbname=postgres"
+}
+
 # The default ports of remoting are among those that the kernel gives to outgoing connections, so they may be in use.
 start() {
   TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --shutdown.drain=false --admin.socket="$work/$1.sock" \
-    --remoting.port=$((5052 + 100 * $1)) --plugins.load="$build/plugins/bank.so" --log.level=warn >>"$work/node-$1.log" 2>&1 &
+    --remoting.port=$((5052 + 100 * $1)) --plugins.load="$build/plugins/bank.so" "${database[@]}" --log.level=warn \
+    >>"$work/node-$1.log" 2>&1 &
   nodes[$1]=$!
 }
 
@@ -47,6 +78,7 @@ finish() {
   for node in "${nodes[@]}"; do
     [ "$node" = - ] || { kill -KILL "$node" && wait "$node"; } 2>/dev/null || true
   done
+  [ ! -d "$work/postgres" ] || postgres pg_ctl stop --pgdata=data --mode=immediate || true
   if [ $code -ne 0 ] && [ $code -lt 128 ]; then
     printf 'demo: the last lines of the logs:\n' >&2
     for n in 1 2 3; do { grep -v '"audit"' "$work/node-$n.log" || true; } | tail -n 10 | sed "s/^/node $n: /" >&2; done
@@ -58,7 +90,8 @@ trap finish EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-say "start three nodes with the bank plugin"
+say "start three nodes with the bank plugin and state.engine = $engine"
+[ $engine = sqlite ] || start_postgres
 for n in 1 2 3; do start $n; done
 ctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s -q || die "the nodes did not find each other"
 
@@ -69,15 +102,21 @@ show members
 
 say "$transfers transfers; meanwhile, one node is killed and another one leaves"
 for n in 0 1 2; do
-  ctl spawn "branch-$n" --kind bank.branch --placement rr --dependency \
-    "{\"type\":\"bank.Orders\",\"text\":\"$((transfers * n / 3 + 1)) $((transfers * (n + 1) / 3)) $accounts\"}" >/dev/null
+  ctl spawn "branch-$n" --kind bank.branch --placement rr >/dev/null
+  ctl ask "branch-$n" --type bank.Orders \
+    --json "{\"transfers\":$((transfers * (n + 1) / 3 - transfers * n / 3)),\"accounts\":$accounts}" >/dev/null
 done
 
-# Reads the totals of the bank, and the number of actors of each node.
+# Reads the totals of the bank, and the number of actors of each node. An audit can fail while accounts move.
 look() {
-  read -r done balances on_the_way < <(ctl ask office --type bank.Audit --json '{}' --ask-timeout 30s \
-    -o jq='.message | "\(.transfers // 0) \(.balances) \(.onTheWay // 0)"')
-  [ $((balances + on_the_way)) -eq $money ] || die "the accounts have $((balances + on_the_way)) instead of $money"
+  local report
+  until report=$(ctl ask office --type bank.Audit --json '{}' --ask-timeout 30s \
+    -o jq='.message | "\(.transfers // 0) \(.balances // 0)"' 2>"$work/audit.log"); do
+    [ $((SECONDS - started)) -lt 300 ] || die "the audit fails: $(cat "$work/audit.log")"
+    sleep 0.1
+  done
+  read -r done balances <<<"$report"
+  [ "$done" -le "$transfers" ] || die "the accounts have paid $done transfers instead of $transfers"
   read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): .actors}] | add
     | "\(."5152" // "-") \(."5252" // "-") \(."5352" // "-")"')
   running=$((${actors[0]/-/0} + ${actors[1]/-/0} + ${actors[2]/-/0}))
@@ -85,19 +124,19 @@ look() {
 row() {
   local now=${EPOCHREALTIME/[.,]/}  # in microseconds
   printf '%4s s %10s %8s %8s %8s %8s   %s\n' $((SECONDS - started)) "$done" \
-    $(((done - before) * 1000000 / (now - last))) "${actors[@]}" "$balances + $on_the_way"
+    $(((done - before) * 1000000 / (now - last))) "${actors[@]}" "$balances"
   before=$done
   last=$now
 }
 event() { printf '\033[1m%4s s %s\033[0m\n' $((SECONDS - started)) "$*"; }
 
-printf '%6s %10s %8s %8s %8s %8s   %s\n' '' transfers 'per s' 'node 1' 'node 2' 'node 3' 'balances + on the way'
+printf '%6s %10s %8s %8s %8s %8s   %s\n' '' transfers 'per s' 'node 1' 'node 2' 'node 3' 'balances, without money on its way'
 started=$SECONDS
 before=0
 last=${EPOCHREALTIME/[.,]/}
 next=kill
 look
-while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$on_the_way" -gt 0 ]; do
+while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$balances" -ne $money ]; do
   row
   if [ $next = kill ] && [ "$done" -ge $((transfers / 5)) ]; then
     all=$running
@@ -119,17 +158,20 @@ while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$on_the_way" 
     ended 3
     next=nothing
   fi
-  [ $((SECONDS - started)) -lt 300 ] || die "the transfers take too long"
+  [ $((SECONDS - started)) -lt 300 ] || die "after $done of $transfers transfers, the accounts have $balances of $money"
   sleep 1
   look
 done
 row
 took=$((SECONDS - started))
+# An audit is not a snapshot, so only one that begins after the last transfer proves the sum.
+look
+[ "$balances" -eq $money ] || die "the accounts have $balances instead of $money"
 show members
 
-say "ask one account for its balance, and pay with it: repeat the second command, and nothing happens"
+say "ask one account for its balance, and pay with it"
 show ask account-7 --type bank.GetBalance --json '{}'
-show ask account-7 --type bank.Debit --json '{"transfer":"rent","to":"account-8","amount":500}'
+show ask account-7 --type bank.Transfer --json '{"to":"account-8","amount":500}'
 
 say "crash an actor; its supervisor restarts it"
 ctl spawn crasher --kind bank.crasher >/dev/null

@@ -36,7 +36,7 @@ Command type_show_command() {
       .verb = "show",
       .summary = "Show the fields of a message type as a JSON template",
       .http = "GET /v1/types/{name}",
-      .examples = {"goaktctl type show bank.Debit", "goaktctl type show bank.Debit -o json"},
+      .examples = {"goaktctl type show bank.Transfer", "goaktctl type show bank.Transfer -o json"},
       .flags = {{"NAME", name.get(), "full name of the message type", true, "@type"}},
       .run = [name](Session& session) -> int {
         int exit = Exit::ok;

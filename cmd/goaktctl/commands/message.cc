@@ -53,7 +53,7 @@ Command send_command() {
       .http = "POST /v1/actors/{name}/messages, POST /v1/messages",
       .examples = {"goaktctl send hello --string hi",
                    "goaktctl send account-1 --type bank.Credit "
-                   "--json '{\"transfer\": \"t-7\", \"amount\": \"5\"}'",
+                   "--json '{\"amount\": \"5\"}'",
                    "goaktctl send -f transfers.ndjson > answers.ndjson"},
       .flags = std::move(flags),
       .run = [o](Session& session) -> int {
