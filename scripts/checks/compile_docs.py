@@ -4,7 +4,9 @@ With `-o FILE` instead of a compiler, writes them to a source file.
 
 Blocks are independent: each one becomes a namespace of one translation unit, its includes hoisted.
 Blocks with `file=` are parts of a project, which tests/install builds.
+With a compiler, a ```proto block with `package NAME;` provides the header NAME.pb.h.
 """
+import pathlib
 import re
 import subprocess
 import sys
@@ -12,10 +14,11 @@ import tempfile
 
 split = next(i for i, argument in enumerate(sys.argv) if argument in ("--", "-o"))
 pages, command = sys.argv[1:split], sys.argv[split + 1:]
-includes, bodies = [], []
+includes, bodies, protos = [], [], []
 for page in pages:
     with open(page, encoding="utf-8") as file:
         text = file.read()
+    protos += re.findall(r"^```proto\n(.*?^package (\w+);.*?)^```$", text, re.M | re.S)
     for match in re.finditer(r"^```cpp\n(.*?)^```$", text, re.M | re.S):
         line = text.count("\n", 0, match.start(1)) + 1
         body = []
@@ -33,9 +36,12 @@ if sys.argv[split] == "-o":
     with open(command[0], "w", encoding="utf-8") as file:
         file.write(source)
     sys.exit()
-with tempfile.NamedTemporaryFile("w", suffix=".cc") as unit:
-    unit.write(source)
-    unit.flush()
-    done = subprocess.run([*command, "-fsyntax-only", unit.name])
+with tempfile.TemporaryDirectory() as folder:
+    for proto, package in protos:
+        pathlib.Path(folder, f"{package}.proto").write_text(proto, encoding="utf-8")
+        subprocess.run(["protoc", "--cpp_out=.", f"{package}.proto"], cwd=folder, check=True)
+    unit = pathlib.Path(folder, "blocks.cc")
+    unit.write_text(source, encoding="utf-8")
+    done = subprocess.run([*command, "-isystem", folder, "-fsyntax-only", unit])
 print(f"{len(bodies)} blocks {'compile' if done.returncode == 0 else 'DO NOT COMPILE'}")
 sys.exit(done.returncode)
