@@ -1,0 +1,55 @@
+// Durable accounts that count their operations and record each as an event, so that a test can
+// tell from a reply which operations came before it.
+
+#include "ledger.pb.h"
+
+#include <goakt/goakt.h>
+
+#include <string>
+#include <string_view>
+
+namespace {
+
+class Account final : public goakt::Durable<ledger::Balance> {
+  static constexpr int kOverdraft = 100;
+
+  // The check comes last, so that each refusal depends on the rollback.
+  goakt::Result<ledger::Balance> transfer(const ledger::Transfer& m) {
+    const ledger::Balance before = state();
+    apply(m.id(), -m.amount(), m.padding());
+    ledger::Credit credit;
+    credit.set_id(m.id());
+    credit.set_amount(m.amount());
+    send<Account>(m.to(), credit);
+    if (state().amount() < -kOverdraft)
+      return goakt::fail("ledger.Refused", "refused at " + text(before));
+    return state();
+  }
+
+  void credit(const ledger::Credit& m) { apply(m.id(), m.amount(), ""); }
+
+  ledger::Balance read(const ledger::Read&) const { return state(); }
+
+  void apply(const std::string& id, int amount, const std::string& padding) {
+    change().set_count(state().count() + 1);
+    change().set_amount(state().amount() + amount);
+    ledger::Entry entry;
+    entry.set_text(id + " " + std::to_string(amount) + " " + text(state()) + " " + padding);
+    record(entry);
+  }
+
+  static std::string text(const ledger::Balance& balance) {
+    return std::to_string(balance.count()) + " " + std::to_string(balance.amount());
+  }
+
+ public:
+  static constexpr std::string_view kind = "ledger.account";
+  static constexpr auto handles =
+      goakt::handlers(&Account::transfer, &Account::credit, &Account::read);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("ledger", plugin) {
+  plugin.actor<Account>(std::string(Account::kind));
+}
