@@ -159,14 +159,16 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
       call->may_be_applied = true;
     // One actor must not stop the others, so the calls of a rejected batch are tried one by one.
     if (is_rejection(error)) call->runs_alone = true;
-    const bool has_expired =
-        std::holds_alternative<Load>(call->request) && now - call->submitted >= load_timeout_;
-    if (has_expired || (is_rejection(error) && batch.calls.size() == 1))
+    if (is_rejection(error) && batch.calls.size() == 1)
       finished.push_back(give_up(std::move(call), ErrorCode::state_unavailable, error.message()));
     else
       again.push_back(std::move(call));
   }
   requeue(std::move(again));
+  // Also those that were never sent, because older requests may occupy all connections.
+  for (Queue& loads = queues_[Request(Load()).index()];
+       !loads.empty() && now - loads.front()->submitted >= load_timeout_; loads.pop_front())
+    finished.push_back(give_up(loads.front(), ErrorCode::state_unavailable, error.message()));
   return finished;
 }
 

@@ -84,6 +84,15 @@ TEST_CASE_FIXTURE(Fixture, "a save is repeated for any time, and a load until it
   CHECK(batcher.waiting_since() == saved->submitted);
 }
 
+TEST_CASE_FIXTURE(Fixture, "a load also expires while it waits behind an older request") {
+  save("a");
+  const CallPtr load = add(Load{"b"});
+  now += 1h;
+  const auto finished = fail_next(ErrorCode::state_unavailable);
+  REQUIRE(finished.size() == 1);
+  CHECK(finished[0].call == load);
+}
+
 TEST_CASE_FIXTURE(Fixture, "a request that the database rejects does not stop the others") {
   const CallPtr bad = save("a"), good = save("b");
   CHECK(fail_next(ErrorCode::internal).empty());

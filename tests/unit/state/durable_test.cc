@@ -346,6 +346,23 @@ TEST_CASE_FIXTURE(Fixture, "while the database is down, asks fail at once and te
   CHECK(read(actor) == "123");
 }
 
+TEST_CASE_FIXTURE(Fixture, "an actor whose work waits for the database is not passivated") {
+  const auto actor = kit.spawn<Journal>("a", {.passivation = Passivation::time_based(10s)});
+  kit.run();
+  database->hold();
+  SUBCASE("a change is unconfirmed") {}
+  SUBCASE("a tell is set aside") {
+    kit.advance(6s);
+  }
+  kit.tell(actor, text_of("1"));
+  kit.advance(1min);
+  CHECK(actor.is_running());
+  database->resume();
+  kit.advance(1min);
+  CHECK_FALSE(kit.system().actor_exists("a"));
+  CHECK(stored() == "1");
+}
+
 TEST_CASE_FIXTURE(Fixture, "an actor takes no messages while too many are unconfirmed") {
   const auto actor = start();
   database->hold();

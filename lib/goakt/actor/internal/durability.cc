@@ -247,6 +247,11 @@ void Durability::on_response(Result<state::Response> response) {
 
 // -- Messages
 
+bool Durability::is_busy() const {
+  return has_due_message() || (activation_ && activation_->unconfirmed() != 0) ||
+         !extension_of(cell_).stash.empty();
+}
+
 Envelope* Durability::begin_due_message() {
   const state::DueMessage due = activation_->take_message();
   Result<Message> message = decode(due);
@@ -347,9 +352,10 @@ void Durability::end_message(ReceiveContext& ctx) {
                                   ? failure_of(*handling.due_message, *refusal)
                                   : Effect{Effect::Op::done, {}, *handling.due_message});
   const std::uint64_t origin = message.get()->origin;
+  const bool is_ask = origin_kind(origin) == OriginKind::slot;
   if ((Access::outcome(ctx) & Access::kForward) != 0 && !is_rolled_back) {
-    gate_.hold(Access::forward_to(ctx), message.release());
-  } else if (origin_kind(origin) == OriginKind::slot) {
+    gate_.hold(Access::forward_to(ctx), message.release(), !is_ask && !handling.due_message);
+  } else if (is_ask) {
     if (refusal != nullptr)
       gate_.hold(OutputGate::Reply{origin, unexpected(refusal->clone())});
     else if ((Access::outcome(ctx) & Access::kAnswered) == 0)

@@ -50,6 +50,9 @@ class Durability {
 
   bool has_due_message() const { return activation_ && activation_->has_message(); }
 
+  // Returns true if messages or their output wait outside the mailbox.
+  bool is_busy() const;
+
   // Both return the message for the handler, or null if there is nothing to handle.
   Envelope* begin_due_message();
   Envelope* begin_message(Envelope* message);

@@ -37,7 +37,10 @@ struct Discard {
   void operator()(OutputGate::Reply& reply) { complete_with_error(reply.origin, std::move(error)); }
 
   void operator()(OutputGate::Delivery& delivery) {
-    fail_ask(*delivery.message.get(), std::move(error));
+    if (delivery.is_handled_tell)
+      dead_letter(cell, delivery.message.release(), error.message());
+    else
+      fail_ask(*delivery.message.get(), std::move(error));
   }
 
   void operator()(OutputGate::Handled& tell) {
@@ -49,8 +52,8 @@ struct Discard {
 
 }  // namespace
 
-void OutputGate::hold(const Pid& to, Envelope* message) {
-  hold(Delivery{to, Message(message), remote_actor(to)});
+void OutputGate::hold(const Pid& to, Envelope* message, bool is_handled_tell) {
+  hold(Delivery{to, Message(message), remote_actor(to), is_handled_tell});
 }
 
 void OutputGate::seal(std::uint64_t step) {

@@ -39,6 +39,7 @@ class OutputGate {
     Pid to;
     Message message;
     std::shared_ptr<const RemoteActor> pinned;  // keeps `to` valid if it is remote
+    bool is_handled_tell = false;  // it was forwarded, and is discarded like `Handled`
   };
 
   // A tell that the actor has handled. It becomes a dead letter if it was rejected or is discarded.
@@ -57,7 +58,7 @@ class OutputGate {
   void hold(Output output) { staged_.push_back(std::move(output)); }
 
   // Takes ownership.
-  void hold(const Pid& to, Envelope* message);
+  void hold(const Pid& to, Envelope* message, bool is_handled_tell = false);
 
   bool has_staged() const { return !staged_.empty(); }
 

@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/passivator.h"
 
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
 
@@ -30,6 +31,8 @@ std::uint32_t idle_for(const Cell& cell, std::uint32_t now) {
 bool is_busy(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   if (cell.depth() > 0) return true;
+  if (const Durability* durability = durability_of(cell); durability && durability->is_busy())
+    return true;
   if (x != nullptr &&
       (x->async != nullptr || x->requests != nullptr || (x->timers && !x->timers->empty())))
     return true;
