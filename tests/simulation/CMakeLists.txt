@@ -104,6 +104,7 @@ add_subdirectory(map)
 add_subdirectory(membership)
 add_subdirectory(moves)
 add_subdirectory(names)
+add_subdirectory(state)
 
 goakt_faulty_core(cluster FOLDERS cluster/store cluster/members cluster/names cluster/go cluster/placement
                   SOURCES ${etcd_logic} LINK goakt_gossip goakt_wire nlohmann_json::nlohmann_json)
@@ -111,3 +112,4 @@ goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goa
 goakt_faulty_core(dmap FOLDERS dmap dmap/internal
                   LINK goakt_gossip ${GOAKT_RE2})
 goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)
+goakt_faulty_core(state FOLDERS state actor actor/internal LINK goakt_message)

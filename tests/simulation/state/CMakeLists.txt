@@ -1,0 +1,54 @@
+# The test runs a short sweep. To run a longer one:
+#   build/release/tests/test_sim_state --sweep 5000
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+goakt_simulation(state LINK actor gossip cluster/members SWEEP 100)
+target_link_libraries(goakt_simulation_state PRIVATE goakt_actor)
+
+set(activation state/activation.cc)
+goakt_planted_fault(read-confirmed-by-save-in-flight ${activation}
+  "!verifies_reads_ && unsent_.empty()"
+  "unsent_.empty() && (!verifies_reads_ || (in_flight_ && in_flight_->is_save))")
+goakt_planted_fault(change-confirmed-by-verify ${activation}
+  "unsent_.empty() ? last_step_ : first_unsent_ - 1" "last_step_")
+goakt_planted_fault(cached-read-overtakes-save ${activation}
+  "in_flight_ && in_flight_->is_save ? in_flight_->covers : confirmed_" "confirmed_")
+goakt_planted_fault(fetched-message-not-skipped ${activation}
+  "unsettled_.insert(message.number).second" "unsettled_.insert(message.number).second || true")
+goakt_planted_fault(reminder-cancelled-after-fetch ${activation}
+  "forgets(effect, message) && unsettled_.erase(message.number) != 0" "false")
+goakt_planted_fault(reminder-cancelled-during-fetch ${activation}
+  "!is_forgotten(message)" "true")
+goakt_planted_fault(failed-message-skipped-for-ever ${activation}
+  "effect.op == Effect::Op::fail" "false")
+goakt_planted_fault(save-in-flight-denied ${activation}
+  "step <= in_flight_->covers" "false")
+
+set(batcher state/batcher.cc)
+goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
+  "error.is(ErrorCode::state_outcome_unknown)" "false")
+goakt_planted_fault(actor-twice-in-batch ${batcher}
+  "id_of(batch.calls.back()) == id_of(call)" "false")
+
+set(memory state/memory.cc)
+goakt_planted_fault(repeated-save-applied-again ${memory}
+  "!is_new" "!saved.back()")
+goakt_planted_fault(repeated-save-refused ${memory}
+  "is_new || (actor != nullptr && actor->version == request->version)" "is_new")
+goakt_planted_fault(token-ignored ${memory}
+  "found->second.token == token" "true")
+goakt_planted_fault(reminder-fetched-early ${memory}
+  "is_due(it->second.row)" "true")
+goakt_planted_fault(messages-not-polled ${memory}
+  "message.wake > now()" "true")
+
+set(durability actor/internal/durability.cc)
+goakt_planted_fault(no-rollback ${durability}
+  "refusal != nullptr && has_changes" "false")
+goakt_planted_fault(gate-always-open ${durability}
+  "activation_->confirmed()" "activation_->confirmed() + activation_->unconfirmed()")
+goakt_planted_fault(corrupt-state-accepted ${durability}
+  "codec.parse(object().state_value(), encoded_)" "codec.parse(object().state_value(), encoded_) || true")
+goakt_planted_fault(tells-overtaken-after-outage ${durability}
+  "!aside.empty()" "false")
+
+goakt_fault_tests(state LINK faulty_state goakt_gossip goakt_cluster_members)

@@ -1,0 +1,266 @@
+#include "tests/simulation/state/actors.h"
+
+#include "goakt/actor/durable.h"
+#include "goakt/actor/internal/durability.h"
+#include "goakt/actor/system.h"
+#include "goakt/state/activation.h"
+#include "tests/simulation/state/races.h"
+
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <google/protobuf/wrappers.pb.h>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace sim::state {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using goakt::Pid;
+using goakt::ReceiveContext;
+using Number = google::protobuf::UInt64Value;      // a letter or an event
+using SlowNumber = google::protobuf::UInt32Value;  // a letter whose handler waits first
+
+constexpr std::string_view kObserver = "observer";
+constexpr std::string_view kTopic = "outputs";
+constexpr double kSlowLetters = 0.15;
+
+template <class M>
+M wrap(Id id) {
+  M message;
+  message.set_value(static_cast<decltype(message.value())>(id));
+  return message;
+}
+
+// Shows the state that a run has seen and left.
+struct Output {
+  Id run;
+};
+
+class Observer final : public goakt::Actor {
+ public:
+  explicit Observer(Scene* scene) : scene_(*scene) {}
+
+  Status pre_start(goakt::Context& ctx) override {
+    ctx.subscribe(kTopic);
+    return {};
+  }
+
+  void receive(ReceiveContext& ctx) override {
+    if (const auto* output = ctx.message<Output>()) scene_.ledger.on_output(output->run);
+    ctx.response(goakt::Ack());
+  }
+
+ private:
+  Scene& scene_;
+};
+
+class Subject : public goakt::Durable<google::protobuf::StringValue> {
+  void handle(const Number& letter, ReceiveContext& ctx) {
+    ledger_.on_handler(letter.value());
+    act(plan(letter.value(), false), ctx);
+  }
+
+  goakt::Task<> handle_slowly(const SlowNumber& letter, ReceiveContext& ctx) {
+    ledger_.on_handler(letter.value());
+    const goakt::Task<> waiting = wait(ctx);
+    co_await waiting;
+    const Run run = plan(letter.value(), true);
+    act(run, ctx);
+    if (run.refusal != ErrorCode::invalid_argument) co_return;
+    const Status slept = co_await ctx.sleep(1ms);
+    ledger_.require(!slept, "rollback", "a handler has waited after a change");
+    ctx.reject(goakt::Error(ErrorCode::invalid_argument));
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Subject::handle, &Subject::handle_slowly);
+
+  Subject(Scene* scene, ActorIndex actor, Pid observer)
+      : scene_(*scene),
+        ledger_(scene->ledger),
+        actor_(actor),
+        observer_(observer),
+        created_at_(ledger_.position(actor)) {}
+
+  Status pre_start(goakt::Context&) override {
+    life_ = ledger_.on_start(actor_, seen(), created_at_);
+    return {};
+  }
+
+  goakt::Task<Status> pre_start_async(ReceiveContext& ctx) override {
+    if (!scene_.trouble(0.2)) co_return Status();
+    const Duration delay = scene_.world.up_to(300ms);
+    const Status slept = co_await ctx.sleep(delay);
+    if (slept && scene_.chance(0.7)) co_return Status();
+    co_return goakt::fail(ErrorCode::init_failure);
+  }
+
+  Status post_stop(goakt::Context& ctx) override {
+    if (durability_of(*goakt::internal::PidAccess::cell(ctx.self()))->has_due_message())
+      count(Race::stop_with_messages);
+    // A hook has no request of its own, so its output may be outdated.
+    if (scene_.chance(0.5)) static_cast<void>(observer_.tell(Output{peek(true)}));
+    return {};
+  }
+
+ private:
+  Id seen() const { return std::strtoull(state().value().c_str(), nullptr, 10); }
+
+  Id peek(bool may_be_outdated = false) {
+    return ledger_.add(Run{.life = life_, .saw = seen(), .may_be_outdated = may_be_outdated});
+  }
+
+  // The handler goes on even if its wait is cancelled.
+  goakt::Task<> wait(ReceiveContext& ctx) {
+    const Output output{peek()};
+    const std::size_t how = scene_.below(3);
+    if (how == 0) {
+      const auto reply = co_await ctx.ask(observer_, output, 2s);
+      static_cast<void>(reply);
+    } else if (how == 1) {
+      const auto task = [&ledger = ledger_, output] { ledger.check_output(output.run); };
+      const auto result = co_await ctx.offload(task);
+      static_cast<void>(result);
+    } else {
+      if (scene_.chance(0.5)) ctx.tell(observer_, output);
+      const Duration delay = scene_.world.up_to(scene_.is_calm ? 2ms : 100ms);
+      const Status slept = co_await ctx.sleep(delay);
+      static_cast<void>(slept);
+    }
+  }
+
+  Run plan(Id letter, bool can_wait) {
+    const bool is_durable = ledger_.letter(letter).is_durable();
+    Run run{.letter = letter, .life = life_, .saw = seen()};
+    if (is_durable || scene_.chance(0.6)) {
+      run.erases = scene_.chance(0.06);
+      run.writes = scene_.chance(run.erases ? 0.2 : 0.85);
+      run.records = !run.writes || run.erases || scene_.chance(0.4);
+      if (scene_.chance(0.15)) run.cancels = reminder_name();
+      if (!is_durable || scene_.trouble(0.4)) plan_letters(run);
+    }
+    if (scene_.trouble(scene_.failed_handlers)) {
+      run.refusal = scene_.one_of({ErrorCode::invalid_message, ErrorCode::panic});
+      if (run.writes && scene_.chance(0.3)) run.refusal = ErrorCode::state_too_large;
+      if (can_wait && run.has_changes() && scene_.chance(0.3))
+        run.refusal = ErrorCode::invalid_argument;
+    }
+    run.forwards = !is_durable && scene_.chance(0.1);
+    return run;
+  }
+
+  void plan_letters(Run& run) {
+    const ActorIndex to = scene_.below(scene_.actors);
+    const std::size_t messages = scene_.trouble(0.0005) ? db::Activation::kMaxFetched + 20
+                                                        : scene_.one_of<std::size_t>({0, 0, 0, 1, 3});
+    for (std::size_t i = 0; i < messages; ++i)
+      run.sends.push_back(ledger_.add(Letter{Letter::Kind::message, to, actor_}));
+    if (!scene_.chance(0.3)) return;
+    const Duration delay = std::chrono::milliseconds(scene_.one_of({0, 0, 100, 2'000}));
+    run.sends.push_back(
+        ledger_.add(Letter{Letter::Kind::reminder, actor_, actor_, reminder_name(), delay}));
+  }
+
+  std::string reminder_name() { return scene_.one_of({"first", "second"}); }
+
+  void act(const Run& run, ReceiveContext& ctx) {
+    const Id id = ledger_.add(run);
+    const bool shows_first = scene_.chance(0.5);
+    if (shows_first) show(id, ctx);
+    make_changes(run, id);
+    if (!shows_first) show(id, ctx);
+    if (run.refusal == ErrorCode::panic) throw std::runtime_error("planned");
+    if (run.refusal == ErrorCode::invalid_message) return ctx.reject(goakt::Error(*run.refusal));
+    if (run.forwards)
+      ctx.forward(observer_);
+    else
+      ctx.response(goakt::Ack());
+  }
+
+  void make_changes(const Run& run, Id id) {
+    if (run.erases) erase();
+    if (run.writes) change().set_value(std::to_string(id));
+    if (run.refusal == ErrorCode::state_too_large)
+      change().mutable_value()->append(Scene::kMaxSize, ' ');
+    if (run.records) record(wrap<Number>(id));
+    if (!run.cancels.empty()) cancel_reminder(run.cancels);
+    for (const Id letter : run.sends) {
+      if (scene_.chance(kSlowLetters))
+        store(ledger_.letter(letter), wrap<SlowNumber>(letter));
+      else
+        store(ledger_.letter(letter), wrap<Number>(letter));
+    }
+  }
+
+  template <class M>
+  void store(const Letter& letter, const M& message);
+
+  void show(Id run, ReceiveContext& ctx) {
+    const std::size_t how = scene_.below(8);
+    if (how == 0) ctx.tell(observer_, Output{run});
+    if (how == 1) ctx.tell(kObserver, Output{run});
+    if (how == 2) static_cast<void>(observer_.tell(Output{run}));
+    if (how == 3) ctx.publish(kTopic, Output{run});
+  }
+
+  Scene& scene_;
+  Ledger& ledger_;
+  const ActorIndex actor_;
+  const Pid observer_;
+  const std::size_t created_at_;  // Ledger::position
+  Id life_ = 0;
+};
+
+struct VerifiedSubject final : Subject {
+  using Subject::Subject;
+  static constexpr std::string_view kind = "verified";
+};
+
+struct CachedSubject final : Subject {
+  using Subject::Subject;
+  static constexpr std::string_view kind = "cached";
+  static constexpr goakt::Reads reads = goakt::Reads::cached;
+};
+
+template <class M>
+void Subject::store(const Letter& letter, const M& message) {
+  if (letter.kind == Letter::Kind::reminder)
+    remind(letter.reminder, letter.delay, message);
+  else if (has_cached_reads(letter.to))
+    send<CachedSubject>(name_of(letter.to), message);
+  else
+    send<VerifiedSubject>(name_of(letter.to), message);
+}
+
+}  // namespace
+
+Pid spawn_observer(goakt::ActorSystem& system, Scene& scene) {
+  return *system.spawn<Observer>(kObserver, {}, &scene);
+}
+
+Result<Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor,
+                          Pid observer, const goakt::SpawnOptions& options) {
+  if (has_cached_reads(actor))
+    return system.spawn<CachedSubject>(name_of(actor), options, &scene, actor, observer);
+  return system.spawn<VerifiedSubject>(name_of(actor), options, &scene, actor, observer);
+}
+
+goakt::Message message_of(Scene& scene, Id letter) {
+  if (scene.chance(kSlowLetters)) return goakt::Message::of(wrap<SlowNumber>(letter));
+  return goakt::Message::of(wrap<Number>(letter));
+}
+
+std::optional<Id> letter_in(const goakt::Message& message) {
+  if (const auto* letter = message.as<Number>()) return letter->value();
+  if (const auto* letter = message.as<SlowNumber>()) return letter->value();
+  return {};
+}
+
+}  // namespace sim::state

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/actor/spawn_options.h"
+#include "goakt/message/envelope.h"
+#include "tests/simulation/state/scene.h"
+
+#include <optional>
+
+namespace sim::state {
+
+// Spawns the actor that gets the tells, asks and publications of the durable ones.
+goakt::Pid spawn_observer(goakt::ActorSystem& system, Scene& scene);
+
+// Spawns a durable actor, which blocks. The seed decides what each of its handlers does.
+Result<goakt::Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor,
+                                 goakt::Pid observer, const goakt::SpawnOptions& options);
+
+// Returns the message for a letter. The handler of some of them waits first.
+goakt::Message message_of(Scene& scene, Id letter);
+// The reverse. Returns nothing for other messages.
+std::optional<Id> letter_in(const goakt::Message& message);
+
+}  // namespace sim::state

@@ -1,0 +1,214 @@
+#include "tests/simulation/state/cluster.h"
+
+#include "goakt/actor/state_access.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <utility>
+
+namespace sim::state {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr Duration kTimeWithFaults = 20s;
+// Longer than the delay of a message that has failed many times.
+constexpr Duration kTimeToSettle = 12min;
+// More than an actor handles without a confirmation.
+constexpr std::size_t kFlood = 1'100;
+
+}  // namespace
+
+Cluster::Cluster(std::uint64_t seed) : scene(seed) {
+  // The runtime draws its back-offs from this generator. Tokens are only compared.
+  Rng::local() = Rng(seed);
+  const auto make_node = [this](MachineId machine) {
+    return std::make_unique<Node>(scene, database_, machine, ++processes_,
+                                  std::bind_front(&Cluster::wake_others, this, machine));
+  };
+  for (std::size_t left = 2 + scene.below(2); left > 0; --left)
+    machines_.push_back(scene.world.add(make_node, scene.world.up_to(2h)));
+}
+
+void Cluster::run() {
+  World& world = scene.world;
+  for (const MachineId machine : machines_) world.start(machine);
+  repeat(scene.one_of<Duration>({200ms, 600ms}), &Cluster::send_letters);
+  repeat(scene.one_of<Duration>({1s, 4s, 20s}), &Cluster::disturb);
+  for (const TimePoint end = world.now() + kTimeWithFaults;
+       world.now() < end && !scene.ledger.violation(); world.run_for(world.up_to(400ms)))
+    manage();
+
+  scene.is_calm = true;
+  scene.ledger.log("the faults end");
+  settle();
+  for (const MachineId machine : machines_) {
+    node(machine).stop();
+    world.crash(machine);
+  }
+  scene.ledger.check_tells();
+}
+
+std::vector<MachineId> Cluster::owners_of(ActorIndex actor) {
+  std::vector<MachineId> owners;
+  for (const MachineId machine : machines_)
+    if (scene.world.is_up(machine) && node(machine).has(actor)) owners.push_back(machine);
+  return owners;
+}
+
+void Cluster::post(MachineId machine, Duration delay, std::function<void(Node&)> task) {
+  scene.world.post(machine, delay, [this, machine, task = std::move(task)] { task(node(machine)); });
+}
+
+void Cluster::wake_others(MachineId from, std::string_view id) {
+  for (const MachineId machine : machines_)
+    if (machine != from && !scene.trouble(scene.lost_wakeups))
+      post(machine, scene.world.up_to(5ms), [id = std::string(id)](Node& to) { to.wake(id); });
+}
+
+// -- While there are faults
+
+void Cluster::repeat(Duration longest_interval, void (Cluster::*action)()) {
+  scene.world.after(scene.world.up_to(longest_interval), [this, longest_interval, action] {
+    if (scene.is_calm) return;
+    (this->*action)();
+    repeat(longest_interval, action);
+  });
+}
+
+void Cluster::send_letters() {
+  const ActorIndex actor = scene.below(scene.actors);
+  const std::vector<MachineId> owners = owners_of(actor);
+  if (owners.empty()) return;
+  const MachineId machine = owners[scene.below(owners.size())];
+  const bool is_flood = scene.chance(0.0002);
+  for (std::size_t left = is_flood ? kFlood : 1 + scene.below(5); left > 0; --left)
+    post(machine, scene.world.up_to(2 * scene.latency), [this, actor](Node& owner) {
+      if (scene.chance(0.75))
+        owner.ask(actor);
+      else
+        owner.tell(actor);
+    });
+}
+
+void Cluster::disturb() {
+  World& world = scene.world;
+  const MachineId machine = any_machine();
+  const ActorIndex actor = scene.below(scene.actors);
+  const auto command = [&](const std::string& what, void (*give)(const goakt::Pid&)) {
+    post(machine, 0s, [this, machine, actor, what, give](Node& owner) {
+      if (!owner.pid(actor)) return;
+      scene.ledger.log("node " + std::to_string(machine) + " " + what + " " + name_of(actor));
+      give(owner.pid(actor));
+    });
+  };
+  const std::size_t choice = scene.below(100);
+  if (choice < 20) {
+    command("restarts", [](const goakt::Pid& pid) { static_cast<void>(pid.restart()); });
+  } else if (choice < 40) {
+    command("stops", [](const goakt::Pid& pid) { static_cast<void>(pid.stop()); });
+  } else if (choice < 60) {
+    command("discards", [](const goakt::Pid& pid) { goakt::discard_activation(pid); });
+  } else if (choice < 75) {
+    if (world.is_up(machine)) node(machine).freeze(world.up_to(scene.chance(0.1) ? 60s : 3s));
+  } else if (choice < 82) {
+    database_.begin_outage(world.up_to(scene.chance(0.3) ? 15s : 2s));
+  } else if (choice < 94) {
+    database_.put(actor, scene.chance(0.75));
+  } else {
+    database_.prune();
+  }
+}
+
+// Does what blocks: starts and stops of nodes, and spawns.
+void Cluster::manage() {
+  World& world = scene.world;
+  const MachineId machine = any_machine();
+  if (!world.is_up(machine)) return world.start(machine);
+  if (scene.chance(0.02)) {
+    if (node(machine).is_frozen() || scene.chance(0.7))
+      node(machine).crash();
+    else
+      node(machine).stop();
+    return world.crash(machine);
+  }
+  for (ActorIndex actor = 0; actor < scene.actors; ++actor)
+    if (!node(machine).is_frozen() && (owners_of(actor).empty() || scene.chance(rivals_)))
+      node(machine).spawn(actor);
+}
+
+// -- Afterwards
+
+void Cluster::settle() {
+  World& world = scene.world;
+  Ledger& ledger = scene.ledger;
+  for (const MachineId machine : machines_)
+    if (!world.is_up(machine)) world.start(machine);
+  // Requests that have left before the end of the faults may still time out.
+  const TimePoint served_from = std::max(world.now(), database_.up_from()) + scene.timeout;
+  wait_until("the faults have not ended", [&] {
+    return world.now() > served_from && database_.is_quiet() &&
+           std::ranges::none_of(machines_, [&](MachineId id) { return node(id).is_frozen(); });
+  });
+  for (ActorIndex actor = 0; actor < scene.actors; ++actor)
+    if (ledger.was_unreadable(actor, ledger.position(actor)))
+      wait_until("an operator cannot repair a state", [&] {
+        if (!ledger.was_unreadable(actor, ledger.position(actor))) return true;
+        if (database_.is_quiet()) database_.put(actor, true);
+        return false;
+      });
+
+  // Nothing but the poll may be needed for the messages that wait.
+  wait_until("asks or durable messages remain", [&] {
+    bool has_owners = true;
+    for (ActorIndex actor = 0; actor < scene.actors; ++actor) has_owners &= has_one_owner(actor);
+    return has_owners && is_idle();
+  });
+  const auto all_reply = [&] {
+    for (ActorIndex actor = 0; actor < scene.actors; ++actor)
+      wait_until("an actor does not reply", [&, has_asked = false]() mutable {
+        if (!has_one_owner(actor) || !is_idle()) return false;
+        const MachineId owner = owners_of(actor).front();
+        if (has_asked && node(owner).has_replied(actor)) return true;
+        post(owner, 0s, [actor](Node& asked) { asked.ask(actor); });
+        has_asked = true;
+        return false;
+      });
+  };
+  all_reply();
+  ledger.expect_punctuality();
+  all_reply();
+}
+
+// If that is not so, begins to change it. An actor that may be passivated is replaced.
+bool Cluster::has_one_owner(ActorIndex actor) {
+  const std::vector<MachineId> owners = owners_of(actor);
+  if (owners.empty()) {
+    node(any_machine()).spawn(actor);
+    return false;
+  }
+  const bool keeps_first = node(owners.front()).is_long_lived(actor);
+  for (const MachineId machine : std::span(owners).subspan(keeps_first ? 1 : 0))
+    post(machine, 0s, [actor](Node& owner) { static_cast<void>(owner.pid(actor).stop()); });
+  return keeps_first && owners.size() == 1;
+}
+
+bool Cluster::is_idle() {
+  return !scene.ledger.has_waiting_messages() &&
+         std::ranges::all_of(machines_, [&](MachineId machine) { return node(machine).is_idle(); });
+}
+
+void Cluster::wait_until(const char* failure, const std::function<bool()>& is_done) {
+  const TimePoint limit = scene.world.now() + kTimeToSettle;
+  while (!scene.ledger.violation() && !is_done()) {
+    scene.ledger.require(scene.world.now() < limit, "progress", failure);
+    scene.world.run_for(200ms);
+  }
+}
+
+}  // namespace sim::state

@@ -1,0 +1,59 @@
+#pragma once
+
+#include "tests/simulation/state/database.h"
+#include "tests/simulation/state/node.h"
+#include "tests/simulation/state/scene.h"
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+namespace sim::state {
+
+// Two or three actor systems with durable actors and one database. There is no registry, so each of
+// them may run any actor. Nodes freeze, crash and stop; actors restart, stop and are passivated;
+// the database fails; operators replace states.
+//
+// ledger.h lists most invariants. The others:
+//
+//   lifecycle   A spawn does not wait for the end of an outage. Each system stops, and has neither
+//               open asks nor pending bytes then.
+//   progress    When the faults have ended and each actor has one owner, all asks end, all actors
+//               reply, and all durable messages and reminders take effect.
+class Cluster {
+ public:
+  explicit Cluster(std::uint64_t seed);
+
+  // Ends early if an invariant is violated.
+  void run();
+
+  Scene scene;
+
+ private:
+  Node& node(MachineId machine) { return static_cast<Node&>(scene.world.machine(machine)); }
+
+  MachineId any_machine() { return machines_[scene.below(machines_.size())]; }
+
+  std::vector<MachineId> owners_of(ActorIndex actor);
+  // Runs the task in the process, unless it ends before.
+  void post(MachineId machine, Duration delay, std::function<void(Node&)> task);
+  void wake_others(MachineId from, std::string_view id);
+  // Repeats the action at random intervals until the faults end.
+  void repeat(Duration longest_interval, void (Cluster::*action)());
+  void send_letters();
+  void disturb();
+  void manage();
+  void settle();
+  bool has_one_owner(ActorIndex actor);
+  bool is_idle();
+  void wait_until(const char* failure, const std::function<bool()>& is_done);
+
+  Database database_{scene};
+  std::vector<MachineId> machines_;
+  Id processes_ = 0;
+  // The probability that an actor is spawned although it has an owner.
+  const double rivals_ = scene.one_of({0.0, 0.1, 0.6});
+};
+
+}  // namespace sim::state

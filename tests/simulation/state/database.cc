@@ -1,0 +1,246 @@
+#include "tests/simulation/state/database.h"
+
+#include "tests/simulation/state/races.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace sim::state {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+// What happens to a request.
+enum class Fate : std::uint8_t {
+  served,
+  refused,   // the database is down
+  rejected,  // with an error of its own
+  lost,
+  late,  // applied after the timeout
+  response_lost,
+  twice,  // both of the two before
+};
+
+}  // namespace
+
+// A connection for one request.
+class Database::Attempt final : public db::Connection {
+ public:
+  Attempt(Database& database, Fate fate, TimePoint sent)
+      : db_(database), fate_(fate), sent_(sent) {}
+
+  bool times_out() const { return fate_ >= Fate::lost; }
+
+  bool has_loaded() const { return has_loaded_; }
+
+  Result<std::vector<db::Loaded>> load(std::span<const std::string_view> ids) override {
+    if (arrives_late())
+      db_.later(lateness(), [&database = db_, copy = std::vector<std::string>(ids.begin(), ids.end())] {
+        count(Race::late_load);
+        database.load(std::vector<std::string_view>(copy.begin(), copy.end()));
+      });
+    has_loaded_ = arrives();
+    return respond([&] { return db_.load(ids); });
+  }
+
+  Result<std::vector<bool>> save(std::span<const db::Save* const> saves) override {
+    if (arrives_late()) {
+      count(Race::late_save);
+      std::vector<db::Save> copy;
+      for (const db::Save* request : saves) copy.push_back(*request);
+      db_.save_later(lateness(), std::move(copy));
+    }
+    return respond([&] { return db_.save(saves, sent_); });
+  }
+
+  Result<std::vector<db::Verified>> verify(std::span<const db::Verify* const> verifies) override {
+    return respond([&] {
+      auto results = *db_.connection_->verify(verifies);
+      for (std::size_t i = 0; i < verifies.size(); ++i)
+        db_.scene_.ledger.on_verify(*verifies[i], results[i].has_value());
+      return results;
+    });
+  }
+
+  Result<std::vector<std::string>> poll() override {
+    return respond([&] { return *db_.connection_->poll(); });
+  }
+
+  Result<goakt::Uuid> store_id() override { return not_for_nodes(); }
+
+  Result<db::StoreStatus> status() override { return not_for_nodes(); }
+
+  Result<std::vector<db::ActorRow>> list_actors(std::string_view, std::string_view,
+                                                std::size_t) override {
+    return not_for_nodes();
+  }
+
+  Result<std::optional<db::ActorRow>> get_actor(std::string_view) override {
+    return not_for_nodes();
+  }
+
+  Result<std::vector<db::MessageRow>> list_messages(const db::MessageQuery&) override {
+    return not_for_nodes();
+  }
+
+  Result<bool> retry_message(std::string_view, std::int64_t) override { return not_for_nodes(); }
+
+  Result<std::vector<db::EventRow>> list_events(std::int64_t, std::size_t) override {
+    return not_for_nodes();
+  }
+
+  Result<std::int64_t> delete_events(std::string_view) override { return not_for_nodes(); }
+
+  Result<std::int64_t> prune() override { return not_for_nodes(); }
+
+  Status backup(const std::string&) override { return not_for_nodes(); }
+
+ private:
+  static tl::unexpected<goakt::Error> not_for_nodes() {
+    return goakt::fail(ErrorCode::invalid_argument, "only operators make this request");
+  }
+
+  bool arrives() const { return fate_ == Fate::served || fate_ >= Fate::response_lost; }
+
+  bool arrives_late() const { return fate_ == Fate::late || fate_ == Fate::twice; }
+
+  Duration lateness() const {
+    Scene& scene = db_.scene_;
+    return scene.timeout + scene.world.up_to(scene.one_of<Duration>({300ms, 8s}));
+  }
+
+  template <class Request>
+  auto respond(const Request& request) -> Result<decltype(request())> {
+    if (fate_ == Fate::served) return request();
+    if (arrives()) request();
+    if (times_out()) return goakt::fail(ErrorCode::state_outcome_unknown);
+    if (fate_ == Fate::refused) return goakt::fail(ErrorCode::state_unavailable);
+    return goakt::fail(ErrorCode::invalid_argument, "the database has rejected the request");
+  }
+
+  Database& db_;
+  const Fate fate_;
+  const TimePoint sent_;
+  bool has_loaded_ = false;
+};
+
+class Database::Link final : public db::Pool, public std::enable_shared_from_this<Link> {
+ public:
+  Link(Database& database, MachineId machine)
+      : db_(database), scene_(database.scene_), machine_(machine) {}
+
+  // A request that has left arrives even if its process ends.
+  void run(std::function<void(db::Connection&)> request, std::function<void()> done) override {
+    if (is_closed_) return;
+    scene_.world.after(delay(), [self = shared_from_this(), request = std::move(request),
+                                 done = std::move(done), sent = scene_.world.now()] {
+      self->serve(request, done, sent);
+    });
+  }
+
+  void close() override { is_closed_ = true; }
+
+ private:
+  Duration delay() {
+    if (scene_.is_calm) return scene_.world.up_to(2ms);
+    return scene_.world.up_to(scene_.chance(scene_.slow_requests) ? scene_.timeout / 2
+                                                                  : scene_.latency);
+  }
+
+  Fate next_fate() {
+    if (scene_.world.now() < db_.up_from_) return scene_.chance(0.7) ? Fate::refused : Fate::lost;
+    if (!scene_.trouble(scene_.failed_requests)) return Fate::served;
+    return scene_.one_of({Fate::refused, Fate::rejected, Fate::rejected, Fate::lost, Fate::late,
+                          Fate::response_lost, Fate::twice});
+  }
+
+  void serve(const std::function<void(db::Connection&)>& request, std::function<void()> done,
+             TimePoint sent) {
+    World& world = scene_.world;
+    Attempt attempt(db_, next_fate(), sent);
+    request(attempt);
+    // A connection can also break before the timeout.
+    const TimePoint due = attempt.times_out() && scene_.chance(0.5) ? sent + scene_.timeout
+                                                                    : world.now() + delay();
+    world.post(machine_, due - world.now(),
+               [self = shared_from_this(), done = std::move(done), due,
+                has_loaded = attempt.has_loaded()] {
+                 if (self->is_closed_) return;
+                 if (has_loaded && self->scene_.world.now() > due) count(Race::freeze_during_load);
+                 done();
+               });
+  }
+
+  Database& db_;
+  Scene& scene_;
+  const MachineId machine_;
+  bool is_closed_ = false;
+};
+
+std::shared_ptr<db::Pool> Database::connect(MachineId machine) {
+  return std::make_shared<Link>(*this, machine);
+}
+
+void Database::begin_outage(Duration how_long) {
+  scene_.ledger.log("the database is down for " + std::to_string(how_long / 1ms) + " ms");
+  up_from_ = std::max(up_from_, scene_.world.now() + how_long);
+}
+
+void Database::put(ActorIndex actor, bool is_readable) {
+  const std::string id = id_of(actor);
+  const std::string_view ids[] = {id};
+  const db::Loaded row = load(ids).front();
+  Ledger& ledger = scene_.ledger;
+  const Id saw = run_in(row.state);
+  const std::string digits = std::to_string(ledger.add(Run{
+      .life = ledger.add_life(actor, saw), .saw = saw, .writes = true, .is_unreadable = !is_readable}));
+  db::Value state{"google.protobuf.StringValue",
+                  std::string{'\n', static_cast<char>(digits.size())} + digits};
+  if (!is_readable) {
+    if (scene_.chance(0.5))
+      state.type = "another.Type";
+    else
+      ++state.bytes[1];  // The string now ends behind the message.
+  }
+  save_later(scene_.world.up_to(scene_.latency), {{id, row.token, row.version + 1, state}});
+}
+
+void Database::prune() {
+  static_cast<void>(*connection_->prune());
+  scene_.ledger.on_prune();
+}
+
+std::vector<db::Loaded> Database::load(std::span<const std::string_view> ids) {
+  auto rows = *connection_->load(ids);
+  scene_.ledger.on_loads(ids, rows);
+  return rows;
+}
+
+std::vector<bool> Database::save(std::span<const db::Save* const> saves, TimePoint sent) {
+  auto saved = *connection_->save(saves);
+  scene_.ledger.on_saves(saves, saved, sent);
+  return saved;
+}
+
+void Database::save_later(Duration delay, std::vector<db::Save> saves) {
+  later(delay, [this, saves = std::move(saves), sent = scene_.world.now()] {
+    std::vector<const db::Save*> requests;
+    for (const db::Save& request : saves) requests.push_back(&request);
+    save(requests, sent);
+  });
+}
+
+void Database::later(Duration delay, std::function<void()> request) {
+  ++late_requests_;
+  scene_.world.after(delay, [this, request = std::move(request)] {
+    --late_requests_;
+    request();
+  });
+}
+
+}  // namespace sim::state

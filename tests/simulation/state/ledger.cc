@@ -1,0 +1,330 @@
+#include "tests/simulation/state/ledger.h"
+
+#include "goakt/state/message_body.h"
+#include "tests/simulation/state/races.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <functional>
+#include <google/protobuf/wrappers.pb.h>
+#include <limits>
+#include <ostream>
+#include <utility>
+
+namespace sim::state {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::size_t kAllRows = std::numeric_limits<std::size_t>::max();
+
+// Letters and events have the encoding of this type.
+Id number_in(const db::Value& value) {
+  google::protobuf::UInt64Value number;
+  return number.ParseFromString(value.bytes) ? number.value() : 0;
+}
+
+ActorIndex index_of(std::string_view id) {
+  return static_cast<ActorIndex>(id.back() - '0');
+}
+
+std::string describe(const Run& run) {
+  std::string text = "life " + std::to_string(run.life) + ", letter " + std::to_string(run.letter) +
+                     ", sees " + std::to_string(run.saw);
+  if (run.erases) text += ", erases";
+  if (run.writes) text += ", writes";
+  if (run.records) text += ", records";
+  if (!run.cancels.empty()) text += ", cancels " + run.cancels;
+  for (const Id letter : run.sends) text += ", sends " + std::to_string(letter);
+  if (run.refusal) text.append(", fails: ").append(error_text(*run.refusal));
+  return text;
+}
+
+}  // namespace
+
+Id run_in(const db::Value& state) {
+  // A StringValue begins with its tag and its length.
+  return state.bytes.size() < 2 ? 0 : std::strtoull(state.bytes.c_str() + 2, nullptr, 10);
+}
+
+Ledger::Ledger(const World& world, db::Engine& engine)
+    : world_(world), connection_(engine.connect()) {}
+
+// -- Callers
+
+Id Ledger::add(Letter letter) {
+  letters_.push_back(std::move(letter));
+  return letters_.size();
+}
+
+void Ledger::on_sent(Id letter, Id process) {
+  process_of_[letter] = process;
+}
+
+void Ledger::on_result(Id id, const Status& result) {
+  Letter& ask = letters_[id - 1];
+  log("ask " + std::to_string(id) + ": " + (result ? "ok" : result.error().message()));
+  const auto is = [&](ErrorCode code) { return !result && result.error().is(code); };
+  if (is(ErrorCode::state_conflict) || is(ErrorCode::state_unavailable)) {
+    ask.is_never_applied = true;
+    return require(!ask.is_applied, "errors", "the error denies the commit of ask", id);
+  }
+  if (is(ErrorCode::state_outcome_unknown) || is(ErrorCode::system_shutting_down)) return;
+  if (ask.run == 0) return require(is(ErrorCode::dead), "errors", "no handler has run for ask", id);
+  const RunRecord& run = runs_[ask.run - 1];
+  // While the system stops, the target of a forward may stop first.
+  require(run.refusal ? is(*run.refusal) : result || (run.forwards && is(ErrorCode::dead)), "errors",
+          "wrong result of ask", id);
+  check_output(ask.run);
+}
+
+void Ledger::on_expiry(Id letter) {
+  letters_[letter - 1].has_expired = true;
+}
+
+void Ledger::on_dead_letter(Id id) {
+  letters_[id - 1].is_dead_letter = true;
+  require(!letter(id).is_durable(), "messages", "a dead letter was made of letter", id);
+}
+
+void Ledger::on_output(Id id) {
+  const RunRecord& run = runs_[id - 1];
+  require(!run.refusal || !run.has_changes(), "rollback", "output has left of run", id);
+  require(std::exchange(lives_[run.life - 1].last_output, id) < id, "order",
+          "later output has overtaken that of run", id);
+  check_output(id);
+}
+
+void Ledger::check_output(Id id) {
+  const RunRecord& run = runs_[id - 1];
+  const ActorIndex actor = lives_[run.life - 1].actor;
+  require(has_had(actor, run.saw, 0) && (run.is_committed || run.refusal || !run.has_changes()),
+          "durability", "output shows uncommitted state of run", id);
+  require(has_cached_reads(actor) || run.may_be_outdated || has_had(actor, run.saw, run.position), "linearizable",
+          "output shows outdated state of run", id);
+}
+
+// -- Actors and operators
+
+bool Ledger::has_had(ActorIndex actor, Id state, std::size_t position) const {
+  const auto states = std::span(actors_[actor].history).subspan(position);
+  return std::find(states.rbegin(), states.rend(), state) != states.rend();
+}
+
+bool Ledger::was_unreadable(ActorIndex actor, std::size_t position) const {
+  return std::ranges::any_of(std::span(actors_[actor].history).subspan(position),
+                             [&](Id run) { return run != 0 && runs_[run - 1].is_unreadable; });
+}
+
+Id Ledger::on_start(ActorIndex actor, Id saw, std::size_t position) {
+  const Id life = add_life(actor, saw);
+  require(has_had(actor, saw, position) && (saw == 0 || !runs_[saw - 1].is_unreadable), "start",
+          "another state than the stored one begins life", life);
+  return life;
+}
+
+Id Ledger::add_life(ActorIndex actor, Id saw) {
+  lives_.push_back({actor, saw});
+  log(name_of(actor) + " begins life " + std::to_string(lives_.size()));
+  return lives_.size();
+}
+
+void Ledger::on_handler(Id id) {
+  const Letter& handled = letter(id);
+  if (handled.is_durable()) return;
+  require(handled.run == 0, "errors", "a second handler runs for letter", id);
+  require(!handled.has_expired, "errors", "a handler runs after the expiry of ask", id);
+  require(std::exchange(actors_[handled.to].last_handled[process_of_.at(id)], id) < id, "order",
+          "a later one has overtaken letter", id);
+}
+
+Id Ledger::add(Run run) {
+  const Id id = runs_.size() + 1;
+  Life& life = lives_[run.life - 1];
+  log(name_of(life.actor) + " run " + std::to_string(id) + ": " + describe(run));
+  require(run.saw == life.state, "rollback", "the accepted state is not seen by run", id);
+  if (run.letter != 0) {
+    letters_[run.letter - 1].run = id;
+    letters_[run.letter - 1].has_failed |= run.refusal.has_value();
+  }
+  if (!run.refusal && run.has_changes()) {
+    life.uncommitted.push_back(id);
+    life.state = run.writes ? id : run.erases ? 0 : life.state;
+  }
+  runs_.push_back({std::move(run), world_.now(), position(life.actor)});
+  return id;
+}
+
+// -- The database
+
+Ledger::Actor& Ledger::actor_of(std::string_view id) {
+  return actors_[index_of(id)];
+}
+
+void Ledger::on_loads(std::span<const std::string_view> ids, const std::vector<db::Loaded>& rows) {
+  require(std::ranges::adjacent_find(ids, std::greater_equal()) == ids.end(), "batches",
+          "loads are out of order");
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    log("load of " + std::string(ids[i]));
+    Actor& actor = actor_of(ids[i]);
+    if (!actor.token && actor.loaded != TimePoint()) count(Race::row_created_again);
+    actor.token = rows[i].token;
+    actor.version = rows[i].version;
+    actor.loaded = world_.now();
+  }
+}
+
+void Ledger::check_fence(const db::Save& save, bool is_saved, TimePoint sent) {
+  log("save of " + save.id + ", version " + std::to_string(save.version) +
+      (is_saved ? "" : ", is refused"));
+  Actor& actor = actor_of(save.id);
+  require(is_saved == (actor.token == save.token && save.version >= actor.version), "fencing",
+          "a save has the wrong result");
+  if (actor.token != save.token) {
+    count(Race::two_activations);
+    if (sent < actor.loaded) count(Race::load_meets_save);
+  }
+  if (!is_saved) return;
+  if (std::exchange(actor.version, save.version) == save.version) count(Race::repeated_save);
+  if (!save.effects.empty() && save.effects.front().op == db::Effect::Op::release)
+    actor.token.reset();
+}
+
+void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<bool>& saved,
+                      TimePoint sent) {
+  if (violation_) return;
+  if (saves.size() > 1) count(Race::batch_of_several);
+  require(std::ranges::adjacent_find(saves, std::greater_equal(), &db::Save::id) == saves.end(),
+          "batches", "saves are out of order");
+  const std::vector<db::EventRow> events = read_events();
+  for (std::size_t i = 0; i < saves.size(); ++i) {
+    const std::string& id = saves[i]->id;
+    check_fence(*saves[i], saved[i], sent);
+    const auto row = *connection_->get_actor(id);
+    const Id state = row ? run_in(row->state) : 0;
+    std::vector<Id> stored, expected;
+    for (const db::EventRow& event : events)
+      if (event.id == id) stored.push_back(number_in(event.event));
+    commit_up_to(state, expected);
+    if (!stored.empty()) commit_up_to(stored.back(), expected);
+    require(state == actor_of(id).history.back(), "atomicity", "wrong state", state);
+    require(stored == expected, "atomicity", "wrong events were added");
+  }
+  const std::set<Id> expected(waiting_.begin(), waiting_.end());
+  require(read_messages() == expected, "atomicity", "wrong messages are waiting");
+}
+
+void Ledger::commit_up_to(Id newest, std::vector<Id>& events) {
+  if (newest == 0) return;
+  require(!runs_[newest - 1].refusal, "rollback", "the database has changes of run", newest);
+  auto& open = lives_[runs_[newest - 1].life - 1].uncommitted;
+  for (; !open.empty() && open.front() <= newest; open.pop_front()) {
+    commit(open.front());
+    if (runs_[open.front() - 1].records) events.push_back(open.front());
+  }
+}
+
+void Ledger::commit(Id id) {
+  RunRecord& run = runs_[id - 1];
+  const ActorIndex actor = lives_[run.life - 1].actor;
+  std::vector<Id>& history = actors_[actor].history;
+  log("run " + std::to_string(id) + " is committed");
+  require(run.saw == history.back(), "atomicity", "another state was seen by run", id);
+  run.is_committed = true;
+  history.push_back(run.writes ? id : run.erases ? 0 : run.saw);
+  if (run.letter != 0) consume(run.letter, run);
+
+  const auto cancel = [&](const std::string& name) {
+    std::erase_if(waiting_, [&](Id waiting) {
+      const Letter& other = letter(waiting);
+      return other.to == actor && other.kind == Letter::Kind::reminder &&
+             (name.empty() || other.reminder == name);
+    });
+  };
+  if (run.erases) cancel({});
+  if (!run.cancels.empty()) cancel(run.cancels);
+  for (const Id sent : run.sends) {
+    Letter& added = letters_[sent - 1];
+    if (added.kind == Letter::Kind::reminder) cancel(added.reminder);
+    added.due = world_.now() + added.delay;
+    waiting_.push_back(sent);
+  }
+}
+
+void Ledger::consume(Id id, const RunRecord& run) {
+  Letter& handled = letters_[id - 1];
+  require(!handled.is_never_applied, "errors", "an error has denied the commit of ask", id);
+  require(!std::exchange(handled.is_applied, true), "messages", "second effect of letter", id);
+  if (!handled.is_durable()) return;
+  const auto place = std::ranges::find(waiting_, id);
+  if (place == waiting_.end()) return require(false, "reminders", "effect of cancelled letter", id);
+  require(run.time >= handled.due, "reminders", "early effect of letter", id);
+  require(!is_idle_ || world_.now() < handled.due + 1s, "punctual", "late effect of letter", id);
+  const auto is_overtaken = [&](Id earlier) {
+    const Letter& other = letter(earlier);
+    return handled.kind == Letter::Kind::message && other.kind == handled.kind &&
+           other.from == handled.from && other.to == handled.to && !other.has_failed;
+  };
+  require(std::none_of(waiting_.begin(), place, is_overtaken), "messages",
+          "an earlier one was overtaken by letter", id);
+  waiting_.erase(place);
+}
+
+std::vector<db::EventRow> Ledger::read_events() {
+  std::vector<db::EventRow> events = *connection_->list_events(last_event_, kAllRows);
+  for (const db::EventRow& event : events)
+    require(event.position == ++last_event_, "feed", "a position is missing");
+  return events;
+}
+
+std::set<Id> Ledger::read_messages() {
+  std::set<Id> stored;
+  const auto rows = *connection_->list_messages({.limit = kAllRows});
+  for (const db::MessageRow& row : rows) {
+    const Id id = number_in(db::decode_message_body(row.message.body)->message);
+    require(stored.insert(id).second, "messages", "two rows have letter", id);
+    require(index_of(row.id) == letter(id).to, "messages", "wrong receiver of letter", id);
+  }
+  return stored;
+}
+
+void Ledger::on_verify(const db::Verify& verify, bool is_verified) {
+  log("verify of " + verify.id + (is_verified ? "" : " is refused"));
+  require(is_verified == (actor_of(verify.id).token == verify.token), "fencing",
+          "a verify has the wrong result");
+}
+
+void Ledger::on_prune() {
+  log("prune");
+  for (Actor& actor : actors_)
+    if (actor.history.back() == 0) actor.token.reset();
+}
+
+// -- The end
+
+void Ledger::check_tells() {
+  for (const auto& [id, process] : process_of_) {
+    const Letter& tell = letter(id);
+    if (tell.kind != Letter::Kind::tell || tell.is_applied || tell.is_dead_letter) continue;
+    require(tell.run != 0 && (tell.has_failed || !runs_[tell.run - 1].has_changes()),
+            "dead letters", "there is no trace of tell", id);
+  }
+}
+
+void Ledger::require(bool holds, const char* invariant, const char* what, Id number) {
+  if (holds || violation_) return;
+  violation_.emplace(invariant, what + (number == 0 ? "" : " " + std::to_string(number)) + " at " +
+                                    world_.time_text());
+}
+
+void Ledger::log(const std::string& text) {
+  if (!violation_) log_.push_back(world_.time_text() + ": " + text);
+}
+
+void Ledger::print_history(std::ostream& out) const {
+  for (const std::string& line : log_) out << line << "\n";
+}
+
+}  // namespace sim::state

@@ -1,0 +1,222 @@
+#pragma once
+
+#include "goakt/base/error_codes.h"
+#include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
+#include "goakt/state/engine.h"
+#include "tests/simulation/world.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <iosfwd>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace sim::state {
+
+using goakt::ErrorCode;
+using goakt::Result;
+using goakt::Status;
+namespace db = goakt::state;
+
+// The number of a letter, a run or a life. Each begins at 1.
+using Id = std::uint64_t;
+using ActorIndex = std::size_t;
+
+inline constexpr ActorIndex kMaxActors = 4;
+
+inline bool has_cached_reads(ActorIndex actor) {
+  return actor == 1;
+}
+
+inline std::string name_of(ActorIndex actor) {
+  return {'a', static_cast<char>('0' + actor)};
+}
+
+inline std::string id_of(ActorIndex actor) {
+  return (has_cached_reads(actor) ? "cached/" : "verified/") + name_of(actor);
+}
+
+// A message for a durable actor. What is sent is only its number.
+struct Letter {
+  enum class Kind : std::uint8_t { ask, tell, message, reminder };
+
+  Kind kind;
+  ActorIndex to;
+  ActorIndex from = 0;        // of a durable message
+  std::string reminder = {};  // its name
+  Duration delay{};           // of a reminder
+
+  // For the Ledger.
+  Id run = 0;  // the last one
+  TimePoint due{};
+  bool is_applied = false;
+  bool is_never_applied = false;  // its asker was told so
+  bool has_failed = false;
+  bool has_expired = false;
+  bool is_dead_letter = false;
+
+  bool is_durable() const { return kind == Kind::message || kind == Kind::reminder; }
+};
+
+// What one call of a handler, or an operator, has done, in this order. The state of an actor is the
+// number of the run that has written it, or 0. A run with changes writes or records, so that the
+// database shows its commit.
+struct Run {
+  Id letter = 0;  // 0 for an operator, and for the part of a handler before its wait
+  Id life = 0;
+  Id saw = 0;  // the state
+  bool erases = false;
+  bool writes = false;
+  bool records = false;
+  std::string cancels = {};
+  std::vector<Id> sends = {};  // durable messages and reminders
+  std::optional<ErrorCode> refusal = {};
+  bool forwards = false;  // its letter, to an actor that replies
+  bool is_unreadable = false;  // the state that it writes
+  bool may_be_outdated = false;  // the state that it shows
+
+  bool has_changes() const { return writes || records; }
+};
+
+// Returns the number in a stored state, which may be unreadable for actors.
+Id run_in(const db::Value& state);
+
+// Knows what the actors have done and what their callers have seen. After each save it compares the
+// database with the runs that are committed. The invariants:
+//
+//   durability     No reply, tell, publication or offloaded task shows a state that is not
+//                  committed, or leaves before the changes of its message are.
+//   atomicity      The state, the messages and the events in the database are exactly those of the
+//                  committed runs. Those of a life are committed in order, each on the state that
+//                  it has seen.
+//   rollback       Neither changes nor output remain of a run that fails after a change.
+//   fencing        The database serves the activation of the last load, and no other.
+//   linearizable   The state that an output shows was the current one at some time since its
+//                  handler ran. This does not apply to kinds with cached reads.
+//   errors         An ask has the result of its handler, or an error of the store. If that says
+//                  that it was not applied, it never is. No ask or tell is handled twice, and no
+//                  ask after it has expired.
+//   order          Asks and tells are handled, and output leaves, in order.
+//   dead letters   A tell that has no effect because of the store becomes a dead letter.
+//   messages       A durable message takes effect once, and overtakes only those of its sender that
+//                  have failed.
+//   reminders      The same, not early, and not after it was cancelled or replaced.
+//   punctual       On an idle cluster, both take effect within a second.
+//   feed           The positions of events have no gaps.
+//   start          An actor starts with the state that is stored, and only if that is readable.
+//   batches        The ids of a batch are distinct and ascending.
+class Ledger {
+ public:
+  Ledger(const World& world, db::Engine& engine);
+
+  // -- Callers
+
+  Id add(Letter letter);
+  // The letter has entered the mailbox of its actor in that process.
+  void on_sent(Id letter, Id process);
+  void on_result(Id letter, const Status& result);
+  void on_expiry(Id letter);
+  void on_dead_letter(Id letter);
+  // A tell or a publication has arrived.
+  void on_output(Id run);
+  // Checks an output that need not keep the order.
+  void check_output(Id run);
+
+  // -- Actors and operators
+
+  // Returns the position of the current state in the history of the actor.
+  std::size_t position(ActorIndex actor) const { return actors_[actor].history.size() - 1; }
+
+  // Returns the new life. Its load has begun after `position`.
+  Id on_start(ActorIndex actor, Id saw, std::size_t position);
+  // The same for an operator, who can also read what actors cannot.
+  Id add_life(ActorIndex actor, Id saw);
+  void on_handler(Id letter);
+  Id add(Run run);
+
+  const Letter& letter(Id id) const { return letters_[id - 1]; }
+
+  // Returns true if an unreadable state was stored at that position or later.
+  bool was_unreadable(ActorIndex actor, std::size_t position) const;
+
+  // -- The database
+
+  void on_loads(std::span<const std::string_view> ids, const std::vector<db::Loaded>& rows);
+  // `sent` is when the request has left its node.
+  void on_saves(std::span<const db::Save* const> saves, const std::vector<bool>& saved,
+                TimePoint sent);
+  void on_verify(const db::Verify& verify, bool is_verified);
+  void on_prune();
+
+  // -- The end
+
+  bool has_waiting_messages() const { return !waiting_.empty(); }
+
+  // From now on the cluster is idle.
+  void expect_punctuality() { is_idle_ = true; }
+
+  // Call it when all systems have stopped.
+  void check_tells();
+
+  // Keeps the first violation. It cannot be thrown, because the runtime would catch it.
+  void require(bool holds, const char* invariant, const char* what, Id number = 0);
+
+  const std::optional<Violation>& violation() const { return violation_; }
+
+  void log(const std::string& text);
+  void print_history(std::ostream& out) const;
+
+ private:
+  struct RunRecord : Run {
+    TimePoint time;
+    std::size_t position;  // of the actor at that time
+    bool is_committed = false;
+  };
+
+  struct Life {
+    ActorIndex actor;
+    Id state;
+    std::deque<Id> uncommitted = {};
+    Id last_output = 0;
+  };
+
+  struct Actor {
+    std::vector<Id> history = {0};  // the state after each committed run
+    std::optional<goakt::Uuid> token = {};  // of the last load, while the row exists
+    std::int64_t version = 0;
+    TimePoint loaded{};
+    std::map<Id, Id> last_handled = {};  // the ask or tell, by process
+  };
+
+  Actor& actor_of(std::string_view id);
+  bool has_had(ActorIndex actor, Id state, std::size_t position) const;
+  void check_fence(const db::Save& save, bool is_saved, TimePoint sent);
+  void commit_up_to(Id newest, std::vector<Id>& events);
+  void commit(Id id);
+  void consume(Id letter, const RunRecord& run);
+  std::vector<db::EventRow> read_events();
+  std::set<Id> read_messages();
+
+  const World& world_;
+  const std::unique_ptr<db::Connection> connection_;
+  std::deque<Letter> letters_;
+  std::deque<RunRecord> runs_;
+  std::deque<Life> lives_;
+  std::vector<Actor> actors_{kMaxActors};
+  std::map<Id, Id> process_of_;  // by letter
+  std::vector<Id> waiting_;      // durable letters, in the order of their commits
+  std::int64_t last_event_ = 0;
+  bool is_idle_ = false;
+  std::optional<Violation> violation_;
+  std::vector<std::string> log_;
+};
+
+}  // namespace sim::state

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+// Counts races over all seeds, so that a sweep fails if it no longer produces one. Planted faults
+// (CMakeLists.txt) show the same for the races inside an activation.
+namespace sim::state {
+
+enum class Race : std::uint8_t {
+  two_activations,
+  load_meets_save,
+  freeze_during_load,
+  repeated_save,
+  late_save,
+  late_load,
+  row_created_again,
+  stop_with_messages,
+  batch_of_several,
+};
+
+inline constexpr std::array<std::string_view, 9> kRaceNames{
+    "a request of an earlier activation is refused",
+    "a load overtakes a save",
+    "a node is frozen during a load",
+    "a save arrives twice",
+    "a save arrives after its timeout",
+    "a load arrives after its timeout",
+    "a row is created again",
+    "an actor stops with fetched messages",
+    "a batch has several actors",
+};
+
+inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};
+
+inline void count(Race race) {
+  ++race_counts[static_cast<std::size_t>(race)];
+}
+
+}  // namespace sim::state
