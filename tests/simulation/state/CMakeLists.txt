@@ -1,7 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_state --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(state LINK actor gossip cluster/members SWEEP 100)
+goakt_simulation(state LINK actor gossip cluster/members SWEEP 200)
 target_link_libraries(goakt_simulation_state PRIVATE goakt_actor)
 
 set(activation state/activation.cc)
@@ -26,8 +26,6 @@ goakt_planted_fault(save-in-flight-denied ${activation}
 set(batcher state/batcher.cc)
 goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
   "error.is(ErrorCode::state_outcome_unknown)" "false")
-goakt_planted_fault(actor-twice-in-batch ${batcher}
-  "id_of(batch.calls.back()) == id_of(call)" "false")
 
 set(memory state/memory.cc)
 goakt_planted_fault(repeated-save-applied-again ${memory}

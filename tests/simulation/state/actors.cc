@@ -6,10 +6,11 @@
 #include "goakt/state/activation.h"
 #include "tests/simulation/state/races.h"
 
+#include <google/protobuf/wrappers.pb.h>
+
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
-#include <google/protobuf/wrappers.pb.h>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -158,8 +159,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   void plan_letters(Run& run) {
     const ActorIndex to = scene_.below(scene_.actors);
-    const std::size_t messages = scene_.trouble(0.0005) ? db::Activation::kMaxFetched + 20
-                                                        : scene_.one_of<std::size_t>({0, 0, 0, 1, 3});
+    const std::size_t messages = scene_.trouble(0.0005)
+                                     ? db::Activation::kMaxFetched + 20
+                                     : scene_.one_of<std::size_t>({0, 0, 0, 1, 3});
     for (std::size_t i = 0; i < messages; ++i)
       run.sends.push_back(ledger_.add(Letter{Letter::Kind::message, to, actor_}));
     if (!scene_.chance(0.3)) return;
@@ -245,8 +247,8 @@ Pid spawn_observer(goakt::ActorSystem& system, Scene& scene) {
   return *system.spawn<Observer>(kObserver, {}, &scene);
 }
 
-Result<Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor,
-                          Pid observer, const goakt::SpawnOptions& options) {
+Result<Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor, Pid observer,
+                          const goakt::SpawnOptions& options) {
   if (has_cached_reads(actor))
     return system.spawn<CachedSubject>(name_of(actor), options, &scene, actor, observer);
   return system.spawn<VerifiedSubject>(name_of(actor), options, &scene, actor, observer);

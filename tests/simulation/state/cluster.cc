@@ -62,7 +62,8 @@ std::vector<MachineId> Cluster::owners_of(ActorIndex actor) {
 }
 
 void Cluster::post(MachineId machine, Duration delay, std::function<void(Node&)> task) {
-  scene.world.post(machine, delay, [this, machine, task = std::move(task)] { task(node(machine)); });
+  scene.world.post(machine, delay,
+                   [this, machine, task = std::move(task)] { task(node(machine)); });
 }
 
 void Cluster::wake_others(MachineId from, std::string_view id) {
@@ -86,6 +87,10 @@ void Cluster::send_letters() {
   const std::vector<MachineId> owners = owners_of(actor);
   if (owners.empty()) return;
   const MachineId machine = owners[scene.below(owners.size())];
+  // Another writer comes between a commit and its response only if it is this close.
+  if (scene.chance(rivals_ / 3))
+    scene.world.after(scene.world.up_to(2 * scene.latency),
+                      [this, actor] { database_.put(actor, true); });
   const bool is_flood = scene.chance(0.0002);
   for (std::size_t left = is_flood ? kFlood : 1 + scene.below(5); left > 0; --left)
     post(machine, scene.world.up_to(2 * scene.latency), [this, actor](Node& owner) {
@@ -163,7 +168,7 @@ void Cluster::settle() {
         return false;
       });
 
-  // Nothing but the poll may be needed for the messages that wait.
+  // No asks are made yet, so that the messages that wait depend on wake-ups and polls alone.
   wait_until("asks or durable messages remain", [&] {
     bool has_owners = true;
     for (ActorIndex actor = 0; actor < scene.actors; ++actor) has_owners &= has_one_owner(actor);

@@ -40,10 +40,11 @@ class Database::Attempt final : public db::Connection {
 
   Result<std::vector<db::Loaded>> load(std::span<const std::string_view> ids) override {
     if (arrives_late())
-      db_.later(lateness(), [&database = db_, copy = std::vector<std::string>(ids.begin(), ids.end())] {
-        count(Race::late_load);
-        database.load(std::vector<std::string_view>(copy.begin(), copy.end()));
-      });
+      db_.later(lateness(),
+                [&database = db_, copy = std::vector<std::string>(ids.begin(), ids.end())] {
+                  count(Race::late_load);
+                  database.load(std::vector<std::string_view>(copy.begin(), copy.end()));
+                });
     has_loaded_ = arrives();
     return respond([&] { return db_.load(ids); });
   }
@@ -137,10 +138,9 @@ class Database::Link final : public db::Pool, public std::enable_shared_from_thi
   // A request that has left arrives even if its process ends.
   void run(std::function<void(db::Connection&)> request, std::function<void()> done) override {
     if (is_closed_) return;
-    scene_.world.after(delay(), [self = shared_from_this(), request = std::move(request),
-                                 done = std::move(done), sent = scene_.world.now()] {
-      self->serve(request, done, sent);
-    });
+    scene_.world.after(
+        delay(), [self = shared_from_this(), request = std::move(request), done = std::move(done),
+                  sent = scene_.world.now()] { self->serve(request, done, sent); });
   }
 
   void close() override { is_closed_ = true; }
@@ -165,8 +165,8 @@ class Database::Link final : public db::Pool, public std::enable_shared_from_thi
     Attempt attempt(db_, next_fate(), sent);
     request(attempt);
     // A connection can also break before the timeout.
-    const TimePoint due = attempt.times_out() && scene_.chance(0.5) ? sent + scene_.timeout
-                                                                    : world.now() + delay();
+    const TimePoint due =
+        attempt.times_out() && scene_.chance(0.5) ? sent + scene_.timeout : world.now() + delay();
     world.post(machine_, due - world.now(),
                [self = shared_from_this(), done = std::move(done), due,
                 has_loaded = attempt.has_loaded()] {
@@ -197,8 +197,10 @@ void Database::put(ActorIndex actor, bool is_readable) {
   const db::Loaded row = load(ids).front();
   Ledger& ledger = scene_.ledger;
   const Id saw = run_in(row.state);
-  const std::string digits = std::to_string(ledger.add(Run{
-      .life = ledger.add_life(actor, saw), .saw = saw, .writes = true, .is_unreadable = !is_readable}));
+  const std::string digits = std::to_string(ledger.add(Run{.life = ledger.add_life(actor, saw),
+                                                           .saw = saw,
+                                                           .writes = true,
+                                                           .is_unreadable = !is_readable}));
   db::Value state{"google.protobuf.StringValue",
                   std::string{'\n', static_cast<char>(digits.size())} + digits};
   if (!is_readable) {

@@ -3,11 +3,12 @@
 #include "goakt/state/message_body.h"
 #include "tests/simulation/state/races.h"
 
+#include <google/protobuf/wrappers.pb.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
 #include <functional>
-#include <google/protobuf/wrappers.pb.h>
 #include <limits>
 #include <ostream>
 #include <utility>
@@ -75,8 +76,8 @@ void Ledger::on_result(Id id, const Status& result) {
   if (ask.run == 0) return require(is(ErrorCode::dead), "errors", "no handler has run for ask", id);
   const RunRecord& run = runs_[ask.run - 1];
   // While the system stops, the target of a forward may stop first.
-  require(run.refusal ? is(*run.refusal) : result || (run.forwards && is(ErrorCode::dead)), "errors",
-          "wrong result of ask", id);
+  require(run.refusal ? is(*run.refusal) : result || (run.forwards && is(ErrorCode::dead)),
+          "errors", "wrong result of ask", id);
   check_output(ask.run);
 }
 
@@ -102,8 +103,8 @@ void Ledger::check_output(Id id) {
   const ActorIndex actor = lives_[run.life - 1].actor;
   require(has_had(actor, run.saw, 0) && (run.is_committed || run.refusal || !run.has_changes()),
           "durability", "output shows uncommitted state of run", id);
-  require(has_cached_reads(actor) || run.may_be_outdated || has_had(actor, run.saw, run.position), "linearizable",
-          "output shows outdated state of run", id);
+  require(has_cached_reads(actor) || run.may_be_outdated || has_had(actor, run.saw, run.position),
+          "linearizable", "output shows outdated state of run", id);
 }
 
 // -- Actors and operators

@@ -79,8 +79,8 @@ struct Run {
   std::string cancels = {};
   std::vector<Id> sends = {};  // durable messages and reminders
   std::optional<ErrorCode> refusal = {};
-  bool forwards = false;  // its letter, to an actor that replies
-  bool is_unreadable = false;  // the state that it writes
+  bool forwards = false;         // its letter, to an actor that replies
+  bool is_unreadable = false;    // the state that it writes
   bool may_be_outdated = false;  // the state that it shows
 
   bool has_changes() const { return writes || records; }
@@ -189,7 +189,7 @@ class Ledger {
   };
 
   struct Actor {
-    std::vector<Id> history = {0};  // the state after each committed run
+    std::vector<Id> history = {0};          // the state after each committed run
     std::optional<goakt::Uuid> token = {};  // of the last load, while the row exists
     std::int64_t version = 0;
     TimePoint loaded{};

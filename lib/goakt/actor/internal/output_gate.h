@@ -39,7 +39,7 @@ class OutputGate {
     Pid to;
     Message message;
     std::shared_ptr<const RemoteActor> pinned;  // keeps `to` valid if it is remote
-    bool is_handled_tell = false;  // it was forwarded, and is discarded like `Handled`
+    bool is_handled_tell = false;               // it was forwarded, and is discarded like `Handled`
   };
 
   // A tell that the actor has handled. It becomes a dead letter if it was rejected or is discarded.
