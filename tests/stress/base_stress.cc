@@ -74,7 +74,8 @@ TEST_CASE("a breaker that opens and closes under load loses no permit") {
     Rng rng(static_cast<std::uint64_t>(thread));
     for (int i = 0; i < 10'000; ++i) {
       const auto result = breaker.execute({}, [&]() -> Status {
-        if (rng.chance(0.5)) return fail(ErrorCode::dead);
+        // Clearly above the failure rate that opens it, which an even chance need never reach.
+        if (rng.chance(0.6)) return fail(ErrorCode::dead);
         return {};
       });
       if (!result && result.error().is(ErrorCode::circuit_open)) {

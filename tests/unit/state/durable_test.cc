@@ -134,7 +134,7 @@ class Database final : public state::Pool {
 struct Fixture {
   explicit Fixture(std::size_t max_size = 1 << 20)
       : kit(1, {.state = {.max_size = max_size, .pool = database}}) {
-    const std::shared_ptr<const Clock> clock(database, &kit.clock());
+    const std::shared_ptr<const Clock> clock(std::shared_ptr<void>(), &kit.clock());  // not owned
     database->connection = state::open_memory(clock)->connect();
     database->server = *kit.system().spawn_function("database", [this](ReceiveContext&) {
       database->serve();
