@@ -61,7 +61,7 @@ Result<std::shared_ptr<state::Engine>> open_state_engine(const config::Settings&
                                      .event_retention = settings.duration("state.event-retention")};
   const std::string& engine = settings.text("state.engine");
   if (engine == "memory") return state::open_memory(nullptr, options);
-  static_cast<void>(url);
+  if (engine == "postgres") return state::open_postgres(std::move(url), options);
   return open_sqlite_file(sqlite_path(settings), options);
 }
 

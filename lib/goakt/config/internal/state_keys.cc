@@ -10,7 +10,7 @@ constexpr Key kStateKeys[] = {
     {.name = "state.engine",
      .type = KeyType::text,
      .default_value = "sqlite",
-     .choices = "sqlite|memory",
+     .choices = "sqlite|postgres|memory",
      .doc = "database that keeps the state; memory loses it when the node stops; unless this is "
             "set, a node without durable kinds opens none"},
     {.name = "state.sqlite.path",
