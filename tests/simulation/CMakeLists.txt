@@ -112,4 +112,5 @@ goakt_faulty_core(datacenter FOLDERS datacenter/core LINK goakt_controlplane goa
 goakt_faulty_core(dmap FOLDERS dmap dmap/internal
                   LINK goakt_gossip ${GOAKT_RE2})
 goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)
-goakt_faulty_core(state FOLDERS state actor actor/internal LINK goakt_message)
+# The linker takes the rest of the runtime from its library.
+goakt_faulty_core(state FOLDERS state SOURCES actor/internal/durability.cc LINK goakt_actor)

@@ -26,8 +26,16 @@ goakt_planted_fault(save-in-flight-denied ${activation}
 set(batcher state/batcher.cc)
 goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
   "error.is(ErrorCode::state_outcome_unknown)" "false")
+goakt_planted_fault(batch-not-sorted ${batcher}
+  "std::ranges::stable_sort(taken, {}, id_of)" "taken.end()")
 
 set(memory state/memory.cc)
+goakt_planted_fault(late-save-applied ${memory}
+  "actor->version == request->version - 1" "actor->version != request->version")
+goakt_planted_fault(new-row-has-old-token ${memory}
+  "actor.token = Uuid::random()" "actor.token = actor.token.is_none() ? db_->store : Uuid::random()")
+goakt_planted_fault(position-skipped ${memory}
+  "++db_->last_event" "db_->last_event += 2")
 goakt_planted_fault(repeated-save-applied-again ${memory}
   "!is_new" "!saved.back()")
 goakt_planted_fault(repeated-save-refused ${memory}

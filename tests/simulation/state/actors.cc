@@ -2,6 +2,7 @@
 
 #include "goakt/actor/durable.h"
 #include "goakt/actor/internal/durability.h"
+#include "goakt/actor/move.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/activation.h"
 #include "tests/simulation/state/races.h"
@@ -105,7 +106,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   Status post_stop(goakt::Context& ctx) override {
     if (durability_of(*goakt::internal::PidAccess::cell(ctx.self()))->has_due_message())
-      count(Race::stop_with_messages);
+      count(goakt::is_moving(ctx.self()) ? Race::move_with_messages : Race::stop_with_messages);
     // A hook has no request of its own, so its output may be outdated.
     if (scene_.chance(0.5)) static_cast<void>(observer_.tell(Output{peek(true)}));
     return {};
@@ -140,7 +141,10 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   Run plan(Id letter, bool can_wait) {
     const bool is_durable = ledger_.letter(letter).is_durable();
     Run run{.letter = letter, .life = life_, .saw = seen()};
-    if (is_durable || scene_.chance(0.6)) {
+    // After the faults, a reply must prove that the activation is not fenced, as a cached read does
+    // not.
+    const bool must_change = is_durable || (scene_.is_calm && has_cached_reads(actor_));
+    if (must_change || scene_.chance(0.6)) {
       run.erases = scene_.chance(0.06);
       run.writes = scene_.chance(run.erases ? 0.2 : 0.85);
       run.records = !run.writes || run.erases || scene_.chance(0.4);

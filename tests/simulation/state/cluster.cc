@@ -113,10 +113,12 @@ void Cluster::disturb() {
     });
   };
   const std::size_t choice = scene.below(100);
-  if (choice < 20) {
+  if (choice < 15) {
     command("restarts", [](const goakt::Pid& pid) { static_cast<void>(pid.restart()); });
-  } else if (choice < 40) {
+  } else if (choice < 30) {
     command("stops", [](const goakt::Pid& pid) { static_cast<void>(pid.stop()); });
+  } else if (choice < 45) {
+    post(machine, 0s, [actor](Node& owner) { owner.move(actor); });
   } else if (choice < 60) {
     command("discards", [](const goakt::Pid& pid) { goakt::discard_activation(pid); });
   } else if (choice < 75) {
@@ -158,7 +160,7 @@ void Cluster::settle() {
   const TimePoint served_from = std::max(world.now(), database_.up_from()) + scene.timeout;
   wait_until("the faults have not ended", [&] {
     return world.now() > served_from && database_.is_quiet() &&
-           std::ranges::none_of(machines_, [&](MachineId id) { return node(id).is_frozen(); });
+           std::ranges::none_of(machines_, [&](MachineId id) { return node(id).is_disturbed(); });
   });
   for (ActorIndex actor = 0; actor < scene.actors; ++actor)
     if (ledger.was_unreadable(actor, ledger.position(actor)))

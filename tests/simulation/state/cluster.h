@@ -12,8 +12,8 @@
 namespace sim::state {
 
 // Two or three actor systems with durable actors and one database. There is no registry, so each of
-// them may run any actor. Nodes freeze, crash and stop; actors restart, stop and are passivated;
-// the database fails; operators replace states.
+// them may run any actor. Nodes freeze, crash and stop; actors restart, stop, move and are
+// passivated; the database fails; operators replace states.
 //
 // ledger.h lists most invariants. The others:
 //

@@ -171,6 +171,8 @@ void Ledger::on_loads(std::span<const std::string_view> ids, const std::vector<d
     log("load of " + std::string(ids[i]));
     Actor& actor = actor_of(ids[i]);
     if (!actor.token && actor.loaded != TimePoint()) count(Race::row_created_again);
+    require(actor.tokens.insert(rows[i].token.to_string()).second, "fencing",
+            "a token is valid a second time");
     actor.token = rows[i].token;
     actor.version = rows[i].version;
     actor.loaded = world_.now();

@@ -98,7 +98,8 @@ Id run_in(const db::Value& state);
 //                  committed runs. Those of a life are committed in order, each on the state that
 //                  it has seen.
 //   rollback       Neither changes nor output remain of a run that fails after a change.
-//   fencing        The database serves the activation of the last load, and no other.
+//   fencing        The database serves the activation of the last load, and no other. No token is
+//                  used again.
 //   linearizable   The state that an output shows was the current one at some time since its
 //                  handler ran. This does not apply to kinds with cached reads.
 //   errors         An ask has the result of its handler, or an error of the store. If that says
@@ -191,6 +192,7 @@ class Ledger {
   struct Actor {
     std::vector<Id> history = {0};          // the state after each committed run
     std::optional<goakt::Uuid> token = {};  // of the last load, while the row exists
+    std::set<std::string> tokens = {};      // of all loads
     std::int64_t version = 0;
     TimePoint loaded{};
     std::map<Id, Id> last_handled = {};  // the ask or tell, by process

@@ -18,7 +18,7 @@
 namespace {
 
 // Fewer runs may miss a race by chance.
-constexpr std::uint64_t kRunsForAllRaces = 100;
+constexpr std::uint64_t kRunsForAllRaces = 200;
 
 // Returns false if a race has not occurred.
 bool report_races() {

@@ -1,6 +1,8 @@
 #include "tests/simulation/state/node.h"
 
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/move.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/client.h"
@@ -29,6 +31,32 @@ goakt::SpawnOptions random_options(Scene& scene) {
   if (scene.trouble(0.1)) options.passivation = goakt::Passivation::messages_count_based(10);
   return options;
 }
+
+// Refuses the messages that follow an actor to its new node, which makes dead letters of them.
+class DeadEnd final : public goakt::RemoteRoute {
+ public:
+  explicit DeadEnd(Ledger& ledger) : ledger_(ledger) {}
+
+  Status deliver(const goakt::Address&, goakt::Envelope* message) override {
+    // The event of this dead letter has only the type of the message.
+    if (const auto letter = letter_in(goakt::Message(message))) ledger_.on_dead_letter(*letter);
+    return goakt::fail(ErrorCode::dead);
+  }
+
+  void watch(const goakt::Address&, const goakt::Pid&, std::function<void(Status)> done) override {
+    done({});
+  }
+
+  void unwatch(const goakt::Address&, const goakt::Pid&) override {}
+
+  void command(const goakt::Address&, goakt::RemoteCommand, Duration,
+               std::function<void(Status)> done) override {
+    if (done) done({});
+  }
+
+ private:
+  Ledger& ledger_;
+};
 
 }  // namespace
 
@@ -154,6 +182,29 @@ void Node::freeze(Duration how_long) {
   log("freezes for " + std::to_string(how_long / 1ms) + " ms");
   frozen_until_ = scene_.world.now() + how_long;
   scene_.world.pause(machine_, how_long);
+}
+
+void Node::move(ActorIndex actor) {
+  const goakt::Pid pid = actors_[actor];
+  if (!pid || scene_.is_calm) return;
+  log("moves " + name_of(actor));
+  ++moves_;
+  const auto on_stopped = [this, actor, pid](const Result<goakt::ActorSnapshot>& snapshot) {
+    scene_.world.post(machine_, scene_.world.up_to(500ms),
+                      [this, actor, pid, has_stopped = snapshot.has_value()] {
+                        --moves_;
+                        if (has_stopped) end_move(actor, pid);
+                      });
+  };
+  goakt::begin_move(pid, scene_.one_of<Duration>({20ms, 3s}), on_stopped);
+}
+
+void Node::end_move(ActorIndex actor, const goakt::Pid& pid) {
+  const bool has_moved = scene_.chance(0.5);
+  log((has_moved ? "has moved " : "keeps ") + name_of(actor));
+  if (!has_moved) return goakt::cancel_move(pid);
+  goakt::finish_move(pid, "goakt://sim@elsewhere:1/" + name_of(actor),
+                     std::make_shared<DeadEnd>(scene_.ledger), [] {});
 }
 
 bool Node::has(ActorIndex actor) const {

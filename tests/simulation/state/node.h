@@ -37,6 +37,12 @@ class Node final : public Machine {
 
   bool is_frozen() const { return scene_.world.now() < frozen_until_; }
 
+  // Begins a live move, which may fail. After a success the actor is left to the next spawn.
+  void move(ActorIndex actor);
+
+  // Returns true until the last freeze and the last move have ended.
+  bool is_disturbed() const { return is_frozen() || moves_ != 0; }
+
   // Returns true if the actor has not stopped. It may be restarting.
   bool has(ActorIndex actor) const;
 
@@ -81,6 +87,7 @@ class Node final : public Machine {
 
   void sleep(Duration duration);
   void end_blocking();
+  void end_move(ActorIndex actor, const goakt::Pid& pid);
   void collect_replies();
   void log(const std::string& text);
 
@@ -98,6 +105,7 @@ class Node final : public Machine {
   std::list<Ask> asks_;
   std::optional<TimePoint> next_turn_;
   TimePoint frozen_until_{};
+  int moves_ = 0;  // that have not ended
   // Set by a crash. The system then stops in a time of its own.
   std::optional<Duration> since_crash_;
 };

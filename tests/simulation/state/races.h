@@ -18,10 +18,11 @@ enum class Race : std::uint8_t {
   late_load,
   row_created_again,
   stop_with_messages,
+  move_with_messages,
   batch_of_several,
 };
 
-inline constexpr std::array<std::string_view, 9> kRaceNames{
+inline constexpr std::array<std::string_view, 10> kRaceNames{
     "a request of an earlier activation is refused",
     "a load overtakes a save",
     "a node is frozen during a load",
@@ -30,6 +31,7 @@ inline constexpr std::array<std::string_view, 9> kRaceNames{
     "a load arrives after its timeout",
     "a row is created again",
     "an actor stops with fetched messages",
+    "an actor moves with fetched messages",
     "a batch has several actors",
 };
 

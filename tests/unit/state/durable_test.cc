@@ -6,6 +6,7 @@
 #include "goakt/state/memory.h"
 #include "goakt/state/pool.h"
 #include "goakt/testkit/testkit.h"
+#include "tests/unit/state/stores.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/wrappers.pb.h>
@@ -114,6 +115,11 @@ class Database final : public state::Pool {
       job.request(*connection);
       job.done();
     }
+  }
+
+  // Runs the requests that wait now. The next serve() delivers their responses.
+  void serve_without_responding() {
+    for (Job& job : jobs_) std::exchange(job.request, [](state::Connection&) {})(*connection);
   }
 
   std::unique_ptr<state::Connection> connection;
@@ -275,6 +281,40 @@ TEST_CASE_FIXTURE(Fixture, "a rejection or a failure after a change discards it 
   probe.expect_none();
 }
 
+TEST_CASE_FIXTURE(Fixture,
+                  "a crash leaves all changes of the first messages, and none of the rest") {
+  const auto actor = start();
+  database->hold();
+  for (const std::string text : {"1", "2", "3"})
+    kit.tell(actor, script([text](Journal& self, ReceiveContext&) {
+               self.append(text);
+               self.send<Journal>("b", text_of(text));
+               self.remind(text, 1h, text_of(text));
+               self.record(text_of(text));
+             }));
+  kit.run();
+  std::string expected = "1";
+  SUBCASE("during the first save") {}
+  SUBCASE("during the second save") {
+    database->serve();
+    kit.run();
+    expected = "123";
+  }
+  database->serve_without_responding();
+  REQUIRE(discard_activation(actor));
+  kit.run();
+  database->resume();
+
+  CHECK(read(actor) == expected);
+  CHECK(database->connection->status()->reminders == std::ssize(expected));
+  start("b");
+  CHECK(stored("b") == expected);
+  const auto events = *database->connection->list_events(0, 10);
+  REQUIRE(events.size() == expected.size());
+  for (std::size_t i = 0; i < events.size(); ++i)
+    CHECK(events[i].event.bytes == text_of(expected.substr(i, 1)).SerializeAsString());
+}
+
 TEST_CASE("a message whose changes are too large is rejected") {
   Fixture f(100);
   const auto actor = f.start();
@@ -308,6 +348,9 @@ TEST_CASE_FIXTURE(Fixture, "a fenced activation commits nothing, shows nothing, 
   SUBCASE("read") {
     CHECK(kit.ask_error(actor, Read{}).is(ErrorCode::state_conflict));
   }
+  SUBCASE("rejection") {
+    CHECK(kit.ask_error(actor, text_of("!")).is(ErrorCode::state_conflict));
+  }
   SUBCASE("tell") {
     kit.tell(actor, text_of("x"));
     CHECK(kit.expect_dead_letter<StringValue>().reason.starts_with("durable state conflict"));
@@ -315,6 +358,20 @@ TEST_CASE_FIXTURE(Fixture, "a fenced activation commits nothing, shows nothing, 
   CHECK(read(actor) == "new");
   CHECK(state_client(kit.system())->metrics().conflicts == 1);
   CHECK(state_client(kit.system())->metrics().pending_bytes == 0);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a read is not confirmed by a save that was sent before it") {
+  const auto actor = start();
+  database->hold();
+  auto written = kit.begin_ask(actor, text_of("old"));
+  kit.run();
+  database->serve_without_responding();
+  store("new");
+  auto outdated = kit.begin_ask(actor, Read{});
+  kit.run();
+  database->resume();
+  written.get();
+  CHECK(outdated.error().is(ErrorCode::state_conflict));
 }
 
 TEST_CASE_FIXTURE(Fixture, "a cached read needs no request, but waits for earlier changes") {
@@ -447,6 +504,17 @@ TEST_CASE_FIXTURE(Fixture, "an actor whose state cannot be read does not start")
   CHECK((row && row->state.type == value.type && row->state.bytes == value.bytes));
 }
 
+TEST_CASE_FIXTURE(Fixture, "an actor does not start while its state cannot be loaded") {
+  engine_test::SqliteStore sqlite;
+  database->connection = sqlite.connect();
+  store("kept");
+  sqlite.sql("UPDATE meta SET layout = layout + 1");  // The engine refuses all requests.
+  const auto refused = kit.system().spawn<Journal>("a");
+  CHECK((!refused && refused.error().is(ErrorCode::state_unavailable)));
+  sqlite.sql("UPDATE meta SET layout = layout - 1");
+  CHECK(read(start()) == "kept");
+}
+
 TEST_CASE_FIXTURE(Fixture, "upgrade converts a state of another type") {
   struct Upgraded final : Journal {
     Result<StringValue> upgrade(std::string_view, std::string_view bytes) override {
@@ -475,6 +543,24 @@ TEST_CASE_FIXTURE(Fixture, "durable messages wait for their receiver, and keep t
   std::string expected;
   for (int i = 0; i < 300; ++i) expected += "xy";
   CHECK(stored("b") == expected);
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a durable message that is fetched again takes effect once") {
+  const auto sender = start();
+  const auto receiver = start("b");
+  database->hold();
+  kit.tell(sender, script([](Journal& self, ReceiveContext&) {
+             for (const char* text : {"x", "y"}) self.send<Journal>("b", text_of(text));
+           }));
+  // With these wake-ups, a fetch precedes the save that removes the second message.
+  for (int i = 0; i < 6; ++i) {
+    kit.run();
+    database->serve();
+    REQUIRE(wake_durable(kit.system(), "journal/b"));
+  }
+  database->resume();
+  CHECK(read(receiver) == "xy");
   CHECK(messages().empty());
 }
 
@@ -508,6 +594,18 @@ TEST_CASE_FIXTURE(Fixture, "a reminder fires once and not early, unless it is ca
   CHECK(read(actor) == "");
   kit.advance(1s);
   CHECK(read(actor) == "new");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a reminder that becomes due during an outage fires afterwards") {
+  const auto actor = start();
+  kit.ask(actor,
+          script([](Journal& self, ReceiveContext&) { self.remind("r", 10s, text_of("x")); }));
+  database->hold();
+  kit.advance(1min);
+  database->resume();
+  kit.advance(1s);
+  CHECK(stored() == "x");
   CHECK(messages().empty());
 }
 
