@@ -1024,12 +1024,12 @@ components:
     BackupRequest: {type: object, additionalProperties: false, required: [file], properties: {file: {type: string, description: an absolute path that does not exist}}}
     StoredMessage:
       type: object
-      required: [kind, id, to, due, attempts]
+      required: [kind, id, to, attempts]
       properties:
         kind: {const: StoredMessage}
         id: {type: string, examples: [account/4711/17]}
         to: {type: string}
-        due: {$ref: "#/components/schemas/Time"}
+        due: {$ref: "#/components/schemas/Time", description: absent if the message is quarantined}
         attempts: {type: integer, minimum: 0, description: attempts that have failed}
         reminder: {type: string, description: the name of a reminder}
         error: {type: string, description: of the last attempt}

@@ -149,12 +149,16 @@ def test_an_actor_with_unreadable_state_does_not_start_and_overwrites_nothing(fo
     assert sql(folder, "SELECT version, type, state FROM actors") == before
 
 
-def test_a_durable_message_that_crashes_a_single_node_is_postponed(folder):
-    with alone(folder, *configured("a", "b"), **crashing()) as node:
-        call(node, "a", "Transfer", to="b", amount=1, then="crash")
-        node.ends(-signal.SIGSEGV)
+def test_a_durable_message_that_crashes_a_single_node_twice_is_quarantined(folder):
+    with alone(folder, *configured("a")) as node:
+        ask(node, "a", "Transfer", to="b", amount=1, then="crash")
+    for _ in range(2):
+        with Node(folder, PLUGIN, shared(folder), *configured("b"), **crashing()) as node:
+            node.ends(-signal.SIGSEGV)
     with alone(folder, *configured("a", "b")) as node:
-        assert sql(folder, "SELECT error FROM messages") == [("the process has crashed: SIGSEGV while handling durable.Add",)]
+        [message] = request(node, "GET", "/v1/state/messages")[1]["items"]
+        assert message["error"] == "quarantined after repeated crashes: SIGSEGV while handling durable.Add"
+        assert "due" not in message
         ask(node, "a", "Transfer", to="b", amount=5)
         wait_for_value(node, "b", 5)
         eventually("the metric", lambda: metric(node, "goakt_state_messages_failed") == 1)
@@ -234,6 +238,7 @@ def test_durable_messages_and_errors_reach_other_nodes(folder):
         status, problem = call(third, "a", "Add", amount=9)
         assert (status, problem["code"], problem["retryable"]) == (503, "state-conflict", True)
         assert ask(third, "a") == -4 and metric(first, "goakt_state_conflicts_total") == 1
+        assert all(request(node, "GET", "/v1/dead-letters")[1]["items"] == [] for node in (first, second, third))
         check_says_healthy(first)
 
 
@@ -267,7 +272,7 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
         assert ask(second, "a", "Add", amount=1) == 1
         assert "uses another one" in spawn(second, "b", "--retries", "0", code=6)
         assert "uses another one" in second.ctl("health", code=11)
-        assert check_says(first, {"state-mismatch": cluster.id(0)})["state-mismatch"]["subject"] == cluster.id(1)
+        assert check_says(first, {"state-store": cluster.id(0)})["state-store"]["subject"] == cluster.id(1)
         assert sql(folder, "SELECT id FROM actors") == []
     with running(cluster.start(0, shared(folder))) as first, running(cluster.start(1, shared(folder))) as second:
         spawn(second, "a")

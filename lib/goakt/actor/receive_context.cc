@@ -191,9 +191,7 @@ Pid ReceiveContext::find(std::string_view name) const {
   return resolve(name).value_or(Pid());
 }
 
-namespace {
-
-void deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
+void internal::deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
   internal::System& runtime = system.internals();
   Directory* const directory = runtime.ports.directory.get();
   auto to = directory == nullptr ? system.actor_of(name)
@@ -210,16 +208,14 @@ void deliver_by_name(ActorSystem& system, std::string_view name, Message message
                         to.error().message());
 }
 
-}  // namespace
-
 void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
   if (envelope == nullptr) return send_or_bury(find(name), envelope);
   address(*envelope);
   if (GOAKT_LIKELY(internal::this_thread.gate == nullptr))
-    return deliver_by_name(system(), name, Message(envelope));
+    return internal::deliver_by_name(system(), name, Message(envelope));
   internal::through_gate([&system = system(), name = std::string(name),
                           message = std::make_shared<Message>(envelope)] {
-    deliver_by_name(system, name, std::move(*message));
+    internal::deliver_by_name(system, name, std::move(*message));
   });
 }
 

@@ -1,6 +1,7 @@
 #include "goakt/actor/running_actor.h"
 
 #include "goakt/actor/internal/cell.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/worker_pool.h"
@@ -16,6 +17,10 @@ RunningActor running_actor() noexcept {
     if (thread.running == nullptr || thread.gone) return actor;
     cell = thread.running;
     if (thread.handling != nullptr) actor.message_type = thread.handling->name;
+    if (const auto* durability = durability_of(*cell); durability && durability->due_message()) {
+      actor.durable_id = durability->id();
+      actor.durable_message = *durability->due_message();
+    }
   }
   actor.name = cell->name();
   actor.kind = cell->kind->name;

@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 
+#include <cstdint>
 #include <string_view>
 
 namespace goakt {
@@ -16,6 +17,9 @@ struct RunningActor {
   std::string_view kind;
   // Empty if it handles no message, as in pre_start.
   std::string_view message_type;
+  // If that is a durable message or a reminder: the actor's id in the database, and its number.
+  std::string_view durable_id;
+  std::int64_t durable_message = 0;
 };
 
 // Returns the actor of the calling thread; all members are empty if there is none.

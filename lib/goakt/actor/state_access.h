@@ -18,9 +18,14 @@ class Client;
 // Returns null if the system has no engine.
 GOAKT_API state::Client* state_client(const ActorSystem& system);
 
-// Makes the actor with the id KIND/NAME fetch its due messages. Returns false if no durable actor
-// of that name runs on this node.
-GOAKT_API bool wake_durable(const ActorSystem& system, std::string_view id);
+// Makes a durable actor fetch its due messages. It travels like a tell, but no handler gets it, and
+// it never becomes a dead letter: the next poll makes up for its loss.
+struct WakeUp {
+  static constexpr bool kControl = true;
+};
+
+// Sends a WakeUp to the actor with the id KIND/NAME, on any node of the cluster.
+GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
 
 // Restarts a durable actor without waiting for its open commits. Returns false if it is not a
 // running durable actor.

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <numeric>
 
 namespace goakt {
 
@@ -36,6 +37,11 @@ class GOAKT_API Histogram {
   // Returns a value that `percent` percent of the values do not exceed, for example
   // percentile(99.9). Returns 0 if the histogram is empty.
   std::uint64_t percentile(double percent) const noexcept;
+
+  // Returns the number of values up to `end`, including all of its bucket.
+  std::uint64_t at_most(std::uint64_t end) const noexcept {
+    return std::accumulate(buckets_.data(), buckets_.data() + bucket_of(end) + 1, std::uint64_t{0});
+  }
 
   static constexpr std::size_t bucket_of(std::uint64_t value) noexcept {
     if (value < 32) return value;

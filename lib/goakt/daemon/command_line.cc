@@ -165,7 +165,8 @@ void add_commands(CLI::App& app, CommandLine& line) {
       at->add_flag("--json", line.json, "as JSON");
     }
     if (command == "config check")
-      at->add_flag("--connect", line.connect, "also try the servers and the database that the node needs");
+      at->add_flag("--connect", line.connect,
+                   "also try the servers and the database that the node needs");
     if (command == "config check" || command == "config convert" || command == "docs")
       at->add_option("WHAT", line.arguments, "file or document");
     if (command == "token new") {

@@ -37,8 +37,8 @@ using KeyNames = std::set<std::string, std::less<>>;
 
 // Checks the files that the settings refer to as a start would, without creating any. Prints all
 // errors, except for those that may be due to the defaults of `invalid_keys`. Returns the exit code
-// for the first one, which is where a start would end. Sets `registered` to the kinds of the program and
-// its plugins.
+// for the first one, which is where a start would end. Sets `registered` to the kinds of the
+// program and its plugins.
 int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
                 const Program& program, Kinds& registered) {
   const bool knows_kinds =

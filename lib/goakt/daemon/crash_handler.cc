@@ -1,11 +1,15 @@
 #include "goakt/daemon/crash_handler.h"
 
 #include "goakt/actor/running_actor.h"
+#include "goakt/actor/state_access.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/daemon/crash_line.h"
 #include "goakt/daemon/exit_codes.h"
+#include "goakt/node/node.h"
+#include "goakt/state/client.h"
+#include "goakt/state/repair.h"
 
 #include <climits>
 
@@ -167,14 +171,21 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
   die_of(signal);
 }
 
-void count_crash(cluster::RelocationService& relocator, const Logger& log) {
+void count_crash(node::Node& node, const Logger& log) {
   const RunningActor& actor = the_crash.actor;
   std::string cause(the_crash.signal_name);
   if (!actor.parent.empty())
     cause.append(" in ").append(actor.parent).append("/").append(actor.name);
   if (!actor.message_type.empty()) cause.append(" while handling ").append(actor.message_type);
-  const Status counted = relocator.count_crash(std::string(actor.top_level), std::move(cause));
-  if (!counted) log.log(LogLevel::error, "the crash was not counted", counted.error());
+  const auto report = [&](const Status& counted) {
+    if (!counted) log.log(LogLevel::error, "the crash was not counted", counted.error());
+  };
+  if (node.relocator() != nullptr)
+    report(node.relocator()->count_crash(std::string(actor.top_level), cause));
+  if (actor.durable_id.empty()) return;
+  const auto database = state_client(node.system())->options().engine->connect();
+  report(
+      state::count_crash(*database, std::string(actor.durable_id), actor.durable_message, cause));
 }
 
 }  // namespace
@@ -197,14 +208,13 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
                 &the_crash.earlier_actions[static_cast<std::size_t>(signal.number)]);
 }
 
-CrashCounter::CrashCounter(cluster::RelocationService* relocator, Logger log)
-    : thread_([relocator, log = std::move(log)] {
+CrashCounter::CrashCounter(node::Node& node, Logger log)
+    : thread_([&node, log = std::move(log)] {
         ::pthread_setname_np(::pthread_self(), "goakt-crashes");
         while (::sem_wait(&the_crash.wakes_counter) != 0) {
         }
         if (!the_crash.is_described) return;
-        if (relocator != nullptr && !the_crash.actor.top_level.empty())
-          count_crash(*relocator, log);
+        if (!the_crash.actor.top_level.empty()) count_crash(node, log);
         log.flush();
         the_crash.is_counted = true;
       }) {}

@@ -6,8 +6,8 @@
 #include <string>
 #include <thread>
 
-namespace goakt::cluster {
-class RelocationService;
+namespace goakt::node {
+class Node;
 }
 
 // What the process does when it crashes (docs/design/020-crashing-actors.md).
@@ -22,11 +22,11 @@ namespace goakt::daemon {
 void handle_fatal_signals(LogFormat format, const std::string& log_file);
 
 // A thread that does what the signal handler cannot do safely: it counts the crash in the record of
-// the actor, and flushes the log. At most one may exist.
+// the actor and in the row of its durable message, and flushes the log. At most one may exist.
 class CrashCounter {
  public:
-  // `relocator` must outlive it, and is null without an actor registry.
-  CrashCounter(cluster::RelocationService* relocator, Logger log);
+  // `node` must have started, and must outlive it.
+  CrashCounter(node::Node& node, Logger log);
   ~CrashCounter();
   CrashCounter(const CrashCounter&) = delete;
   CrashCounter& operator=(const CrashCounter&) = delete;

@@ -322,7 +322,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     log->logger.info("goaktd stopped before it was ready");
     return kOk;
   }
-  const CrashCounter crashes((*node)->relocator(), log->logger);
+  const CrashCounter crashes(**node, log->logger);
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
   const Running running{signals, *log, manager, **node};
   if (const auto exit = start_actors(running, actors)) return *exit;

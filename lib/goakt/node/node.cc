@@ -24,6 +24,7 @@
 #include "goakt/node/audit_log.h"
 #include "goakt/node/internal/actor_names.h"
 #include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/database_agreement.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -100,10 +101,15 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   GOAKT_TRY(SystemOptions system_options, node::system_options(settings));
   system_options.logger = options.log.named("system");
   GOAKT_CHECK(check_state_engine(settings, kinds));
+  const auto url = std::make_shared<DatabaseUrl>();
+  url->set(settings);
   if (needs_state_engine(settings, kinds)) {
     GOAKT_TRY(system_options.state.engine,
-              open_state_engine(settings, [url = settings.text("state.postgres.url")] { return url; }));
+              open_state_engine(settings, [url] { return url->get(); }));
   }
+  const auto agreement = std::make_shared<DatabaseAgreement>(options.log.named("cluster"));
+  if (settings.flag("cluster.enabled"))
+    system_options.state.admit = std::bind_front(&DatabaseAgreement::admit, agreement);
   auto shutdown = std::make_shared<ShutdownState>();
   shutdown->on_failure = options.on_failure;
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
@@ -126,9 +132,14 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
                                                      std::move(system_options), std::move(ports)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
-  return std::unique_ptr<Node>(new Node(
+  std::unique_ptr<Node> node(new Node(
       settings, std::move(kinds), std::move(system), std::move(remoting), std::move(control_plane),
       std::move(audit_log), std::move(options), std::move(shutdown)));
+  node->database_agreement_ = agreement;
+  node->set_reload_hook("state", [url](const config::Settings& fresh) -> Result<PreparedReload> {
+    return PreparedReload{{}, [url, fresh] { url->set(fresh); }};
+  });
+  return node;
 }
 
 Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorSystem> system,
@@ -290,6 +301,7 @@ Status Node::join() {
                                                birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
   peer_finder_ = std::move(joined.peer_finder);
+  database_agreement_->open(cluster_);
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {

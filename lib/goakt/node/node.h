@@ -56,6 +56,7 @@ namespace goakt::node {
 
 class ActorNames;
 class AuditLog;
+class DatabaseAgreement;
 class Maintenance;
 class MeteredStore;
 class Remoting;
@@ -316,7 +317,8 @@ class GOAKT_API Node {
   const std::unique_ptr<AuditLog> audit_log_;  // declared before remoting, which writes to it
   std::unique_ptr<ActorSystem> system_;
   std::unique_ptr<Remoting> remoting_;
-  std::shared_ptr<datacenter::Datacenters> datacenters_;  // set by create()
+  std::shared_ptr<datacenter::Datacenters> datacenters_;   // set by create()
+  std::shared_ptr<DatabaseAgreement> database_agreement_;  // the same
   const std::shared_ptr<cluster::ActorPlacer> placer_;
   std::shared_ptr<cluster::DepartedGoNodes>
       departed_go_nodes_;                               // if the cluster has an actor registry

@@ -66,9 +66,13 @@ Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
   return results;
 }
 
-Results poll(Connection& connection) {
-  GOAKT_TRY(auto ids, connection.poll());
-  return Results::value_type{Response{.due_actors = std::move(ids)}};
+Results poll(Connection& connection, const Poll& request) {
+  Response response;
+  if (request.reads_backlog) {
+    GOAKT_TRY(response.backlog, connection.backlog());
+  }
+  GOAKT_TRY(response.due_actors, connection.poll());
+  return Results::value_type{std::move(response)};
 }
 
 // Returns the error of a call that will not be sent again.
@@ -84,7 +88,7 @@ void Batch::execute(Connection& connection) {
   results = std::holds_alternative<Load>(first)     ? load(connection, calls)
             : std::holds_alternative<Save>(first)   ? save(connection, calls)
             : std::holds_alternative<Verify>(first) ? verify(connection, calls)
-                                                    : poll(connection);
+                                                    : poll(connection, std::get<Poll>(first));
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {

@@ -22,7 +22,9 @@ struct Load {
   std::string id;
 };
 
-struct Poll {};
+struct Poll {
+  bool reads_backlog = false;
+};
 
 using Request = std::variant<Load, Save, Verify, Poll>;
 
@@ -31,6 +33,7 @@ struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};
   std::vector<std::string> due_actors = {};
+  std::optional<Backlog> backlog = {};
 };
 
 // A request from its submission until it has a result.

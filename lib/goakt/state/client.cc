@@ -10,6 +10,7 @@ namespace {
 
 // How long a connection rests after the database has not served it.
 constexpr auto kRetryDelay = std::chrono::milliseconds(100);
+constexpr unsigned kPollsPerBacklog = 16;
 constexpr auto kWarningInterval = std::chrono::seconds(10);
 
 }  // namespace
@@ -42,10 +43,17 @@ void Client::dispatch() {
     if (!taken) break;
     const auto batch = std::make_shared<Batch>(std::move(*taken));
     options_.pool->run(
-        [batch](Connection& connection) { batch->execute(connection); },
+        [this, batch](Connection& connection) { execute(*batch, connection); },
         [this, batch, began = host_.clock.now()] { finish(std::move(*batch), began); });
   }
   waiting_since_ = batcher_.waiting_since().value_or(TimePoint::max());
+}
+
+void Client::execute(Batch& batch, Connection& connection) const {
+  if (Status admitted = options_.admit ? options_.admit(connection) : Status(); !admitted)
+    batch.results = unexpected(std::move(admitted).error());
+  else
+    batch.execute(connection);
 }
 
 void Client::finish(Batch batch, TimePoint began) {
@@ -81,7 +89,10 @@ void Client::record(const Batch& batch, Duration duration) {
     metrics_.batch_size.record(batch.calls.size());
   if (batch.results) {
     last_error_.clear();
-    for (const auto& response : *batch.results) metrics_.conflicts += response ? 0U : 1U;
+    for (const auto& response : *batch.results) {
+      if (!response) ++metrics_.conflicts;
+      if (response && response->backlog) metrics_.backlog = *response->backlog;
+    }
     return;
   }
   last_error_ = batch.results.error().message();
@@ -102,18 +113,19 @@ void Client::wake_receivers(const Call& call) const {
 }
 
 void Client::start_polling() {
-  if (!is_polling_.exchange(true)) poll();
+  if (!is_polling_.exchange(true)) poll(0);
 }
 
-void Client::poll() {
-  submit(Poll(), [this](Result<Response> response) {
+void Client::poll(unsigned number) {
+  submit(Poll{.reads_backlog = number % kPollsPerBacklog == 0}, [this, number](
+                                                                    Result<Response> response) {
     std::vector<std::string> ids;
     if (response) ids = std::move(response->due_actors);
     const bool has_more = ids.size() >= kMaxPolled;
     std::ranges::sort(ids);
     ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
     for (const std::string& id : ids) host_.wake(id);
-    host_.timers(has_more ? Duration::zero() : kPollInterval, [this] { poll(); });
+    host_.timers(has_more ? Duration::zero() : kPollInterval, [this, number] { poll(number + 1); });
   });
 }
 

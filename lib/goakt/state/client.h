@@ -20,12 +20,13 @@
 
 namespace goakt::state {
 
-// Counters of a Client since its start.
+// What a Client has observed since its start.
 struct ClientMetrics {
   Histogram request_ns;           // the duration of each batch
   Histogram batch_size;           // the requests in each batch of saves
   std::size_t pending_bytes = 0;  // of changes that are not committed
   std::uint64_t conflicts = 0;    // refused saves and verifies
+  Backlog backlog;                // of the whole database, a few seconds ago
 };
 
 // Sends the requests of all durable actors of a node in batches, and polls for due messages.
@@ -76,7 +77,8 @@ class GOAKT_API Client {
   void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
   void free_connection();
   void wake_receivers(const Call& call) const;
-  void poll();
+  void poll(unsigned number);
+  void execute(Batch& batch, Connection& connection) const;
 
   const Options options_;
   const Host host_;

@@ -29,15 +29,16 @@ struct Value {
 // What a save does besides writing the state.
 struct Effect {
   enum class Op : std::uint8_t {
-    send,     // Adds the message `body` for the actor `key`. It is due at once, and a poll returns
-              // that actor after kWakeInterval.
-    done,     // Removes the actor's message `number`.
-    fail,     // Keeps the error `key` with the message `number`, which is due again after
-              // retry_delay().
-    forget,   // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
-    remind,   // Adds the reminder `key` with the message `body`, due in `number` milliseconds.
-    event,    // Appends the event `body` of type `key` to the feed.
-    release,  // Removes the actor's row if it has no state.
+    send,  // Adds the message `body` for the actor `key`. It is due at once, and a poll returns
+           // that actor after kWakeInterval.
+    done,  // Removes the actor's message `number`.
+    fail,  // Keeps the error `key` with the message `number`, which is due again after
+           // retry_delay().
+    quarantine,  // Like `fail`, but the message is due again after kQuarantineTime.
+    forget,      // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
+    remind,      // Adds the reminder `key` with the message `body`, due in `number` milliseconds.
+    event,       // Appends the event `body` of type `key` to the feed.
+    release,     // Removes the actor's row if it has no state.
   };
 
   Op op;
@@ -57,6 +58,9 @@ inline std::size_t size_of(const std::optional<Value>& state, const std::vector<
 inline constexpr std::size_t kMaxPolled = 1'000;
 // How long a poll does not return an actor again for the same message.
 inline constexpr auto kWakeInterval = std::chrono::seconds(5);
+
+// Stands for "until an operator retries it".
+inline constexpr std::chrono::seconds kQuarantineTime = std::chrono::days(36'500);
 
 // The delay of a message that fails after `earlier_failures`: 1 second, doubling up to 10 minutes.
 inline std::chrono::seconds retry_delay(int earlier_failures) {
@@ -109,17 +113,24 @@ using Verified = std::optional<std::vector<DueMessage>>;
 
 // -- What operators see
 
+// The messages and reminders that do not get through. Reading it has a bounded cost, so both values
+// are lower bounds if more than kMaxRows rows have failed or are due.
+struct Backlog {
+  static constexpr std::int64_t kMaxRows = 10'000;
+
+  std::int64_t failed = 0;  // those whose last attempt has failed
+  Duration delay{};         // how long the oldest due one has been due
+};
+
 // The identity and the contents of a store.
 struct StoreStatus {
-  Uuid store;                        // random; made with the tables
-  std::string version;               // of the database, for example "SQLite 3.40.1"
-  std::int64_t actors = 0;           // rows with a state
-  std::int64_t empty_rows = 0;       // rows without one
-  std::int64_t messages = 0;         // without reminders
-  std::int64_t reminders = 0;        // including those that are not due
-  std::int64_t failed_messages = 0;  // messages and reminders whose last attempt has failed
-  Duration message_delay{};          // how long the oldest due message has been due
-  std::int64_t last_event = 0;       // the highest position that was assigned
+  Uuid store;                   // random; made with the tables
+  std::string version;          // of the database, for example "SQLite 3.40.1"
+  std::int64_t actors = 0;      // rows with a state
+  std::int64_t empty_rows = 0;  // rows without one
+  std::int64_t messages = 0;    // without reminders
+  std::int64_t reminders = 0;   // including those that are not due
+  std::int64_t last_event = 0;  // the highest position that was assigned
 };
 
 // The row of an actor that has a state.
@@ -188,6 +199,8 @@ class Connection {
 
   // Returns the id of the store, without reading its tables.
   virtual Result<Uuid> store_id() = 0;
+  // Reads only indexed rows, so nodes call it regularly.
+  virtual Result<Backlog> backlog() = 0;
   // Counts the rows of all tables.
   virtual Result<StoreStatus> status() = 0;
   // Returns the first actors whose ids begin with `prefix` and are greater than `after`.

@@ -101,16 +101,23 @@ class MemoryConnection final : public Connection {
 
   Result<Uuid> store_id() override { return db_->store; }
 
+  Result<Backlog> backlog() override {
+    MutexLock lock(db_->mutex);
+    Backlog backlog;
+    for (const auto& [key, message] : db_->messages) {
+      if (message.row.attempts > 0) ++backlog.failed;
+      backlog.delay = std::max(backlog.delay, now() - message.row.due);
+    }
+    return backlog;
+  }
+
   Result<StoreStatus> status() override {
     MutexLock lock(db_->mutex);
     StoreStatus status{.store = db_->store, .version = "memory", .last_event = db_->last_event};
     for (const auto& [id, actor] : db_->actors)
       ++(actor.state.type.empty() ? status.empty_rows : status.actors);
-    for (const auto& [key, message] : db_->messages) {
+    for (const auto& [key, message] : db_->messages)
       ++(message.row.message.reminder.empty() ? status.messages : status.reminders);
-      if (message.row.attempts > 0) ++status.failed_messages;
-      status.message_delay = std::max(status.message_delay, now() - message.row.due);
-    }
     return status;
   }
 
@@ -212,9 +219,12 @@ class MemoryConnection final : public Connection {
         db_->messages.erase({id, effect.number});
         return;
       case Effect::Op::fail:
+      case Effect::Op::quarantine:
         if (const auto it = db_->messages.find({id, effect.number}); it != db_->messages.end()) {
           MessageRow& row = it->second.row;
-          it->second.wake = row.due = now() + retry_delay(row.attempts++);
+          it->second.wake = row.due =
+              now() + (effect.op == Effect::Op::fail ? retry_delay(row.attempts) : kQuarantineTime);
+          ++row.attempts;
           row.error = effect.key;
         }
         return;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/result.h"
 
 #include <chrono>
 #include <cstddef>
@@ -10,6 +11,7 @@
 
 namespace goakt::state {
 
+class Connection;
 class Engine;
 class Pool;
 
@@ -24,8 +26,9 @@ struct Options {
   Duration timeout = std::chrono::seconds(5);
   // The limit for the state and the effects of one message together, in bytes.
   std::size_t max_size = 1 << 20;
-  // Called with the id of an actor that has due messages and does not run on this node. It is
-  // called on any thread and must not block. A lost call delays the messages by five seconds.
+  // Called before each request, on the thread of its connection. An error fails the request.
+  std::function<Status(Connection&)> admit = {};
+  // For simulations, whose systems have no cluster: gets the id of each actor that is woken.
   std::function<void(std::string_view id)> wake_remote = {};
   // For simulations: runs the requests, in place of `engine` and the threads.
   std::shared_ptr<Pool> pool = {};

@@ -8,8 +8,13 @@ namespace goakt::state {
 
 namespace {
 
-// A busy actor loads again as soon as it notices the fence. It backs off if that happens repeatedly.
+// A busy actor loads again as soon as it notices the fence. It backs off if that happens
+// repeatedly.
 constexpr int kRepairAttempts = 8;
+
+// How the errors of a message begin after its first and second crash.
+constexpr std::string_view kCrashed = "the process has crashed: ";
+constexpr std::string_view kQuarantined = "quarantined after repeated crashes: ";
 
 // Returns true if the actor has a reminder of that name, or any reminder if the name is empty.
 Result<bool> has_reminder(Connection& database, const std::string& id, const std::string& name) {
@@ -22,6 +27,14 @@ Result<bool> has_reminder(Connection& database, const std::string& id, const std
     if (rows.size() < query.limit) return false;
     query.after_number = rows.back().message.number;
   }
+}
+
+Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,
+                                               std::int64_t number) {
+  const MessageQuery query{.id = id, .after_id = id, .after_number = number - 1, .limit = 1};
+  GOAKT_TRY(auto rows, database.list_messages(query));
+  if (rows.empty() || rows.front().message.number != number) return std::nullopt;
+  return std::move(rows.front());
 }
 
 }  // namespace
@@ -44,9 +57,8 @@ Repair delete_state(const std::string& id) {
 
 Repair drop_message(const std::string& id, std::int64_t number) {
   const auto is_waiting = [id, number](Connection& database) -> Result<bool> {
-    const MessageQuery query{.id = id, .after_id = id, .after_number = number - 1, .limit = 1};
-    GOAKT_TRY(const auto rows, database.list_messages(query));
-    return !rows.empty() && rows.front().message.number == number;
+    GOAKT_TRY(const auto row, find_message(database, id, number));
+    return row.has_value();
   };
   return {id, is_waiting, {}, {{Effect::Op::done, {}, number}}};
 }
@@ -56,6 +68,22 @@ Repair cancel_reminder(const std::string& id, const std::string& name) {
     return name.empty() ? false : has_reminder(database, id, name);
   };
   return {id, is_waiting, {}, {{Effect::Op::forget, name}}};
+}
+
+Status count_crash(Connection& database, const std::string& id, std::int64_t number,
+                   std::string_view cause) {
+  GOAKT_TRY(const auto row, find_message(database, id, number));
+  if (!row) return {};
+  const bool is_repeated = row->error.starts_with(kCrashed) || row->error.starts_with(kQuarantined);
+  Repair repair = drop_message(id, number);
+  repair.effects = {{is_repeated ? Effect::Op::quarantine : Effect::Op::fail,
+                     std::string(is_repeated ? kQuarantined : kCrashed).append(cause), number}};
+  GOAKT_CHECK(apply_repair(database, repair));
+  return {};
+}
+
+bool is_quarantined(const MessageRow& row) {
+  return row.attempts > 0 && row.due > SystemClock::instance().wall() + kQuarantineTime / 2;
 }
 
 Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Repair& repair) {

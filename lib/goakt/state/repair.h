@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::state {
@@ -30,6 +31,13 @@ GOAKT_API Repair delete_state(const std::string& id);
 GOAKT_API Repair drop_message(const std::string& id, std::int64_t number);
 // Removes a reminder by its name, if it is waiting.
 GOAKT_API Repair cancel_reminder(const std::string& id, const std::string& name);
+
+// Records that the handler of a message has crashed the process. The message fails as if it had
+// been rejected; after two crashes in a row it is quarantined. Fences the actor.
+GOAKT_API Status count_crash(Connection& database, const std::string& id, std::int64_t number,
+                             std::string_view cause);
+// Returns true if the message waits for an operator to retry or drop it.
+GOAKT_API bool is_quarantined(const MessageRow& row);
 
 // Returns the version that was saved, or no value if the condition is false. The actor is not
 // fenced if the condition is false from the beginning. Errors: those of Connection, and

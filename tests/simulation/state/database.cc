@@ -72,6 +72,8 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return *db_.connection_->poll(); });
   }
 
+  Result<db::Backlog> backlog() override { return db::Backlog(); }
+
   Result<goakt::Uuid> store_id() override { return not_for_nodes(); }
 
   Result<db::StoreStatus> status() override { return not_for_nodes(); }

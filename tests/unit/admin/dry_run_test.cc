@@ -139,7 +139,8 @@ TEST_CASE("with dryRun every changing route returns its plan or a problem, and c
       CHECK(response.status >= 400);
       const char* const usual =
           route.path.starts_with("/v1/state") ? "feature-disabled" : "not-clustered";
-      CHECK(contains(response.body, (details == refusals().end() ? usual : details->second) + "\""));
+      CHECK(
+          contains(response.body, (details == refusals().end() ? usual : details->second) + "\""));
     }
     CHECK(state_of_node(running.node()) == before);
   }

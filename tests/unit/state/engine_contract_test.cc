@@ -1,6 +1,7 @@
 // What state/engine.h promises, on each engine.
 
 #include "goakt/state/memory.h"
+#include "goakt/state/repair.h"
 #include "tests/unit/state/stores.h"
 
 #include <doctest/doctest.h>
@@ -213,7 +214,7 @@ ON_EACH_ENGINE("messages keep their order if the clock steps back") {
   Writer actor(db, "a/1");
   actor.commit({send_to("a/1", "x")});
   store.pass(-1h);
-  CHECK(value_of(db.status()).message_delay == 0s);
+  CHECK(value_of(db.backlog()).delay == 0s);
   actor.commit({send_to("a/1", "y")});
   CHECK(actor.due() == "xy");
 }
@@ -238,6 +239,23 @@ ON_EACH_ENGINE("a failed message is due again after a growing delay") {
   store.pass(9min);
   CHECK(actor.due() == "x");
   CHECK(polled(db) == Ids{"a/1"});
+}
+
+ON_EACH_ENGINE("a message that crashes twice in a row waits for an operator") {
+  Writer sender(db, "a/1");
+  sender.commit({send_to("a/2", "x")});
+  const auto row = [&] { return value_of(db.list_messages({})).at(0); };
+  const std::int64_t number = row().message.number;
+  for (const bool is_repeated : {false, true}) {
+    REQUIRE(count_crash(db, "a/2", number, "SIGSEGV"));
+    CHECK(row().error.ends_with("SIGSEGV"));
+    CHECK(is_quarantined(row()) == is_repeated);
+    store.pass(24h);
+    CHECK(Writer(db, "a/2").due() == (is_repeated ? "" : "x"));
+  }
+  CHECK(polled(db).empty());
+  CHECK(value_of(db.retry_message("a/2", number)));
+  CHECK(Writer(db, "a/2").due() == "x");
 }
 
 ON_EACH_ENGINE("a reminder is due after its delay") {
@@ -475,7 +493,7 @@ ON_EACH_ENGINE("the status counts rows, and pruning fences actors without a stat
   CHECK(blank.store == value_of(store.connect()->store_id()));
   CHECK(!blank.version.empty());
   CHECK(blank.actors + blank.empty_rows + blank.messages + blank.reminders + blank.last_event == 0);
-  CHECK(blank.message_delay == 0s);
+  CHECK(value_of(db.backlog()).delay == 0s);
 
   Writer full(db, "a/1"), empty(db, "a/2"), also_empty(db, "a/3");
   full.write("x");
@@ -488,9 +506,11 @@ ON_EACH_ENGINE("the status counts rows, and pruning fences actors without a stat
   CHECK(status.empty_rows == 2);
   CHECK(status.messages == 3);
   CHECK(status.reminders == 4);
-  CHECK(status.failed_messages == 1);
-  CHECK(status.message_delay >= 1h);
-  CHECK(status.message_delay < 2h);
+  CHECK(polled(db).size() == 3);  // That postpones the wake-ups, but not the messages.
+  const Backlog backlog = value_of(db.backlog());
+  CHECK(backlog.failed == 1);
+  CHECK(backlog.delay >= 1h);
+  CHECK(backlog.delay < 2h);
 
   CHECK(value_of(db.prune()) == 2);
   CHECK(full.is_current());

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/state_access.h"
 #include "goakt/base/errors.h"
 
 #include <algorithm>
@@ -148,7 +149,8 @@ std::vector<Deadletter> DeadLetters::take(const DeadletterQuery& query) {
 
 bool is_exempt(const MessageType& type) {
   return &type == &message_type<PostStart>() || &type == &message_type<Terminated>() ||
-         &type == &message_type<PoisonPill>() || &type == &message_type<TimerFired>();
+         &type == &message_type<PoisonPill>() || &type == &message_type<TimerFired>() ||
+         &type == &message_type<WakeUp>();
 }
 
 void dead_letter(Cell& cell, Envelope* message, std::string_view reason) {
@@ -178,6 +180,7 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
 
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
                  std::string_view type, std::string_view reason) {
+  if (type == message_type<WakeUp>().name) return;
   Deadletter letter;
   letter.sender = sender;
   letter.receiver = receiver;

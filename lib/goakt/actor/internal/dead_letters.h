@@ -57,8 +57,8 @@ class DeadLetters {
 
 class System;
 
-// Returns true for messages that never become dead letters: PostStart, Terminated, PoisonPill, and
-// those of an actor's own timers.
+// Returns true for messages that never become dead letters: PostStart, Terminated, PoisonPill,
+// WakeUp, and those of an actor's own timers.
 bool is_exempt(const MessageType& type);
 
 // The reason of the dead letter that reports an ask without a reply in time. Its message was

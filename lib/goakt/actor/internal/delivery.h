@@ -6,6 +6,7 @@
 #include "goakt/message/envelope.h"
 
 namespace goakt {
+class ActorSystem;
 class Address;
 class RemoteRoute;
 }  // namespace goakt
@@ -27,6 +28,9 @@ Result<bool> deliver_if_room(const Pid& to, Message& message);
 // As deliver(), but a message that the target does not accept becomes a dead letter, and an ask
 // gets the error. `system` is that of the sender, whose handle `to` may be empty.
 void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
+
+// The same for the actor of that name, on any node of the cluster.
+void deliver_by_name(ActorSystem& system, std::string_view name, Message message);
 
 // As deliver_if_room(), with the dead letters of deliver_or_dead_letter(). The target may be
 // starting.

@@ -59,6 +59,14 @@ class Durability {
 
   bool is_handling() const { return handling_.has_value(); }
 
+  // KIND/NAME.
+  const std::string& id() const { return id_; }
+
+  // Returns the number of the message that is being handled, if it is a durable one.
+  std::optional<std::int64_t> due_message() const {
+    return handling_ ? handling_->due_message : std::nullopt;
+  }
+
   // Ends a step because the handler is going to wait. Throws if it has made a change.
   void before_wait();
   // Takes the place of conclude() (runner.h).

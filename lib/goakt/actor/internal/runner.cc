@@ -14,6 +14,7 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/state_access.h"
 
 #include <algorithm>
 
@@ -286,6 +287,9 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
   if (message->type == &message_type<PoisonPill>()) {
     discard_control(message);
     if (!cell.has(kSystemActor)) begin_stop(cell, StopMode::stop, nullptr);
+  } else if (message->type == &message_type<WakeUp>()) {
+    discard_control(message);
+    if (Durability* const durability = durability_of(cell)) durability->wake();
   } else if (message->type == &message_type<PausePassivation>()) {
     discard_control(message);
     cell.flags.fetch_or(kPassivationPaused, std::memory_order_relaxed);

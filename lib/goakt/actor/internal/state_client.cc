@@ -47,8 +47,8 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
     system.timers.after(delay, std::move(task));
   };
   const auto wake = [&system](std::string_view id) {
-    const auto& wake_remote = system.options.state.wake_remote;
-    if (!wake_durable(*system.facade, id) && wake_remote) wake_remote(id);
+    wake_durable(*system.facade, id);
+    if (const auto& wake_remote = system.options.state.wake_remote) wake_remote(id);
   };
   return std::make_shared<state::Client>(
       std::move(options), state::Client::Host{system.clock, system.options.logger, timers, wake});

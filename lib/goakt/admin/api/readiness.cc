@@ -1,9 +1,11 @@
 #include "goakt/admin/api/readiness.h"
 
+#include "goakt/actor/state_access.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 
@@ -32,6 +34,11 @@ std::vector<Check> check_readiness(node::Node& node) {
   else if (node.is_paused())
     checks.push_back({"names", false, Problem::no_quorum,
                       "the store of names does not respond; the actors of this node are paused"});
+  if (const state::Client* const database = state_client(node.system())) {
+    const Status health = database->health();
+    checks.push_back({"state-store", health.has_value(), Problem::state_unavailable,
+                      health ? "" : health.error().message()});
+  }
   if (node::Maintenance* const maintenance = node.maintenance()) {
     const cluster::NodeState state = maintenance->placement().states()->own().state;
     if (state != cluster::NodeState::active && state != cluster::NodeState::cordoned)

@@ -19,8 +19,8 @@ struct Check {
   std::string detail;
 };
 
-// What a node needs to run actors: a running actor system, a quorum of members, and the store of
-// names.
+// What a node needs to run actors: a running actor system, a quorum of members, the store of
+// names, and the database of its durable actors.
 std::vector<Check> check_readiness(node::Node& node);
 // Returns true if all of these checks succeed, like GET /readyz.
 bool is_ready(node::Node& node);

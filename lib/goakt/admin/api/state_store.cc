@@ -15,19 +15,15 @@ tl::expected<StateStore, ProblemDetails> StateStore::of(node::Node& node) {
   const state::Client* const client = state_client(node.system());
   if (client != nullptr && client->options().engine)
     return StateStore{node, client->options().engine->connect()};
-  return problem(ProblemDetails(Problem::feature_disabled, "this node has no store of durable state")
-                     .with_hint("only a node whose plugins have a durable kind opens one; choose "
-                                "such a node with --node"));
+  return problem(
+      ProblemDetails(Problem::feature_disabled, "this node has no store of durable state")
+          .with_hint("only a node whose plugins have a durable kind opens one; choose "
+                     "such a node with --node"));
 }
 
 std::string StateStore::json_of(const state::Value& value) const {
   return node::json_from_message(*node.types(),
                                  Message::make<UnknownMessage>(value.type, value.bytes));
-}
-
-void StateStore::wake(std::string_view id) const {
-  const auto& wake_remote = state_client(node.system())->options().wake_remote;
-  if (!wake_durable(node.system(), id) && wake_remote) wake_remote(id);
 }
 
 tl::unexpected<ProblemDetails> read_problem(const Error& error) {

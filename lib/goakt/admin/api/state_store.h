@@ -28,8 +28,6 @@ struct StateStore {
 
   // The JSON form of a value, or {"@type", "@raw"} if its type is unknown or its bytes are corrupt.
   std::string json_of(const state::Value& value) const;
-  // Makes the actor fetch its messages, and notice that it is fenced, wherever it runs.
-  void wake(std::string_view id) const;
 };
 
 // Turns a function of a request and the store into a Handler or a Preparer.

@@ -1,6 +1,7 @@
 #include "goakt/admin/findings/checks.h"
 
 #include "goakt/actor/inspect.h"
+#include "goakt/actor/state_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/readiness.h"
 #include "goakt/admin/routes/members.h"
@@ -18,6 +19,7 @@
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/peer.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -165,6 +167,22 @@ void inspect_store(Inspection& in) {
   });
 }
 
+void inspect_durable_state(Inspection& in) {
+  // A relocation takes less time.
+  constexpr auto kToleratedDelay = std::chrono::minutes(1);
+  const state::Client* const database = state_client(in.node.system());
+  if (database == nullptr) return;
+  if (const Status health = database->health(); !health)
+    return in.add(FindingKind::state_store, in.node.id(),
+                  in.node.id() + ": " + health.error().message());
+  const state::Backlog backlog = database->metrics().backlog;
+  if (backlog.failed > 0)
+    in.add(FindingKind::messages_failed, {}, "durable messages or reminders have failed");
+  if (backlog.delay > kToleratedDelay)
+    in.add(FindingKind::messages_delayed, {},
+           "a durable message or a reminder has been due for more than a minute");
+}
+
 // Returns for example "a, b: REASON; c: REASON".
 std::string names_by_reason(const std::vector<cluster::Peers::Failure>& actors) {
   std::string text;
@@ -248,9 +266,9 @@ void inspect_datacenters(Inspection& in) {
 
 Findings run_checks(node::Node& node) {
   Inspection inspection(node);
-  for (const auto check :
-       {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
-        inspect_relocation, inspect_singletons, inspect_discovery, inspect_datacenters})
+  for (const auto check : {inspect_readiness, inspect_members, inspect_ports, inspect_resolver,
+                           inspect_store, inspect_durable_state, inspect_relocation,
+                           inspect_singletons, inspect_discovery, inspect_datacenters})
     check(inspection);
   return std::move(inspection).finish();
 }

@@ -27,6 +27,10 @@ namespace goakt::admin {
     "with etcd, check etcdctl endpoint health and etcdctl alarm list; with the map, check "        \
     "cluster.peers-port of all members")                                                           \
   X(paused, "paused", "restore the connections of that member to the store and the other members") \
+  X(state_store, "state-store", "check the database, and the settings state.* of that member")     \
+  X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
+  X(messages_delayed, "messages-delayed",                                                          \
+    "goaktctl state messages shows the receivers; spawn those that do not run")                    \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \
   X(waiting, "waiting",                                                                            \
     "remove the reason, for example by adding a node with the kind and role; the leader retries")  \

@@ -1,4 +1,5 @@
 #include "goakt/actor/inspect.h"
+#include "goakt/actor/state_access.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/findings/monitor.h"
 #include "goakt/admin/routes/datacenters.h"
@@ -18,6 +19,7 @@
 #include "goakt/node/remoting.h"
 #include "goakt/observe/exposition.h"
 #include "goakt/remoting/client.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <array>
@@ -305,6 +307,42 @@ void store_of_names(Exposition& out, node::Node& node) {
               static_cast<double>(node.stopped_duplicates()));
 }
 
+// Adds a histogram whose values are multiplied by `unit`.
+void add_histogram(Exposition& out, std::string_view name, std::string_view help,
+                   const Histogram& histogram, double unit, std::initializer_list<double> ends) {
+  out.family(name, Type::histogram, help);
+  for (const double end : ends)
+    out.sample({{"le", format_general(end)}},
+               static_cast<double>(histogram.at_most(static_cast<std::uint64_t>(end / unit))),
+               "_bucket");
+  out.sample({{"le", "+Inf"}}, static_cast<double>(histogram.count()), "_bucket");
+  out.sample({}, static_cast<double>(histogram.sum()) * unit, "_sum");
+  out.sample({}, static_cast<double>(histogram.count()), "_count");
+}
+
+void durable_state(Exposition& out, node::Node& node) {
+  const state::Client* const database = state_client(node.system());
+  if (database == nullptr) return;
+  const state::ClientMetrics seen = database->metrics();
+  out.gauge("goakt_state_up", "1 if the database of durable actors serves this node.",
+            database->is_available() ? 1 : 0);
+  add_histogram(out, "goakt_state_request_seconds", "Duration of requests to that database.",
+                seen.request_ns, 1e-9, {0.001, 0.005, 0.025, 0.1, 0.5, 2.5});
+  add_histogram(out, "goakt_state_batch_size", "Actors that are saved in one transaction.",
+                seen.batch_size, 1, {1, 4, 16, 64, 256});
+  out.gauge("goakt_state_pending_bytes", "Changes of durable actors that are not committed.",
+            static_cast<double>(seen.pending_bytes));
+  out.counter("goakt_state_conflicts_total",
+              "Requests that were refused because another instance has loaded the actor.",
+              static_cast<double>(seen.conflicts));
+  out.gauge("goakt_state_messages_failed",
+            "Durable messages and reminders of all nodes whose last attempt has failed.",
+            static_cast<double>(seen.backlog.failed));
+  out.gauge("goakt_state_message_delay_seconds",
+            "How long the oldest durable message or reminder of all nodes has been due.",
+            std::chrono::duration<double>(seen.backlog.delay).count());
+}
+
 // This node's part of the distributed map.
 void distributed_map(Exposition& out, node::Node& node) {
   if (node.map() == nullptr) return;
@@ -441,6 +479,7 @@ std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics,
   monitor.add_metrics(out);
   remoting_traffic(out, node);
   store_of_names(out, node);
+  durable_state(out, node);
   distributed_map(out, node);
   discovery_providers(out, node);
   add_datacenter_metrics(out, node);

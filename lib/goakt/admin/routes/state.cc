@@ -28,7 +28,8 @@ tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
                                                       const state::Repair& repair,
                                                       const ProblemDetails& unmet) {
   const auto version = state::apply_repair(*store.database, repair);
-  store.wake(repair.id);  // A repair that has failed may have fenced the actor, too.
+  wake_durable(store.node.system(),
+               repair.id);  // A repair that has failed may have fenced the actor, too.
   if (!version) return problem(version.error());
   if (!*version) return problem(unmet);
   return **version;
@@ -46,7 +47,9 @@ Prepared plan_if(const StateStore& store, const state::Repair& repair, const Pro
 // Completes the plan of a repair that has no result.
 Prepared plan_removal(const StateStore& store, const state::Repair& repair,
                       const ProblemDetails& unmet, PlannedChange plan) {
-  plan.run = [=] { return run_repair(store, repair, unmet).map([](auto) { return no_content(); }); };
+  plan.run = [=] {
+    return run_repair(store, repair, unmet).map([](auto) { return no_content(); });
+  };
   return plan_if(store, repair, unmet, std::move(plan));
 }
 
@@ -55,12 +58,14 @@ Prepared plan_removal(const StateStore& store, const state::Repair& repair,
 HandlerResult get_store(const Request&, const StateStore& store) {
   const auto status = store.database->status();
   if (!status) return read_problem(status.error());
+  const auto backlog = store.database->backlog();
+  if (!backlog) return read_problem(backlog.error());
   Json json;
   json.set("kind", "StateStore").set("id", status->store.to_string());
   json.set("database", status->version).set("actors", status->actors);
   json.set("emptyRows", status->empty_rows).set("messages", status->messages);
-  json.set("reminders", status->reminders).set("failedMessages", status->failed_messages);
-  json.set("messageDelaySeconds", std::chrono::duration<double>(status->message_delay).count());
+  json.set("reminders", status->reminders).set("failedMessages", backlog->failed);
+  json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
   json.set("lastEvent", status->last_event);
   return json_response(json);
 }
@@ -140,7 +145,8 @@ Result<state::Value> encode_state(node::Node& node, std::string type, std::strin
   GOAKT_TRY(std::string bytes, unknown ? Result<std::string>(unknown->bytes) : message.serialize());
   if (const auto limit = state_client(node.system())->options().max_size; bytes.size() > limit)
     return fail(ErrorCode::invalid_message, "the state has " + std::to_string(bytes.size()) +
-                                                " bytes, and the limit is " + std::to_string(limit));
+                                                " bytes, and the limit is " +
+                                                std::to_string(limit));
   return state::Value{std::move(type), std::move(bytes)};
 }
 
@@ -193,7 +199,8 @@ Prepared remove_state(const Request& request, const StateStore& store) {
     return json_response(Json{{"id", id}, {"deletedEvents", *events}});
   };
   const char* const what = with_events ? "state, reminders and events" : "state and reminders";
-  PlannedChange plan{"state.delete", id, std::string("would delete the ") + what + " of " + id, run};
+  PlannedChange plan{"state.delete", id, std::string("would delete the ") + what + " of " + id,
+                     run};
   // Events outlive the state of their actor.
   return with_events ? plan : plan_if(store, repair, no_state(id), plan);
 }
@@ -222,7 +229,8 @@ ProblemDetails no_message(const std::string& id) {
 Json stored_message_json(const state::MessageRow& row, const StateStore& store, Role role) {
   Json json;
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
-  json.set("to", row.id).set("due", time_text(row.due)).set("attempts", row.attempts);
+  json.set("to", row.id).set("attempts", row.attempts);
+  if (!state::is_quarantined(row)) json.set("due", time_text(row.due));
   if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
   if (!row.error.empty()) json.set("error", row.error);
   const auto body = state::decode_message_body(row.message.body);
@@ -237,12 +245,13 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   if (!page) return problem(page.error());
   const auto after = page->after.empty() ? MessageId() : MessageId::parse(page->after);
   if (!after) return IdPage::invalid();
-  const auto rows = store.database->list_messages({.id = std::string(request.query_value("to")),
-                                                   .only_failed = query_flag(request, "failed"),
-                                                   .only_reminders = query_flag(request, "reminders"),
-                                                   .after_id = after->actor,
-                                                   .after_number = after->number,
-                                                   .limit = page->limit});
+  const auto rows =
+      store.database->list_messages({.id = std::string(request.query_value("to")),
+                                     .only_failed = query_flag(request, "failed"),
+                                     .only_reminders = query_flag(request, "reminders"),
+                                     .after_id = after->actor,
+                                     .after_number = after->number,
+                                     .limit = page->limit});
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
   for (const state::MessageRow& row : *rows)
@@ -258,7 +267,7 @@ Prepared retry_stored_message(const Request& request, const StateStore& store) {
     const auto is_due = store.database->retry_message(message->actor, message->number);
     if (!is_due) return problem(is_due.error());
     if (!*is_due) return problem(no_message(id));
-    store.wake(message->actor);
+    wake_durable(store.node.system(), message->actor);
     return no_content();
   };
   // What can be dropped can be retried.

@@ -6,8 +6,8 @@
 
 namespace goakt::node {
 
-// The options of a node's actor system, from the keys system.* and state.*, without an engine. Error: invalid_argument for an
-// eviction limit or percentage that is out of range.
+// The options of a node's actor system, from the keys system.* and state.*, without an engine.
+// Error: invalid_argument for an eviction limit or percentage that is out of range.
 [[nodiscard]] Result<SystemOptions> system_options(const config::Settings& settings);
 
 // Applies those keys system.* that can change while the actor system runs.

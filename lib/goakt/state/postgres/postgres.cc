@@ -30,6 +30,8 @@ std::string_view name_of_op(Effect::Op op) {
       return "done";
     case Effect::Op::fail:
       return "fail";
+    case Effect::Op::quarantine:
+      return "quarantine";
     case Effect::Op::forget:
       return "forget";
     case Effect::Op::remind:
@@ -154,15 +156,25 @@ class ServerConnection final : public Connection {
     return store_->id();
   }
 
+  Result<Backlog> backlog() override {
+    GOAKT_TRY(const Table row, execute(R"(
+      SELECT (SELECT count(*) FROM (SELECT FROM goakt.messages WHERE attempts > 0 LIMIT $2) f),
+        (SELECT least(min(due), now()) FROM
+          (SELECT due FROM goakt.messages WHERE wake <= goakt.after($3) ORDER BY wake LIMIT $2) d),
+        now()
+      WHERE goakt.guard($1))",
+                                       bigint(Backlog::kMaxRows), in_milliseconds(kWakeInterval)));
+    GOAKT_CHECK(check_rows(row, 1));
+    return Backlog{row.number(0, 0), row.time(0, 2) - row.time(0, 1)};
+  }
+
   Result<StoreStatus> status() override {
     GOAKT_TRY(const Table row, execute(R"(
       SELECT split_part(current_setting('server_version'), ' ', 1), a.*, m.*, last_event
       FROM goakt.meta,
         (SELECT count(*) FILTER (WHERE type <> ''), count(*) FILTER (WHERE type = '')
          FROM goakt.actors) a,
-        (SELECT count(*) - count(name), count(name), count(*) FILTER (WHERE attempts > 0),
-           least(min(due), now()), now()
-         FROM goakt.messages) m
+        (SELECT count(*) - count(name), count(name) FROM goakt.messages) m
       WHERE goakt.guard($1))"));
     GOAKT_CHECK(check_rows(row, 1));
     return StoreStatus{.store = store_->id(),
@@ -171,9 +183,7 @@ class ServerConnection final : public Connection {
                        .empty_rows = row.number(0, 2),
                        .messages = row.number(0, 3),
                        .reminders = row.number(0, 4),
-                       .failed_messages = row.number(0, 5),
-                       .message_delay = row.time(0, 7) - row.time(0, 6),
-                       .last_event = row.number(0, 8)};
+                       .last_event = row.number(0, 5)};
   }
 
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,

@@ -32,6 +32,7 @@ CREATE TABLE events (position INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NUL
   at INTEGER NOT NULL, type TEXT NOT NULL, body BLOB NOT NULL);
 CREATE INDEX messages_by_id ON messages (id);
 CREATE INDEX messages_by_wake ON messages (wake);
+CREATE INDEX failed_messages ON messages (n) WHERE attempts > 0;
 CREATE INDEX reminders ON messages (id, name) WHERE name <> '';
 )";
 
@@ -98,12 +99,15 @@ void apply_effect(Database& db, const std::string& id, const Effect& effect) {
     case Effect::Op::done:
       db.run("DELETE FROM messages WHERE id = ? AND n = ?", id, effect.number);
       return;
-    case Effect::Op::fail: {
+    case Effect::Op::fail:
+    case Effect::Op::quarantine: {
       const auto attempts = db.number("SELECT attempts FROM messages WHERE n = ?", effect.number);
+      const Duration delay =
+          effect.op == Effect::Op::fail ? retry_delay(static_cast<int>(attempts)) : kQuarantineTime;
       db.run(
           "UPDATE messages SET attempts = attempts + 1, error = ?1, due = ?2, wake = ?2 "
           "WHERE id = ?3 AND n = ?4",
-          effect.key, stored_time(retry_delay(static_cast<int>(attempts))), id, effect.number);
+          effect.key, stored_time(delay), id, effect.number);
       return;
     }
     case Effect::Op::forget:
@@ -231,6 +235,17 @@ class FileConnection final : public Connection {
     return read<Uuid>([&](Database&) { return store_->id; });
   }
 
+  Result<Backlog> backlog() override {
+    return read<Backlog>([&](Database& db) {
+      return Backlog{
+          db.number("SELECT count(*) FROM (SELECT 1 FROM messages WHERE attempts > 0 LIMIT ?)",
+                    Backlog::kMaxRows),
+          Duration(db.number("SELECT max(0, ? - min(due)) FROM "
+                             "(SELECT due FROM messages WHERE wake <= ? ORDER BY wake LIMIT ?)",
+                             stored_time(), stored_time(kWakeInterval), Backlog::kMaxRows))};
+    });
+  }
+
   Result<StoreStatus> status() override {
     return read<StoreStatus>([&](Database& db) {
       StoreStatus status{.store = store_->id, .version = "SQLite "};
@@ -241,14 +256,9 @@ class FileConnection final : public Connection {
         status.actors = row.number(1);
         status.empty_rows = row.number(2);
       }
-      if (auto row = db.query("SELECT sum(name = ''), sum(name <> ''), sum(attempts > 0), "
-                              "max(0, ? - min(due)) FROM messages",
-                              stored_time());
-          row.next()) {
+      if (auto row = db.query("SELECT sum(name = ''), sum(name <> '') FROM messages"); row.next()) {
         status.messages = row.number(0);
         status.reminders = row.number(1);
-        status.failed_messages = row.number(2);
-        status.message_delay = Duration(row.number(3));
       }
       status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
       return status;

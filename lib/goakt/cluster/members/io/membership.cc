@@ -140,7 +140,7 @@ class Membership::Impl {
   void stop();
 
   void set_seeds(const std::vector<net::Endpoint>& seeds);
-  void announce_store(std::string store);
+  void announce(std::string NodeMeta::Mark::*field, std::string value);
 
   const std::string& id() const { return id_; }
 
@@ -221,6 +221,10 @@ class Membership::Impl {
   // Constant after open(). Null if partial failures are only reported.
   std::unique_ptr<LinkService> links_;
   std::thread join_thread_;
+
+  // Held while an announcement is published, so that the last one has all fields.
+  Mutex announcement_mutex_;
+  NodeMeta announced_ GOAKT_GUARDED_BY(announcement_mutex_) = options_.node;
 
   mutable Mutex mutex_;
   CondVar changed_;
@@ -610,15 +614,15 @@ void Membership::Impl::set_seeds(const std::vector<net::Endpoint>& seeds) {
   changed_.notify_all();
 }
 
-void Membership::Impl::announce_store(std::string store) {
-  NodeMeta node = options_.node;
-  if (!node.goaktd) return;
+void Membership::Impl::announce(std::string NodeMeta::Mark::*field, std::string value) {
+  MutexLock announcing(announcement_mutex_);
+  if (!announced_.goaktd) return;
+  (*announced_.goaktd).*field = std::move(value);
   {
     MutexLock lock(mutex_);
-    store_ = store;
+    store_ = announced_.goaktd->store;
   }
-  node.goaktd->store = std::move(store);
-  auto meta = encode_record(id_, birthdate_, std::move(node), options_.log);
+  auto meta = encode_record(id_, birthdate_, announced_, options_.log);
   if (meta) service_->update(*std::move(meta), kUpdateTimeout);
 }
 
@@ -679,7 +683,11 @@ void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {
 }
 
 void Membership::announce_store(std::string store) {
-  impl_->announce_store(std::move(store));
+  impl_->announce(&NodeMeta::Mark::store, std::move(store));
+}
+
+void Membership::announce_database(std::string database) {
+  impl_->announce(&NodeMeta::Mark::state, std::move(database));
 }
 
 const std::string& Membership::id() const noexcept {

@@ -156,6 +156,8 @@ class GOAKT_API Membership {
   // Tells the other members in which store this node registers the names of its actors; empty if in
   // none. Omitted if the node's metadata has no room for it.
   void announce_store(std::string store);
+  // The same for the database of its durable actors.
+  void announce_database(std::string database);
 
   const std::string& id() const noexcept;
 

@@ -22,6 +22,7 @@ CREATE TABLE messages (id text COLLATE "C", n bigserial, name text, body bytea,
 CREATE TABLE events (n bigserial, position bigint, id text, type text, body bytea, at timestamptz);
 CREATE INDEX ON messages (wake);
 CREATE INDEX ON messages (id, name) WHERE name IS NOT NULL;
+CREATE INDEX ON messages (n) WHERE attempts > 0;
 CREATE INDEX ON events (position, n);
 
 CREATE FUNCTION after(milliseconds float8) RETURNS timestamptz STABLE
@@ -86,6 +87,8 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; fresh bool; BEGIN
       WHEN 'done' THEN DELETE FROM messages WHERE id = i AND n = x;
       WHEN 'fail' THEN UPDATE messages SET attempts = attempts + 1, error = k,
         due = retry(attempts), wake = retry(attempts) WHERE id = i AND n = x;
+      WHEN 'quarantine' THEN UPDATE messages SET attempts = attempts + 1, error = k,
+        due = now() + '36500 days', wake = now() + '36500 days' WHERE id = i AND n = x;
       WHEN 'forget' THEN
         IF k = '' THEN DELETE FROM messages WHERE id = i AND name IS NOT NULL;
         ELSE DELETE FROM messages WHERE id = i AND name = k; END IF;
