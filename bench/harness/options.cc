@@ -17,6 +17,8 @@ const char* const kUsage = R"(usage: goakt_bench [options]
   --peer=NAME[@VERSION]:CMD
                     run this program's workloads in turn with ours ('CMD --list', 'CMD WORKLOAD')
   --run=WORKLOAD    one repetition in this process, no table (for profilers)
+environment:
+  GOAKT_BENCH_POSTGRES  URL of a scratch database; adds the workload durable-postgres
 exit: 0 fine, 1 a workload failed, 2 usage, 3 machine busy, 4 slower than the baseline
 )";
 

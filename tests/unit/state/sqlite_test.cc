@@ -10,6 +10,7 @@
 #include <csignal>
 #include <filesystem>
 #include <latch>
+#include <sqlite3.h>
 #include <sys/resource.h>
 #include <thread>
 
@@ -70,6 +71,25 @@ TEST_CASE("SQLite: nodes that create a store at once get the same") {
     CHECK(!ids[0].is_none());
     for (const Uuid& id : ids) CHECK(id == ids[0]);
   }
+}
+
+TEST_CASE("SQLite: a poll of many messages needs no temporary file") {
+  SqliteStore store;
+  const auto db = store.connect();
+  const Effect message{Effect::Op::send, "b/1", 0, std::string(200, 'x')};
+  Writer(*db, "a/1").commit(std::vector(kMaxPolled, message));
+  store.pass(1h);
+
+  // SQLite unlinks its temporary files at once, so they show only in the time of their directory.
+  const TestFolder folder;
+  std::string directory = folder.path();
+  fs::last_write_time(directory, fs::last_write_time(directory) - 1h);
+  const auto before = fs::last_write_time(directory);
+  sqlite3_temp_directory = directory.data();
+  auto polled = db->poll();
+  sqlite3_temp_directory = nullptr;
+  CHECK(value_of(std::move(polled)).size() == kMaxPolled);
+  CHECK((fs::last_write_time(directory) == before));
 }
 
 TEST_CASE("SQLite: a path without a store is refused") {
