@@ -26,6 +26,7 @@ HARMLESS = ("terminate", "restore")
 
 class FaultyCluster:
     """Without `etcd`, the names are in the distributed map. Faults that can excuse something are added to `periods`."""
+    NUMBERS = NODES
 
     def __init__(self, folder, hosts, etcd, periods):
         self.folder, self.hosts, self.etcd, self.periods = folder, hosts, etcd, periods
@@ -34,18 +35,21 @@ class FaultyCluster:
         self.history_read = 0
         # The nodes that must not start yet, and the exit codes of those that were told to end.
         self.held_down, self.exit_codes = set(), {}
-        self.nodes = [self.start(number) for number in NODES]
+        self.nodes = [self.start(number) for number in self.NUMBERS]
 
     def id(self, number):
         return f"{self.hosts[number].address}:3320"
 
+    def application_flags(self):
+        return (f"--plugin={build.plugin('faults_plugin')}",)
+
     def start(self, number):
         home = self.folder / str(number)
         # With the map, only a quorum keeps a node that starts alone from forming a cluster of its own.
-        store = self.etcd.store_flags if self.etcd else ("--cluster.minimum-peers-quorum=3",)
-        return Node(home, f"--plugin={build.plugin('faults_plugin')}", "--cluster.enabled=true", *store, f"--data.dir={home}/data",
+        store = self.etcd.store_flags if self.etcd else (f"--cluster.minimum-peers-quorum={len(self.NUMBERS) // 2 + 1}",)
+        return Node(home, *self.application_flags(), "--cluster.enabled=true", *store, f"--data.dir={home}/data",
                     f"--remoting.bind={self.hosts[number].address}", "--remoting.insecure=true",
-                    "--discovery.static.hosts=" + ",".join(f"{self.hosts[each].address}:3322" for each in NODES),
+                    "--discovery.static.hosts=" + ",".join(f"{self.hosts[each].address}:3322" for each in self.NUMBERS),
                     "--shutdown.drain-timeout=10s", environment={"FAULTS_HISTORY": str(self.history), "FAULTS_NODE": str(number)},
                     preexec_fn=self.hosts[number].enter)
 
@@ -70,13 +74,17 @@ class FaultyCluster:
         for fault in faults:
             effect = getattr(self, fault.kind.replace("-", "_"))(fault)
             steps += [(fault.begin, effect), (fault.end, effect)]
-        # The end of one fault can end another, so only single faults are checked.
-        if len(faults) == 1 and fault.kind not in HARMLESS and fault.end - fault.begin >= CHECKED_LENGTH:
-            check = self.check_during(fault)
-            steps += [(fault.begin + CHECK_BEGIN, check), (fault.end, check)]
-        for offset, effect in sorted(steps, key=lambda step: step[0]):
+        for offset, effect in sorted(steps + self.checks(faults), key=lambda step: step[0]):
             self.run_until(begin + offset)
             next(effect, None)
+
+    def checks(self, faults):
+        """Returns further steps of a round. The end of one fault can end another, so only single faults are checked."""
+        fault, *others = faults
+        if others or fault.kind in HARMLESS or fault.end - fault.begin < CHECKED_LENGTH:
+            return []
+        check = self.check_during(fault)
+        return [(fault.begin + CHECK_BEGIN, check), (fault.end, check)]
 
     def check_during(self, fault):
         """Asks another node, which must report a finding about the affected one, or one that this has made."""
@@ -203,7 +211,7 @@ class FaultyCluster:
             status, cluster = request(node, "GET", "/v1/cluster")
             if status != 200 or request(node, "GET", "/readyz")[0] != 200:
                 found.append(f"node {number} is not ready")
-            elif cluster["members"]["active"] != len(NODES):
+            elif cluster["members"]["active"] != len(self.NUMBERS):
                 found.append(f"node {number} has the members {cluster['members']}")
             elif not self.etcd and (cluster["partitions"]["owned"] == 0 or cluster["partitions"]["moving"] != 0):
                 found.append(f"node {number} has the partitions {cluster['partitions']}")

@@ -3,33 +3,17 @@
 A run consists of rounds. Each has one or two faults, and ends when the cluster has recovered from them.
 """
 import contextlib
-import random
-import shutil
 import time
 
 import pytest
 
 from faults.checker import Checker
 from faults.cluster import FaultyCluster
+from faults.runs import announce, keeping_evidence, seed_of, wait_for_none
 from faults.schedule import KINDS, NODES, rounds
 from faults.workload import Workload
-from support import build
 from support.etcd import Etcd
 from support.network import Network
-from support.waiting import DEADLINE
-
-# No promise is this slow. It only keeps the result from depending on the speed of the machine.
-RECOVERY = 2 * DEADLINE
-
-
-def wait_for_none(find_problems):
-    """Waits until the function returns no problems, and otherwise fails with the last ones."""
-    __tracebackhide__ = True
-    end = time.monotonic() + RECOVERY
-    while problems := find_problems():
-        if time.monotonic() > end:
-            pytest.fail("\n".join([f"not recovered within {RECOVERY} s:", *problems]), pytrace=False)
-        time.sleep(0.5)
 
 
 def check_history(cluster, checker):
@@ -64,7 +48,7 @@ def run(cluster, checker, workload, schedule, seconds):
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         faults = next(schedule)
-        print(f"{time.monotonic():.3f} ({time.strftime('%T', time.gmtime())} UTC)", *faults, sep="\n    ", flush=True)
+        announce(faults)
         with workload.running(names):
             cluster.run_round(faults)
             wait_for_none(cluster.obstacles)
@@ -75,7 +59,7 @@ def run(cluster, checker, workload, schedule, seconds):
 @pytest.mark.timeout(0)  # The duration is an option, and each wait has a deadline.
 @pytest.mark.parametrize("store", KINDS)
 def test_each_name_has_one_owner_whatever_fails(folder, pytestconfig, store):
-    seed = pytestconfig.getoption("fault_seed") or random.SystemRandom().randrange(1, 10**9)
+    seed = seed_of(pytestconfig)
     kinds = [kind for kind in KINDS[store] if kind in (pytestconfig.getoption("fault_kind") or KINDS[store])]
     if not kinds:
         pytest.skip(f"with {store}, --fault-kind must be one of {', '.join(KINDS[store])}")
@@ -86,13 +70,8 @@ def test_each_name_has_one_owner_whatever_fails(folder, pytestconfig, store):
         cluster = FaultyCluster(folder, network.hosts, etcd, checker.periods)
         workload = Workload(cluster, checker, seed)
         try:
-            run(cluster, checker, workload, rounds(seed, store, kinds), pytestconfig.getoption("fault_seconds"))
-        except BaseException:
-            # A seed repeats the faults but not the races, so these files may be the only evidence.
-            kept = shutil.copytree(folder, build.folder / f"faults/{store}-{seed}", dirs_exist_ok=True,
-                                   ignore=shutil.ignore_patterns("*.sock", "data", "etcd", "snapshot"))
-            print(f"the history, the calls and the logs are in {kept}")
-            raise
+            with keeping_evidence(folder, f"{store}-{seed}"):
+                run(cluster, checker, workload, rounds(seed, store, kinds), pytestconfig.getoption("fault_seconds"))
         finally:
             print(workload.summary(), checker.summary(), sep="\n")
     for action, status in (("spawn", 201), ("ask", 200), ("stop", 204), ("move", 202)):

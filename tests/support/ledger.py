@@ -1,6 +1,7 @@
-"""Calls the durable accounts of tests/faults/plugin/ledger.cc, and reads their events from PostgreSQL."""
+"""Calls the durable accounts of tests/faults/plugin/ledger.cc, and reads their events."""
 import dataclasses
 import enum
+import itertools
 import re
 import time
 import typing
@@ -54,8 +55,9 @@ class Call:
     problem: str = ""
 
 
-def node_flags(url):
-    return f"--plugin={build.plugin('ledger_plugin')}", "--state.engine=postgres", f"--state.postgres.url={url}"
+def node_flags(url=None):
+    flags = f"--plugin={build.plugin('ledger_plugin')}", "--state.engine=postgres"
+    return (*flags, f"--state.postgres.url={url}") if url else flags
 
 
 def spawn(node, account, **options):
@@ -86,3 +88,44 @@ def interpret(status, document):
         return Outcome.REFUSED, Balance(int(found[1]), int(found[2])), problem
     is_certain = problem in ("state-conflict", "state-unavailable", NOT_SENT)
     return Outcome.NOT_APPLIED if is_certain else Outcome.UNKNOWN, None, problem
+
+
+def read_feed(node, entries, timeout=DEADLINE):
+    """Appends the events that follow the last entry. Returns true if it has reached the end of the feed."""
+    while True:
+        status, page = request(node, "GET", f"/v1/state/events?after={entries[-1].position if entries else 0}&limit=500",
+                               timeout=timeout)
+        assert status != 410, page
+        if status != 200 or not page["items"]:
+            return status == 200
+        for event in page["items"]:
+            transfer, change, count, amount = event["message"]["text"].split()[:4]
+            entries.append(Entry(event["position"], event["actor"].removeprefix(f"{KIND}/"), transfer, int(change),
+                                 Balance(int(count), int(amount))))
+
+
+class Ledger:
+    """Makes calls and records them, for faults/durable_checker.py. Several threads can make calls, and one can follow the feed."""
+
+    def __init__(self, *accounts):
+        self.accounts = accounts
+        self.calls, self.followed = [], []
+        self.numbers = itertools.count()
+
+    def new_transfer(self, to, amount=1):
+        return Transfer(f"transfer-{next(self.numbers)}", to, amount)
+
+    def ask(self, node, account, transfer=None, **options):
+        call = ask(node, account, transfer, **options)
+        self.calls.append(call)
+        return call
+
+    def final_state(self, node, database):
+        """Returns the feed and the balances, or None if a credit is on its way or something has changed meanwhile."""
+        def balances():
+            return {account: self.ask(node, account).balance for account in self.accounts}
+
+        before, feed = balances(), []
+        waiting = database.sql("SELECT id FROM goakt.messages UNION SELECT id FROM goakt.events WHERE position IS NULL")
+        is_complete = all(before.values()) and not waiting and read_feed(node, feed) and read_feed(node, self.followed)
+        return (feed, before) if is_complete and balances() == before else None

@@ -70,9 +70,7 @@ class Postgres(Server):
                     f"hba_file={rules}", f"cluster_name={name}", "shared_buffers=32MB", "dynamic_shared_memory_type=mmap",
                     *settings)
         if standby_of:
-            self.run("pg_basebackup", *standby_of.socket_options(), f"--pgdata={self.data}", "--checkpoint=fast", "--no-sync")
-            (self.data / "standby.signal").touch(mode=0o644)
-            settings = (f"primary_conninfo={standby_of.url}", "wal_retrieve_retry_interval=100ms", *settings)
+            self.follow(standby_of)
         else:
             self.run("initdb", f"--pgdata={self.data}", f"--username={USER}", f"--pwfile={self.home}/password",
                      "--auth=scram-sha-256", "--encoding=UTF8", "--no-locale", "--no-sync")
@@ -120,6 +118,14 @@ class Postgres(Server):
         """Changes a setting while the server runs. It must not be one of the constructor's."""
         self.sql(f"ALTER SYSTEM SET {name} = '{value}'", "SELECT pg_reload_conf()")
         eventually(f"{name} is {value}", lambda: self.sql(f"SHOW {name}") == value)
+
+    def follow(self, primary):
+        """Replaces the data of this server, which must not be running. It then starts as a standby of the other one."""
+        shutil.rmtree(self.data, ignore_errors=True)
+        self.run("pg_basebackup", *primary.socket_options(), f"--pgdata={self.data}", "--checkpoint=fast", "--no-sync")
+        (self.data / "standby.signal").touch(mode=0o644)
+        with open(self.data / "postgresql.auto.conf", "a", encoding="utf-8") as file:
+            file.write(f"primary_conninfo = '{primary.url}'\nwal_retrieve_retry_interval = '100ms'\n")
 
     def require_standby(self, standby):
         """From now on, commits wait until the standby has them."""

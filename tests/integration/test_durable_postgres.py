@@ -1,0 +1,245 @@
+"""Tests what durable actors do when PostgreSQL fails. Each test ends with an audit of all calls and events."""
+import concurrent.futures
+import contextlib
+import json
+import math
+import secrets
+import signal
+import time
+
+import pytest
+
+from faults.durable_checker import violations
+from support.admin import UnixConnection, metric, request, status_of
+from support.certificates import make_loopback_certificate
+from support.ledger import KIND, Call, Ledger, Outcome, message, node_flags, spawn
+from support.mounts import small_disk
+from support.node import Node, run_goaktd
+from support.pgbouncer import PgBouncer
+from support.postgres import PASSWORD, USER, Postgres, url_of
+from support.postgres_proxy import PostgresProxy
+from support.waiting import DEADLINE, eventually
+
+# For tests that wait until the database counts as unavailable. On a busy machine, any ask can then fail with state-unavailable.
+SHORT_TIMEOUT = "--state.timeout=2s"
+LONG_TIMEOUT = f"--state.timeout={DEADLINE}s"
+
+
+class Bank(Ledger):
+    """All transfers go from the account a to the account b."""
+
+    def __init__(self):
+        super().__init__("a", "b")
+
+    def transfer(self, node, **options):
+        return self.ask(node, "a", self.new_transfer("b"), **options)
+
+    def transfer_once(self, node, **options):
+        """Returns the first transfer that is not refused because the database counts as unavailable."""
+        return eventually("the actor takes a transfer", lambda: (
+            call := self.transfer(node, **options)).problem != "state-unavailable" and call)
+
+    def pay(self, node):
+        """Makes transfers until one is acknowledged."""
+        eventually("a transfer succeeds", lambda: self.transfer(node).outcome == Outcome.DONE)
+
+    def tell(self, node, count):
+        """Sends transfers without waiting for replies, and returns their ids. They move no money, so none is refused."""
+        transfers = [self.new_transfer("b", 0) for _ in range(count)]
+        self.calls += [Call("a", transfer, time.monotonic(), math.inf, Outcome.UNKNOWN) for transfer in transfers]
+        with contextlib.closing(UnixConnection(node)) as connection:
+            connection.request("POST", "/v1/messages", "".join(json.dumps({"to": "a", **message(one)}) + "\n" for one in transfers),
+                               {"Content-Type": "application/x-ndjson"})
+            assert connection.getresponse().read().count(b'"accepted"') == count
+        return {transfer.id for transfer in transfers}
+
+    def wait_until_unavailable(self, node, reason=""):
+        """Waits until the health of the node fails for that reason, and checks that a transfer is refused."""
+        eventually(f"the health fails with {reason!r}", lambda: (
+            health := node.try_ctl("health")).returncode == 11 and "state-store" in health.stdout and reason in health.stdout)
+        assert self.transfer(node).problem == "state-unavailable"
+        assert status_of(node, "/livez") == 200
+
+    def audit(self, node, database):
+        """Checks that each acknowledged transfer is applied once, and no failed one. Returns the ids of those that are."""
+        feed, balances = eventually("all credits arrive", lambda: self.final_state(node, database))
+        assert violations(self.calls, feed, self.followed, balances) == []
+        return {entry.id for entry in feed}
+
+
+@pytest.fixture
+def bank():
+    return Bank()
+
+
+@pytest.fixture
+def database(folder):
+    with Postgres(folder) as server:
+        yield server
+
+
+@contextlib.contextmanager
+def node_with(accounts, folder, url, *flags):
+    with Node(folder, *node_flags(url), *flags) as node:
+        node.ready()
+        for account in accounts:
+            eventually(f"{account} is spawned", lambda account=account: spawn(node, account)[0] in (200, 201))
+        yield node
+
+
+def check_config(url):
+    return run_goaktd(*node_flags(url), f"--state.timeout={DEADLINE // 2}s", "config", "check", "--connect")
+
+
+def test_while_the_database_is_down_asks_fail_and_tells_wait(folder, database, bank):
+    with node_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
+        bank.pay(node)
+        database.stop()
+        bank.wait_until_unavailable(node)
+        told = bank.tell(node, 3)
+        assert bank.ask(node, "a").problem == "state-unavailable"
+        database.start()
+        database.wait_until_ready()
+        bank.pay(node)
+        assert told < bank.audit(node, database)
+        eventually("the node is healthy", lambda: node.try_ctl("health").returncode == 0)
+
+
+def test_a_slow_database_holds_back_replies_and_then_messages(folder, database, bank):
+    with PostgresProxy(database) as proxy, node_with("ab", folder, proxy.url, "--state.timeout=10m") as node:
+        bank.pay(node)
+        with proxy.holding_responses():
+            unconfirmed = bank.transfer(node, timeout=1)
+            told = bank.tell(node, 1030)
+            eventually("1,024 messages are unconfirmed", lambda: request(node, "GET", "/v1/actors/a")[1]["metrics"]["mailbox"] == 7)
+            expired = bank.transfer(node, timeout=1)
+            assert unconfirmed.outcome == expired.outcome == Outcome.UNKNOWN
+        applied = bank.audit(node, database)
+        assert told < applied and expired.transfer.id not in applied
+        assert int(database.sql(f"SELECT version FROM goakt.actors WHERE id = '{KIND}/a'")) < 20, "saves are combined"
+
+
+def test_a_save_waits_while_the_disk_is_full(folder, bank):
+    """The tables are on a small file system that only the server sees. A full disk for its log would make it crash instead."""
+    database = Postgres(folder)
+    disk = database.home / "disk"
+    disk.mkdir()
+    mount = small_disk(disk, "4m", database.owner or pytest.skip("a file system can only be mounted by root"))
+    database.options["preexec_fn"] = lambda: (mount(), database.enter())
+    with database:
+        database.sql(f"CREATE TABLESPACE small LOCATION '{disk}'")
+        database.configure("default_tablespace", "small")
+        filler = f"{disk}/filler"
+        with node_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
+            bank.pay(node)
+            database.sql(f"COPY (SELECT WHERE false) TO PROGRAM 'cat /dev/zero > {filler} || true'")
+            # The event does not fit into the pages that the tables have.
+            waiting = bank.transfer_once(node, timeout=2, padding=secrets.token_hex(50_000))
+            assert waiting.outcome == Outcome.UNKNOWN
+            bank.wait_until_unavailable(node, "No space left on device")
+            database.sql(f"COPY (SELECT WHERE false) TO PROGRAM 'rm {filler}'")
+            bank.pay(node)
+            assert waiting.transfer.id in bank.audit(node, database)
+
+
+@pytest.mark.parametrize("hangs_up", [True, False], ids=["closed", "silent"])
+def test_a_save_whose_response_is_lost_is_applied_once(folder, database, bank, hangs_up):
+    with PostgresProxy(database) as proxy, node_with("ab", folder, proxy.url, LONG_TIMEOUT if hangs_up else "--state.timeout=5s") as node:
+        proxy.lose_response(b"transfer-", hangs_up)
+        call = bank.transfer_once(node)
+        assert (call.outcome, proxy.lost) == (Outcome.DONE, 1)
+        assert bank.audit(node, database) == {call.transfer.id}
+
+
+def test_transactions_can_be_pooled(folder, database, bank):
+    with PgBouncer(folder, database) as pooler, node_with("ab", folder, pooler.url, LONG_TIMEOUT) as node, \
+            concurrent.futures.ThreadPoolExecutor(4) as pool:
+        assert {call.outcome for call in pool.map(lambda _: bank.transfer(node), range(20))} == {Outcome.DONE}
+        transfers = [pool.submit(bank.transfer, node) for _ in range(40)]
+        database.crash_and_restart()
+        concurrent.futures.wait(transfers)
+        bank.pay(node)
+        bank.audit(node, database)
+
+
+def test_an_owner_that_was_frozen_neither_replies_nor_writes_after_another_has_loaded(folder, database, bank):
+    """The nodes are no cluster, so only the database can tell the first that it has lost the actor."""
+    with node_with("a", folder / "first", database.url, LONG_TIMEOUT) as first, \
+            node_with("ab", folder / "second", database.url, LONG_TIMEOUT) as second:
+        for transfer in (None, bank.new_transfer("b")):
+            bank.pay(first)
+            conflicts = metric(first, "goakt_state_conflicts_total")
+            first.send(signal.SIGSTOP)
+            bank.pay(second)
+            first.send(signal.SIGCONT)
+            assert bank.ask(first, "a", transfer).problem == "state-conflict"
+            assert metric(first, "goakt_state_conflicts_total") == conflicts + 1
+        bank.pay(first)
+        first.kill()
+        bank.audit(second, database)
+
+
+@pytest.mark.parametrize("source", ["passfile", "url"])
+def test_a_password_is_rotated_without_a_restart_and_never_shown(folder, bank, source):
+    passfile, settings, rotated = folder / "pgpass", folder / "node.toml", "rotated-secret"
+    passfile.touch(mode=0o600)
+
+    def write(password):
+        passfile.write_text(f"*:*:*:{USER}:{password}\n")
+        credentials = f"passfile={passfile}" if source == "passfile" else f"password={password}"
+        settings.write_text(f'[state]\npostgres.url = "host=127.0.0.1 port={database.port} dbname=postgres user={USER} '
+                            f'sslmode=verify-full sslrootcert={database.certificate} {credentials}"\n')
+
+    with Postgres(folder, tls=True) as database:
+        write(PASSWORD)
+        with node_with("ab", folder, None, f"--config={settings}", "--log.level=debug", SHORT_TIMEOUT) as node:
+            bank.pay(node)
+            database.sql(f"ALTER ROLE {USER} PASSWORD '{rotated}'")
+            database.crash_and_restart()
+            bank.wait_until_unavailable(node, "password authentication failed")
+            shown = node.ctl("health", code=11)
+            write(rotated)
+            if source == "url":
+                shown += node.ctl("reload")
+            bank.pay(node)
+            bank.audit(node, database)
+            shown += node.ctl("api", "GET", "/v1/config") + node.ctl("api", "GET", "/v1/events")
+            node.stop()
+            shown += node.log() + node.stderr()
+    assert "state.postgres.url" in shown and PASSWORD not in shown and rotated not in shown
+
+
+def test_config_check_says_why_a_server_cannot_be_used(folder):
+    def refuses(url, reason):
+        result = check_config(url)
+        assert result.returncode == 69 and "state.postgres.url" in result.stderr and reason in result.stderr, result.stderr
+        assert PASSWORD not in result.stdout + result.stderr
+
+    with Postgres(folder, tls=True) as database:
+        verifying = f"{database.url}?sslmode=verify-full&sslrootcert="
+        url = f"{verifying}{database.certificate}"
+        result = check_config(url)
+        assert result.returncode == 0, result.stderr
+        refuses(f"{verifying}{make_loopback_certificate(folder, 'other')[0]}", "certificate verify failed")
+        refuses(url.replace("127.0.0.1", "another.test") + "&hostaddr=127.0.0.1", "does not match host name")
+        refuses(url_of(database, password=f"not-{PASSWORD}"), "password authentication failed")
+        database.configure("fsync", "off")
+        refuses(url, "fsync = off")
+    refuses(url, "Connection refused")
+
+
+def test_a_database_that_was_wiped_or_replaced_is_refused(folder, database, bank):
+    with node_with("ab", folder, database.url, SHORT_TIMEOUT, "--system.actor-init-max-retries=1") as node:
+        bank.pay(node)
+        database.sql("ALTER SCHEMA goakt RENAME TO original")
+        bank.wait_until_unavailable(node, "does not exist")
+        assert database.sql("SELECT to_regnamespace('goakt')") == "", "the node creates no second store"
+
+        with node_with("c", folder / "other", database.url, LONG_TIMEOUT):
+            bank.wait_until_unavailable(node, "the store has the id")
+            assert spawn(node, "d")[0] in (503, 504)
+        assert database.sql("SELECT id FROM goakt.actors") == f"{KIND}/c"
+
+        database.sql("ALTER SCHEMA goakt RENAME TO other", "ALTER SCHEMA original RENAME TO goakt")
+        bank.pay(node)
+        bank.audit(node, database)
