@@ -1,7 +1,8 @@
 // D1 and D2: durable actors, beside the same saves without actors. Both engines flush each commit.
 
-#include "bench/local/support.h"
 #include "goakt/actor/durable.h"
+
+#include "bench/local/support.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/state/client.h"
 #include "goakt/state/postgres/postgres.h"
@@ -107,7 +108,8 @@ class BareWriter {
     std::vector<std::string> ids;
     for (std::size_t i = 0; i < count; ++i)
       ids.push_back(std::string(Writer::kind) + "/" + name_of(first + i));
-    const auto rows = must(connection_->load(std::vector<std::string_view>(ids.begin(), ids.end())));
+    const auto rows =
+        must(connection_->load(std::vector<std::string_view>(ids.begin(), ids.end())));
     for (std::size_t i = 0; i < count; ++i)
       saves_.push_back({ids[i], rows[i].token, rows[i].version, stored});
   }

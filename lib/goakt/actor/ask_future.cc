@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/worker_pool.h"
 #include "goakt/base/checked_time.h"
 
 #include <utility>
@@ -26,6 +27,8 @@ TimePoint time_of_system(const Pid& pid) {
 
 Result<AskFuture> AskFuture::ask(const Pid& to, Message message, std::chrono::nanoseconds timeout) {
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
+  if (internal::this_thread.gate != nullptr)
+    return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
   std::string type(message.type_name());
   ReplySlot& slot = internal::acquire_slot();
   AskFuture pending(slot, to, std::move(type), timeout);

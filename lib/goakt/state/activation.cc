@@ -78,7 +78,9 @@ void Activation::on_success(std::vector<DueMessage> fetched) {
   confirmed_ = std::max(confirmed_, in_flight_->covers);
   for (const std::int64_t number : in_flight_->settled) unsettled_.erase(number);
   in_flight_.reset();
-  if (fetched.size() == kMaxFetched) may_have_messages_ = true;
+  std::size_t bytes = 0;
+  for (const DueMessage& message : fetched) bytes += message.body.size();
+  if (fetched.size() == kMaxFetched || bytes >= kMaxFetchedBytes) may_have_messages_ = true;
   for (DueMessage& message : fetched)
     if (!is_forgotten(message) && unsettled_.insert(message.number).second)
       fetched_.push_back(std::move(message));

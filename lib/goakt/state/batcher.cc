@@ -112,14 +112,15 @@ std::optional<Batch> Batcher::take() {
   if (queue == nullptr) return {};
   std::vector<CallPtr> taken;
   std::size_t bytes = 0;
+  const std::size_t max_calls = std::min(kMaxCalls, queue->front()->max_batch);
   do {
     CallPtr call = std::move(queue->front());
     queue->pop_front();
     if (!taken.empty() && call->is_abandoned) continue;
     bytes += size_of(*call);
     taken.push_back(std::move(call));
-  } while (!queue->empty() && !taken.front()->runs_alone && !queue->front()->runs_alone &&
-           taken.size() < kMaxCalls && bytes < kMaxBytes);
+  } while (!queue->empty() && taken.size() < std::min(max_calls, queue->front()->max_batch) &&
+           bytes < kMaxBytes);
 
   // Two activations of one actor may both have a request. The later one waits.
   std::ranges::stable_sort(taken, {}, id_of);
@@ -161,9 +162,11 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
   for (CallPtr& call : batch.calls) {
     if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
       call->may_be_applied = true;
-    // One actor must not stop the others, so the calls of a rejected batch are tried one by one.
-    if (is_rejection(error)) call->runs_alone = true;
-    if (is_rejection(error) && batch.calls.size() == 1)
+    // The cause may be one of the calls, or that together they take longer than the timeout.
+    if (!error.is(ErrorCode::state_unavailable)) call->max_batch = (batch.calls.size() + 1) / 2;
+    // An earlier attempt keeps the lock on the row while its commit waits for a standby.
+    const bool awaits_itself = call->may_be_applied && error.is(ErrorCode::request_timeout);
+    if (is_rejection(error) && batch.calls.size() == 1 && !awaits_itself)
       finished.push_back(give_up(std::move(call), ErrorCode::state_unavailable, error.message()));
     else
       again.push_back(std::move(call));

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <set>
@@ -52,7 +53,7 @@ struct Call {
   // For the Batcher.
   TimePoint submitted{};
   bool may_be_applied = false;  // an attempt has had no response
-  bool runs_alone = false;      // the database has rejected a batch with it
+  std::size_t max_batch = std::numeric_limits<std::size_t>::max();  // in calls
 };
 
 using CallPtr = std::shared_ptr<Call>;

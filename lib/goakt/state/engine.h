@@ -87,6 +87,9 @@ struct Save {
   std::size_t size() const { return size_of(state, effects); }
 };
 
+// A fetch ends after the message with which the bodies reach this size.
+inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
+
 // Checks that the row has this token and version, and fetches the first `limit` due messages.
 struct Verify {
   std::string id;
@@ -174,6 +177,7 @@ struct EventRow {
 // Errors:
 //   state_unavailable       The database cannot serve requests now. Nothing was applied.
 //   state_outcome_unknown   There was no response. The request may be applied, even later.
+//   request_timeout         A row stays locked by another transaction. Nothing was applied.
 //   any other               The database has rejected this request. Nothing was applied.
 class Connection {
  public:

@@ -77,9 +77,10 @@ class MemoryConnection final : public Connection {
       const Actor* const actor = find(request->id, request->token);
       if (actor == nullptr || actor->version != request->version) continue;
       due.emplace();
-      for (auto it = first_of(request->id); is_of(it, request->id) && due->size() < request->limit;
-           ++it)
-        if (is_due(it->second.row)) due->push_back(it->second.row.message);
+      std::size_t bytes = 0;
+      for (auto it = first_of(request->id);
+           is_of(it, request->id) && due->size() < request->limit && bytes < kMaxFetchedBytes; ++it)
+        if (is_due(it->second.row)) bytes += due->emplace_back(it->second.row.message).body.size();
     }
     return results;
   }

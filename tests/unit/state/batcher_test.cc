@@ -102,4 +102,20 @@ TEST_CASE_FIXTURE(Fixture, "a request that the database rejects does not stop th
   CHECK(batcher.take()->calls == std::vector{good});
 }
 
+TEST_CASE_FIXTURE(Fixture, "a batch that has no response is halved") {
+  for (const char* id : {"a", "b", "c", "d"}) save(id);
+  CHECK(fail_next(ErrorCode::state_unavailable).empty());
+  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
+  CHECK(batcher.take()->calls.size() == 2);
+  CHECK(batcher.take()->calls.size() == 2);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a save waits for a lock only if its earlier attempt may hold it") {
+  save("a");
+  CHECK(fail_next(ErrorCode::request_timeout).size() == 1);
+  save("a");
+  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+}
+
 }  // namespace batcher_test

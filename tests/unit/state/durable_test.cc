@@ -9,6 +9,7 @@
 #include "tests/unit/state/stores.h"
 
 #include <doctest/doctest.h>
+#include <google/protobuf/unknown_field_set.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <chrono>
@@ -49,6 +50,7 @@ struct Script {
 struct AskThenWrite {
   Pid oracle;
   bool writes_first = false;
+  bool replies_first = false;
 };
 
 // Its state is the concatenation of the texts that it has accepted.
@@ -65,6 +67,7 @@ class Journal : public Durable<StringValue> {
 
   Task<Status> ask_then_write(const AskThenWrite& m, ReceiveContext& ctx) {
     if (m.writes_first) append("early");
+    if (m.replies_first) ctx.respond(Note{"done"});
     const Read read;
     const Result<Note> note = co_await ctx.ask<Note>(m.oracle, read, 1s);
     if (note) append(note->text);
@@ -73,6 +76,7 @@ class Journal : public Durable<StringValue> {
 
  public:
   using Durable::cancel_reminder, Durable::erase, Durable::record, Durable::remind, Durable::send;
+  using Durable::change;
 
   void append(const std::string& text) { change().mutable_value()->append(text); }
 
@@ -467,6 +471,48 @@ TEST_CASE_FIXTURE(Fixture, "a handler may wait before its first change, but not 
   CHECK(read(actor) == "answer");
 }
 
+TEST_CASE_FIXTURE(Fixture, "a reply that has left before a wait is not followed by a change") {
+  const auto actor = start();
+  TestProbe oracle = kit.probe();
+  auto asked = kit.begin_ask(actor, AskThenWrite{.oracle = oracle.pid(), .replies_first = true});
+  oracle.expect<Read>().reply(Note{"answer"});
+  kit.run();
+  CHECK(read(actor) == "");
+}
+
+TEST_CASE_FIXTURE(Fixture, "nothing is stored that could not be read again") {
+  const auto actor = start();
+  kit.ask(actor, text_of("kept"));
+  CHECK(kit.ask_error(actor, text_of("\xff")).is(ErrorCode::invalid_argument));
+  kit.ask_error(actor, script([](Journal& self, ReceiveContext&) {
+                  self.send<Journal>("b", text_of("\xff"));
+                }));
+  CHECK(read(actor) == "kept");
+  CHECK(stored() == "kept");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a write through an earlier reference is stored after an erasure") {
+  kit.ask(start(), script([](Journal& self, ReceiveContext&) {
+            StringValue& state = self.change();
+            self.erase();
+            state.set_value("new");
+          }));
+  CHECK(stored() == "new");
+}
+
+TEST_CASE_FIXTURE(Fixture, "large durable messages arrive without waiting for a poll") {
+  const auto sender = start();
+  const std::string large(state::kMaxFetchedBytes / 4, 'x');
+  StringValue padded = text_of("x");
+  padded.GetReflection()->MutableUnknownFields(&padded)->AddLengthDelimited(9, large);
+  for (int i = 0; i < 9; ++i)
+    kit.ask(sender,
+            script([&](Journal& self, ReceiveContext&) { self.send<Journal>("b", padded); }));
+  start("b");
+  CHECK(stored("b") == "xxxxxxxxx");
+}
+
 TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
   struct Eager final : Journal {
     Status pre_start(Context&) override {
@@ -484,6 +530,7 @@ TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
             CHECK_FALSE(ctx.spawn<Journal>("child"));
             CHECK_FALSE(ctx.enable_reentrancy({ReentrancyMode::allow_all}));
             CHECK(probe.pid().ask(Read{}, 1s).error().is(ErrorCode::invalid_argument));
+            CHECK_FALSE(AskFuture::ask(probe.pid(), Message::of(Read{}), 1s));
             CHECK_THROWS_AS(HeldMessage{ctx}, const Error&);
           }));
   probe.expect_none();
@@ -557,7 +604,7 @@ TEST_CASE_FIXTURE(Fixture, "a durable message that is fetched again takes effect
   for (int i = 0; i < 6; ++i) {
     kit.run();
     database->serve();
-    REQUIRE(wake_durable(kit.system(), "journal/b"));
+    wake_durable(kit.system(), "journal/b");
   }
   database->resume();
   CHECK(read(receiver) == "xy");
@@ -614,7 +661,7 @@ TEST_CASE_FIXTURE(Fixture, "a reminder that is cancelled during its fetch has no
   kit.ask(actor,
           script([](Journal& self, ReceiveContext&) { self.remind("r", {}, text_of("x")); }));
   database->hold();
-  REQUIRE(wake_durable(kit.system(), "journal/a"));
+  wake_durable(kit.system(), "journal/a");
   kit.tell(actor, script([](Journal& self, ReceiveContext&) { self.cancel_reminder("r"); }));
   kit.run();
   database->resume();

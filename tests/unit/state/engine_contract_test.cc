@@ -156,6 +156,12 @@ ON_EACH_ENGINE("a repeated save has no effects, and a late or early one is refus
   CHECK(value_of(db.get_actor("a/1")).value().state.bytes == "two");
 }
 
+ON_EACH_ENGINE("a fetch is limited in bytes") {
+  Writer actor(db, "a/1");
+  actor.commit(std::vector(4, send_to("a/1", std::string(kMaxFetchedBytes / 2, 'x'))));
+  CHECK(actor.fetch().size() == 2);
+}
+
 ON_EACH_ENGINE("the results of a batch have the order of its requests") {
   Ids names;
   for (int i = 1000; i < 2000; ++i) names.push_back("a/" + std::to_string(i));

@@ -302,16 +302,23 @@ void Durability::before_wait() {
   if (!handling_) return;
   if (handling_->has_changes())
     throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
+  if (gate_.has_staged_reply()) handling_->has_replied = true;
   if (gate_.has_staged()) end_step({});
 }
 
 Result<state::Transaction> Durability::commit(Handling& handling) {
   state::Transaction changes{.effects = std::move(handling.effects)};
-  if (handling.write != Write::none) changes.state.emplace();
-  if (handling.write == Write::changed) {
-    changes.state->type = kind_.state->name;
-    if (!kind_.state->codec->serialize(object().state_value(), changes.state->bytes))
+  if (handling.write != Write::none) {
+    const WireCodec& codec = *kind_.state->codec;
+    auto& [type, bytes] = changes.state.emplace();
+    if (!codec.serialize(object().state_value(), bytes))
       return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
+    // Protobuf writes some values that it refuses to read. The actor could never start again.
+    if (!codec.parse(object().state_value(), bytes))
+      return fail(ErrorCode::invalid_argument,
+                  "the state has a string that is not UTF-8, or is nested too deeply");
+    // A handler can write after erase() through an earlier reference.
+    if (handling.write == Write::changed || !bytes.empty()) type = kind_.state->name;
   }
   if (const std::size_t limit = client_->options().max_size; changes.size() > limit)
     return unexpected(state_error(ErrorCode::state_too_large,
@@ -384,6 +391,10 @@ Durability& Durability::of_handler(DurableActor& actor) {
   Durability* const self = actor.durability_;
   if (self == nullptr || this_thread.gate != &self->gate_ || !self->handling_)
     throw Error(ErrorCode::invalid_argument, "durable state can be changed only in a handler");
+  // The reply may have left, and would acknowledge a change that is not committed.
+  if (self->handling_->has_replied)
+    throw Error(ErrorCode::invalid_argument,
+                "a durable actor must not make a change after a reply and a co_await");
   return *self;
 }
 
@@ -404,6 +415,8 @@ std::string Durability::body_of(const Message& message) const {
 state::Value value_of(const Message& message) {
   auto bytes = message.serialize();
   if (!bytes) throw std::move(bytes).error();
+  if (auto parsed = Message::parse(message.type_name(), *bytes); !parsed)
+    throw std::move(parsed).error();
   return {std::string(message.type_name()), std::move(*bytes)};
 }
 

@@ -87,6 +87,7 @@ class Durability {
   struct Handling {
     ContextRef context;
     std::optional<std::int64_t> due_message = {};  // its number, if the message is a durable one
+    bool has_replied = false;                      // before a wait
     Write write = Write::none;
     std::vector<state::Effect> effects = {};
 

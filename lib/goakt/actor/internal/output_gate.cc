@@ -5,6 +5,8 @@
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/remote.h"
 
+#include <algorithm>
+
 namespace goakt::internal {
 
 namespace {
@@ -54,6 +56,11 @@ struct Discard {
 
 void OutputGate::hold(const Pid& to, Envelope* message, bool is_handled_tell) {
   hold(Delivery{to, Message(message), remote_actor(to), is_handled_tell});
+}
+
+bool OutputGate::has_staged_reply() const {
+  return std::ranges::any_of(
+      staged_, [](const Output& output) { return std::holds_alternative<Reply>(output); });
 }
 
 void OutputGate::seal(std::uint64_t step) {

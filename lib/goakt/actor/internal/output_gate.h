@@ -62,6 +62,8 @@ class OutputGate {
 
   bool has_staged() const { return !staged_.empty(); }
 
+  bool has_staged_reply() const;
+
   // Destroys the outputs of the running step.
   void drop_staged() { staged_.clear(); }
 

@@ -129,9 +129,10 @@ class ServerConnection final : public Connection {
       versions.add(bigint(request->version));
       limits.add(row_limit(request->limit));
     }
-    GOAKT_TRY(const Table rows, execute("SELECT * FROM goakt.verify($1, $2, $3, $4, $5)",
-                                        std::move(ids).finish(), std::move(tokens).finish(),
-                                        std::move(versions).finish(), std::move(limits).finish()));
+    GOAKT_TRY(const Table rows,
+              execute("SELECT * FROM goakt.verify($1, $2, $3, $4, $5, $6)", std::move(ids).finish(),
+                      std::move(tokens).finish(), std::move(versions).finish(),
+                      std::move(limits).finish(), row_limit(kMaxFetchedBytes)));
     std::vector<Verified> results(verifies.size());
     for (int i = 0; i < rows.rows(); ++i) {
       Verified& due = results.at(static_cast<std::size_t>(rows.number(i, 0)));

@@ -161,7 +161,9 @@ Verified verify_one(Database& db, const Verify& verify) {
       "SELECT n, name, body FROM messages "
       "WHERE id = ? AND (due <= ? OR (name = '' AND attempts = 0)) ORDER BY n LIMIT ?",
       verify.id, stored_time(), row_limit(verify.limit));
-  while (row.next()) due.push_back({row.number(0), row.bytes(1), row.bytes(2)});
+  for (std::size_t bytes = 0; bytes < kMaxFetchedBytes && row.next();
+       bytes += due.back().body.size())
+    due.push_back({row.number(0), row.bytes(1), row.bytes(2)});
   return due;
 }
 

@@ -41,6 +41,9 @@ CREATE FUNCTION guard(expected uuid) RETURNS bool STABLE AS $$ DECLARE m record;
     WHEN current_setting('fsync') = 'off' THEN 'with fsync = off, a crash loses commits'
     WHEN current_setting('synchronous_commit') = 'off' THEN
       'with synchronous_commit = off, a crash loses commits'
+    WHEN current_setting('synchronous_commit') = 'local'
+      AND current_setting('synchronous_standby_names') <> '' THEN
+      'with synchronous_commit = local, a failover loses commits'
   END;
   IF problem IS NOT NULL THEN
     RAISE object_not_in_prerequisite_state USING MESSAGE = problem;
@@ -101,13 +104,15 @@ END $$ LANGUAGE plpgsql;
 
 -- Returns at least one row for each request that is accepted. A sent message is due even if the
 -- clock has stepped back, so that no later one overtakes it.
-CREATE FUNCTION verify(expected uuid, ids text[], tokens uuid[], versions bigint[], limits bigint[])
-RETURNS TABLE (request bigint, num bigint, reminder text, message bytea) AS $$ BEGIN
+CREATE FUNCTION verify(expected uuid, ids text[], tokens uuid[], versions bigint[], limits bigint[],
+  max_bytes bigint) RETURNS TABLE (request bigint, num bigint, reminder text, message bytea) AS $$ BEGIN
   PERFORM guard(expected);
   RETURN QUERY SELECT o - 1, n, name, body
     FROM unnest(ids, tokens, versions, limits) WITH ORDINALITY w (i, t, v, l, o)
-    LEFT JOIN LATERAL (SELECT * FROM messages
-      WHERE id = i AND (due <= now() OR (name IS NULL AND attempts = 0)) ORDER BY n LIMIT l) m ON true
+    LEFT JOIN LATERAL (
+      SELECT *, sum(length(body)) OVER (ORDER BY n ROWS UNBOUNDED PRECEDING) - length(body) AS earlier
+      FROM messages WHERE id = i AND (due <= now() OR (name IS NULL AND attempts = 0))
+      ORDER BY n LIMIT l) m ON earlier < max_bytes
     WHERE (SELECT token = t AND version = v FROM actors WHERE id = i) ORDER BY o, n;
 END $$ LANGUAGE plpgsql;
 

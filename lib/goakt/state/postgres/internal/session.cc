@@ -1,5 +1,7 @@
 #include "goakt/state/postgres/internal/session.h"
 
+#include "goakt/state/engine.h"
+
 #include <climits>
 
 #include <algorithm>
@@ -57,9 +59,10 @@ ErrorCode classify(const PGresult* error) {
   if (field_of(error, PG_DIAG_SEVERITY_NONLOCALIZED) != "ERROR" || state.starts_with("08") ||
       state == "40003")
     return ErrorCode::state_outcome_unknown;
-  // These concern a row or the data of the request: invalid data, a constraint, a limit, the lock
-  // timeout, a trigger, corruption. All others concern every request, until somebody repairs it.
-  for (const char* prefix : {"22", "23", "54", "55P03", "P0001", "XX"})
+  if (state == "55P03") return ErrorCode::request_timeout;  // of a lock
+  // These concern a row or the data of the request: invalid data, a constraint, a limit, a trigger,
+  // corruption. All others concern every request, until somebody repairs it.
+  for (const char* prefix : {"22", "23", "54", "P0001", "XX"})
     if (state.starts_with(prefix)) return ErrorCode::internal;
   return ErrorCode::state_unavailable;
 }
@@ -163,7 +166,7 @@ Result<Table> Session::execute(const char* sql, std::span<const Parameter> param
   }
   if (error) {
     // The next connection may find a better server.
-    if (!error->is(ErrorCode::internal)) handle_.reset();
+    if (!is_rejection(*error)) handle_.reset();
     return unexpected(std::move(*error));
   }
   if (!warning_.empty()) return close(ErrorCode::state_outcome_unknown, "warning: " + warning_);
