@@ -56,7 +56,7 @@ def spawn(node, name, *flags, code=0):
     return node.ctl("spawn", name, "--kind", KIND, *flags, code=code)
 
 
-def call(node, actor, kind, **message):
+def call(node, actor, kind, /, **message):
     """Returns the status and the document of an ask, which is never repeated."""
     while True:
         status, document = request(node, "POST", f"/v1/actors/{actor}/ask",
@@ -65,7 +65,7 @@ def call(node, actor, kind, **message):
             return status, document
 
 
-def ask(node, actor, kind="Get", **message):
+def ask(node, actor, kind="Get", /, **message):
     status, document = call(node, actor, kind, **message)
     assert status == 200, document
     return document["message"].get("value", 0)
@@ -210,7 +210,7 @@ def test_the_password_of_a_database_that_fails_is_never_shown(folder, url):
     with Node(folder, "--state.timeout=100ms", environment=environment) as node:
         node.ready().said("a request to the state store has failed")
         eventually("the health fails", lambda: status_of(node, "/readyz") == 503)
-        shown += check.stderr + node.ctl("health", code=11) + node.ctl("api", "GET", "/v1/config") + node.log() + node.stderr()
+        shown += check.stderr + node.ctl("health", code=11) + node.ctl("api", "GET", "/v1/nodes/self/config") + node.log() + node.stderr()
     assert "postgres" in shown and "hunter2" not in shown
 
 
@@ -238,7 +238,7 @@ def test_durable_messages_and_errors_reach_other_nodes(folder):
         status, problem = call(third, "a", "Add", amount=9)
         assert (status, problem["code"], problem["retryable"]) == (503, "state-conflict", True)
         assert ask(third, "a") == -4 and metric(first, "goakt_state_conflicts_total") == 1
-        assert all(request(node, "GET", "/v1/dead-letters")[1]["items"] == [] for node in (first, second, third))
+        assert all(request(node, "GET", "/v1/deadletters")[1]["items"] == [] for node in (first, second, third))
         check_says_healthy(first)
 
 

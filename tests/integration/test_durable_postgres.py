@@ -203,7 +203,7 @@ def test_a_password_is_rotated_without_a_restart_and_never_shown(folder, bank, s
                 shown += node.ctl("reload")
             bank.pay(node)
             bank.audit(node, database)
-            shown += node.ctl("api", "GET", "/v1/config") + node.ctl("api", "GET", "/v1/events")
+            shown += node.ctl("api", "GET", "/v1/nodes/self/config") + node.ctl("api", "GET", "/v1/events")
             node.stop()
             shown += node.log() + node.stderr()
     assert "state.postgres.url" in shown and PASSWORD not in shown and rotated not in shown

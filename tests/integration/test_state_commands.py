@@ -30,7 +30,7 @@ def node_with(folder, *names, flags=()):
         yield node
 
 
-def ask(node, name, message, **fields):
+def ask(node, name, message, /, **fields):
     reply = node.ctl("ask", name, "--type", f"durable.{message}", "--json", json.dumps(fields), "-o", "json")
     return json.loads(reply)["message"].get("value", 0)
 

@@ -67,7 +67,7 @@ class Journal : public Durable<StringValue> {
 
   Task<Status> ask_then_write(const AskThenWrite& m, ReceiveContext& ctx) {
     if (m.writes_first) append("early");
-    if (m.replies_first) ctx.respond(Note{"done"});
+    if (m.replies_first) ctx.response(Note{"done"});
     const Read read;
     const Result<Note> note = co_await ctx.ask<Note>(m.oracle, read, 1s);
     if (note) append(note->text);
@@ -476,7 +476,7 @@ TEST_CASE_FIXTURE(Fixture, "a reply that has left before a wait is not followed 
   TestProbe oracle = kit.probe();
   auto asked = kit.begin_ask(actor, AskThenWrite{.oracle = oracle.pid(), .replies_first = true});
   oracle.expect<Read>().reply(Note{"answer"});
-  kit.run();
+  CHECK(kit.expect_failure(actor).message().ends_with("after a reply and a co_await"));
   CHECK(read(actor) == "");
 }
 
