@@ -151,6 +151,22 @@ def test_a_save_whose_response_is_lost_is_applied_once(folder, database, bank, h
         assert bank.audit(node, database) == {call.transfer.id}
 
 
+def test_saves_wait_while_the_synchronous_standby_is_missing(folder, database, bank):
+    with node_with("ab", folder, database.url, "--state.timeout=3s") as node:
+        bank.pay(node)
+        database.configure("synchronous_standby_names", "missing")
+        told = bank.tell(node, 3)
+        # The first attempt of the save has timed out, and keeps the row locked.
+        eventually("a repetition fails", lambda: "lock timeout" in (folder / "postgres.log").read_text())
+        assert bank.transfer(node, timeout=1).outcome != Outcome.DONE
+        database.configure("synchronous_commit", "local")
+        bank.wait_until_unavailable(node, "synchronous_commit = local")
+        database.configure("synchronous_standby_names", "")
+        bank.pay(node)
+        assert told < bank.audit(node, database)
+        assert "discarded its unconfirmed work" not in node.log()
+
+
 def test_transactions_can_be_pooled(folder, database, bank):
     with PgBouncer(folder, database) as pooler, node_with("ab", folder, pooler.url, LONG_TIMEOUT) as node, \
             concurrent.futures.ThreadPoolExecutor(4) as pool:
