@@ -21,7 +21,7 @@ class Node:
         self.folder = folder
         self.log_path = folder / "node.log"
         self.environment = {**os.environ, "GOAKTCTL_ENDPOINTS": f"unix://{folder}/admin.sock",
-                            "HOME": str(folder), **(environment or {})}
+                            "HOME": str(folder), "STATE_DIRECTORY": str(folder / "data"), **(environment or {})}
         with open(folder / "stderr", "w", encoding="utf-8") as file:
             self.process = subprocess.Popen(
                 [build.goaktd(), "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--log.file={self.log_path}", *flags],

@@ -30,6 +30,7 @@ class Shell:
     def __init__(self, folder, **variables):
         self.folder = folder
         self.environment = {"PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}", "HOME": folder,
+                            "STATE_DIRECTORY": f"{folder}/data",
                             "GOAKTCTL_ENDPOINTS": f"unix://{folder}/admin.sock",
                             **{name: os.environ[name] for name in sanitizers.OPTIONS}, **variables}
 
