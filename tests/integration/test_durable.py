@@ -272,6 +272,7 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
         assert ask(second, "a", "Add", amount=1) == 1
         assert "uses another one" in spawn(second, "b", "--retries", "0", code=6)
         assert "uses another one" in second.ctl("health", code=11)
+        assert "uses another one" in second.ctl("state", "get", f"{KIND}/a", "--retries", "0", code=6)
         assert check_says(first, {"state-store": cluster.id(0)})["state-store"]["subject"] == cluster.id(1)
         assert sql(folder, "SELECT id FROM actors") == []
     with running(cluster.start(0, shared(folder))) as first, running(cluster.start(1, shared(folder))) as second:

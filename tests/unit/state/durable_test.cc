@@ -1,6 +1,7 @@
 #include "goakt/actor/durable.h"
 
 #include "goakt/actor/held_message.h"
+#include "goakt/actor/move.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/state/client.h"
 #include "goakt/state/memory.h"
@@ -16,6 +17,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -457,6 +459,28 @@ TEST_CASE_FIXTURE(Fixture, "a stop waits for open commits, but not for ever") {
     CHECK(stored() == "1");
   }
   CHECK(read(start()) == stored());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a move while the database is down fails, and loses no tell") {
+  const auto actor = start();
+  database->hold();
+  for (const char* text : {"1", "2"}) kit.tell(actor, text_of(text));
+  std::optional<Result<ActorSnapshot>> moved;
+  begin_move(actor, 10s, [&](Result<ActorSnapshot> result) { moved = std::move(result); });
+  kit.advance(1min);
+  REQUIRE(moved);
+  CHECK((!*moved && moved->error().is(ErrorCode::request_timeout)));
+  SUBCASE("the actor continues when the database is back") {
+    database->resume();
+    CHECK(read(actor) == "12");
+    CHECK(kit.dead_letters().empty());
+  }
+  SUBCASE("a stop does not wait for ever") {
+    static_cast<void>(actor.stop());
+    kit.advance(1min);
+    CHECK(kit.dead_letters().size() == 2);
+    database->resume();
+  }
 }
 
 TEST_CASE_FIXTURE(Fixture, "a handler may wait before its first change, but not after it") {

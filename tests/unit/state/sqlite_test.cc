@@ -186,6 +186,7 @@ TEST_CASE("SQLite: a backup is a store with everything that was committed") {
   actor.write("two");
   check_error(db->backup(copy.path), ErrorCode::invalid_argument, "File exists");
   check_error(db->backup(store.path), ErrorCode::invalid_argument, "File exists");
+  check_error(db->backup(store.path + "-journal"), ErrorCode::invalid_argument, "must not end");
 
   const auto restored = copy.connect();
   CHECK(value_of(restored->store_id()) == value_of(db->store_id()));

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/departure.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
@@ -164,8 +165,12 @@ void Durability::watch_drain() {
 
 void Durability::check_drain() {
   if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
-  // A restart could not load before the database is back, so it loses nothing by waiting.
-  if (extension_of(cell_).stop_mode == StopMode::restart) return watch_drain();
+  // An actor that starts again, here or elsewhere, could not load before the database is back. So
+  // it loses nothing by waiting.
+  const CellExtension& x = extension_of(cell_);
+  if (x.stop_mode == StopMode::restart ||
+      (x.stop_mode == StopMode::move && !x.departure->must_stop))
+    return watch_drain();
   abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
 }
 

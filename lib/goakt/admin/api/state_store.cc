@@ -13,12 +13,15 @@ namespace goakt::admin {
 
 tl::expected<StateStore, ProblemDetails> StateStore::of(node::Node& node) {
   const state::Client* const client = state_client(node.system());
-  if (client != nullptr && client->options().engine)
-    return StateStore{node, client->options().engine->connect()};
-  return problem(
-      ProblemDetails(Problem::feature_disabled, "this node has no store of durable state")
-          .with_hint("only a node whose plugins have a durable kind opens one; choose "
-                     "such a node with --node"));
+  if (client == nullptr || !client->options().engine)
+    return problem(
+        ProblemDetails(Problem::feature_disabled, "this node has no store of durable state")
+            .with_hint("only a node whose plugins have a durable kind opens one; choose "
+                       "such a node with --node"));
+  auto connection = client->options().engine->connect();
+  if (const auto& admit = client->options().admit)
+    if (const Status admitted = admit(*connection); !admitted) return problem(admitted.error());
+  return StateStore{node, std::move(connection)};
 }
 
 std::string StateStore::json_of(const state::Value& value) const {

@@ -23,7 +23,7 @@ struct StateStore {
   // Belongs to the request, so that no actor waits for an operator's query.
   std::shared_ptr<state::Connection> database;
 
-  // Error: feature_disabled.
+  // Errors: feature_disabled, and state_unavailable if the node refuses its database.
   static tl::expected<StateStore, ProblemDetails> of(node::Node& node);
 
   // The JSON form of a value, or {"@type", "@raw"} if its type is unknown or its bytes are corrupt.

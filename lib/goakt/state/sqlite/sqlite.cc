@@ -351,6 +351,11 @@ class FileConnection final : public Connection {
     GOAKT_CHECK(store_id());
     std::error_code error;
     const std::string target = std::filesystem::absolute(path, error);
+    // SQLite would take such a file for a part of the store, and delete it.
+    for (const char* suffix : {"-journal", "-wal", "-shm"})
+      if (path.ends_with(suffix))
+        return fail(ErrorCode::invalid_argument,
+                    std::string("the name of a backup must not end with ") + suffix);
     if (!error) error = create_private_file(target);
     if (error)
       return fail(ErrorCode::invalid_argument, "cannot create " + path + ": " + error.message());
