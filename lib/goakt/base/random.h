@@ -13,8 +13,10 @@ namespace goakt {
 // UniformRandomBitGenerator, so it works with <random>.
 class Rng {
  public:
+  // The type of the numbers.
   using result_type = std::uint64_t;
 
+  // Any seed is valid, including 0.
   explicit constexpr Rng(std::uint64_t seed) noexcept {
     // Expand the seed with splitmix64, as the authors of xoshiro recommend: similar seeds then give
     // unrelated sequences.
@@ -32,12 +34,15 @@ class Rng {
   // Returns a random seed from the kernel.
   GOAKT_API static std::uint64_t entropy() noexcept;
 
+  // The smallest number that the generator returns.
   static constexpr std::uint64_t min() noexcept { return 0; }
 
+  // The largest one.
   static constexpr std::uint64_t max() noexcept {
     return std::numeric_limits<std::uint64_t>::max();
   }
 
+  // Returns the next number.
   constexpr std::uint64_t operator()() noexcept {
     const std::uint64_t result = rotate(state_[1] * 5, 7) * 9;
     const std::uint64_t t = state_[1] << 17;

@@ -16,6 +16,7 @@ class Uuid {
  public:
   constexpr Uuid() = default;
 
+  // Takes the first and the last 8 bytes as big-endian numbers.
   constexpr Uuid(std::uint64_t high, std::uint64_t low) noexcept : high_(high), low_(low) {}
 
   // Returns a random UUID (version 4).
@@ -23,6 +24,7 @@ class Uuid {
     return Uuid((rng() & 0xffffffffffff0fff) | 0x4000, (rng() >> 2) | 0x8000000000000000);
   }
 
+  // The same with the generator of this thread.
   static Uuid random() noexcept { return random(Rng::local()); }
 
   // Parses the text form, 36 characters in either case, of any version.
@@ -31,10 +33,13 @@ class Uuid {
   // Returns for example "9f3c1f0e-7a51-4a8e-9c1d-2b9f4f6f0c11", or "" for "none".
   GOAKT_API std::string to_string() const;
 
+  // Returns true if all bits are zero.
   constexpr bool is_none() const noexcept { return (high_ | low_) == 0; }
 
+  // The first 8 bytes.
   constexpr std::uint64_t high() const noexcept { return high_; }
 
+  // The last 8 bytes.
   constexpr std::uint64_t low() const noexcept { return low_; }
 
   friend constexpr auto operator<=>(const Uuid&, const Uuid&) = default;

@@ -28,6 +28,7 @@ struct Value {
 
 // What a save does besides writing the state.
 struct Effect {
+  // Each operation says which of the other members it uses.
   enum class Op : std::uint8_t {
     send,  // Adds the message `body` for the actor `key`. It is due at once, and a poll returns
            // that actor after kWakeInterval.
@@ -41,10 +42,10 @@ struct Effect {
     release,     // Removes the actor's row if it has no state.
   };
 
-  Op op;
-  std::string key = {};
-  std::int64_t number = 0;
-  std::string body = {};
+  Op op;                    // what it does
+  std::string key = {};     // an id, a name, a type or an error
+  std::int64_t number = 0;  // of a message, or a delay
+  std::string body = {};    // of a message or an event
 };
 
 // Returns the bytes that a state and effects take.
@@ -69,19 +70,19 @@ inline std::chrono::seconds retry_delay(int earlier_failures) {
 
 // The result of a load. A new row has version 0 and no state.
 struct Loaded {
-  Uuid token;
-  std::int64_t version = 0;
-  Value state = {};
+  Uuid token;                // that this load has written
+  std::int64_t version = 0;  // of the last save
+  Value state = {};          // as of that version
 };
 
 // Writes `version` with its effects, if the row has this token and the version before. If the row
 // has this token and this version, the save is a repetition: it succeeds and has no effects.
 struct Save {
-  std::string id;
-  Uuid token;
-  std::int64_t version = 0;
-  std::optional<Value> state = {};  // no value: the state is unchanged
-  std::vector<Effect> effects = {};
+  std::string id;                    // of the actor
+  Uuid token;                        // of its load
+  std::int64_t version = 0;          // the new one
+  std::optional<Value> state = {};   // no value: the state is unchanged
+  std::vector<Effect> effects = {};  // in the order in which they are applied
 
   // Of the state and the effects, in bytes.
   std::size_t size() const { return size_of(state, effects); }
@@ -92,10 +93,10 @@ inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
 
 // Checks that the row has this token and version, and fetches the first `limit` due messages.
 struct Verify {
-  std::string id;
-  Uuid token;
-  std::int64_t version = 0;
-  std::size_t limit = 0;
+  std::string id;            // of the actor
+  Uuid token;                // of its load
+  std::int64_t version = 0;  // of its last save
+  std::size_t limit = 0;     // 0 fetches nothing
 };
 
 // A durable message or a reminder, as its receiver fetches it.
@@ -114,11 +115,9 @@ inline bool forgets(const Effect& effect, const DueMessage& message) {
 // The result of a Verify: the messages in the order of their numbers, or no value if it is refused.
 using Verified = std::optional<std::vector<DueMessage>>;
 
-// -- What operators see
-
-// The messages and reminders that do not get through. Reading it has a bounded cost, so both values
-// are lower bounds if more than kMaxRows rows have failed or are due.
+// The messages and reminders that do not get through.
 struct Backlog {
+  // Bounds the cost of reading it. If more rows have failed or are due, the values are too low.
   static constexpr std::int64_t kMaxRows = 10'000;
 
   std::int64_t failed = 0;  // those whose last attempt has failed
@@ -138,16 +137,16 @@ struct StoreStatus {
 
 // The row of an actor that has a state.
 struct ActorRow {
-  std::string id;
-  std::int64_t version = 0;
-  std::size_t size = 0;  // of the state, in bytes
-  Value state = {};      // Connection::list_actors leaves the bytes empty
+  std::string id;            // KIND/NAME
+  std::int64_t version = 0;  // of the last save
+  std::size_t size = 0;      // of the state, in bytes
+  Value state = {};          // Connection::list_actors leaves the bytes empty
 };
 
 // A durable message or a reminder that has not been handled.
 struct MessageRow {
-  std::string id;  // of the receiver
-  DueMessage message;
+  std::string id;          // of the receiver
+  DueMessage message;      // as the receiver fetches it
   WallTime due{};          // by the database's clock
   int attempts = 0;        // that have failed
   std::string error = {};  // of the last attempt
@@ -155,24 +154,27 @@ struct MessageRow {
 
 // Selects messages, in the order of id and number.
 struct MessageQuery {
-  std::string id = {};  // empty: of all actors
-  bool only_failed = false;
-  bool only_reminders = false;
-  std::string after_id = {};  // with `after_number`, the last row of the previous page
-  std::int64_t after_number = 0;
-  std::size_t limit = 100;
+  std::string id = {};            // empty: of all actors
+  bool only_failed = false;       // those with a failed attempt
+  bool only_reminders = false;    // those with a name
+  std::string after_id = {};      // with `after_number`, the last row of the previous page
+  std::int64_t after_number = 0;  // see `after_id`
+  std::size_t limit = 100;        // of rows
 };
 
 // An entry of the feed.
 struct EventRow {
   std::int64_t position = 0;  // 1, 2, 3 and so on, without gaps
   std::string id;             // of the actor that has recorded it
-  Value event;
-  WallTime at{};  // by the database's clock
+  Value event;                // what it has recorded
+  WallTime at{};              // by the database's clock
 };
 
 // One connection to a database. Each call blocks, at most for the engine's timeout, and connects
 // first if necessary. Use it from one thread at a time.
+//
+// The ids of a batch are distinct and ascending, so that concurrent batches cannot deadlock. The
+// results have the order of the requests.
 //
 // Errors:
 //   state_unavailable       The database cannot serve requests now. Nothing was applied.
@@ -186,8 +188,7 @@ class Connection {
   Connection& operator=(const Connection&) = delete;
   virtual ~Connection() = default;
 
-  // -- Requests of actors. The ids of a batch are distinct and ascending, so that concurrent
-  // batches cannot deadlock. The results have the order of the requests.
+  // -- Requests of actors
 
   // Gives each row a new random token, creating it if necessary, and then reads it.
   virtual Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) = 0;
