@@ -43,17 +43,16 @@ void Client::dispatch() {
     if (!taken) break;
     const auto batch = std::make_shared<Batch>(std::move(*taken));
     options_.pool->run(
-        [this, batch](Connection& connection) { execute(*batch, connection); },
+        // It does not refer to the client, so a simulation can let it arrive after a crash.
+        [admit = options_.admit, batch](Connection& connection) {
+          if (Status admitted = admit ? admit(connection) : Status(); !admitted)
+            batch->results = unexpected(std::move(admitted).error());
+          else
+            batch->execute(connection);
+        },
         [this, batch, began = host_.clock.now()] { finish(std::move(*batch), began); });
   }
   waiting_since_ = batcher_.waiting_since().value_or(TimePoint::max());
-}
-
-void Client::execute(Batch& batch, Connection& connection) const {
-  if (Status admitted = options_.admit ? options_.admit(connection) : Status(); !admitted)
-    batch.results = unexpected(std::move(admitted).error());
-  else
-    batch.execute(connection);
 }
 
 void Client::finish(Batch batch, TimePoint began) {

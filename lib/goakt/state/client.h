@@ -78,7 +78,6 @@ class GOAKT_API Client {
   void free_connection();
   void wake_receivers(const Call& call) const;
   void poll(unsigned number);
-  void execute(Batch& batch, Connection& connection) const;
 
   const Options options_;
   const Host host_;
