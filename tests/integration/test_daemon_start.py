@@ -31,7 +31,10 @@ def test_two_nodes_cannot_share_a_data_directory(folder):
 @pytest.mark.slow
 def test_the_locale_of_a_plugin_does_not_change_formats(folder):
     subprocess.run(["localedef", "-i", "de_DE", "-f", "UTF-8", f"{folder}/de_DE.UTF-8"], check=True, timeout=DEADLINE)
-    environment = {"PING_SETS_LOCALE": "1", "LC_ALL": "de_DE.UTF-8", "LOCPATH": str(folder)}
+    # The newlocale() of glibc leaks its copy of LOCPATH. p11-kit calls it when it is loaded as a dependency of libpq.
+    (folder / "known-leaks").write_text("leak:argz_add_sep\n")
+    environment = {"PING_SETS_LOCALE": "1", "LC_ALL": "de_DE.UTF-8", "LOCPATH": str(folder),
+                   "LSAN_OPTIONS": f"suppressions={folder}/known-leaks:print_suppressions=0"}
     with with_stuck_actor(folder, environment=environment) as node:
         node.ready()
         bench = json.loads(node.ctl("bench", "tell", "-y", "--messages", "100", "-o", "json"))
