@@ -192,7 +192,7 @@ class Session:
             self.folder = self.cwd = tempfile.mkdtemp(prefix="goakt-docs-")
             self.environment.update({
                 "PATH": options.bin + ":" + os.environ["PATH"], "HOME": self.folder,
-                "STATE_DIRECTORY": self.folder + "/data",
+                "STATE_DIRECTORY": self.folder + "/goaktd",
                 "GOAKTD_ADMIN_LISTEN": "127.0.0.1:0",
                 "GOAKTD_ADMIN_SOCKET": self.folder + "/admin.sock",
                 "GOAKTCTL_ENDPOINTS": f"unix://{self.folder}/admin.sock"})
