@@ -28,8 +28,8 @@ tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
                                                       const state::Repair& repair,
                                                       const ProblemDetails& unmet) {
   const auto version = state::apply_repair(*store.database, repair);
-  wake_durable(store.node.system(),
-               repair.id);  // A repair that has failed may have fenced the actor, too.
+  // A repair that has failed may have fenced the actor, too.
+  wake_durable(store.node.system(), repair.id);
   if (!version) return problem(version.error());
   if (!*version) return problem(unmet);
   return **version;

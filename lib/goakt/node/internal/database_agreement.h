@@ -18,11 +18,11 @@ class Connection;
 
 namespace goakt::node {
 
-// Keeps a member from using another database than the others, in which their durable actors would
+// Ensures that all members use the same database. In a different one, a durable actor would
 // start empty. Each member announces the id of its database before its first request. The database
 // that was announced first wins; after simultaneous announcements, that of the older member.
 //
-// A refusal lasts until the node restarts, because the others may leave. Thread-safe.
+// A refusal lasts until the node restarts, even if all other members leave. Thread-safe.
 class DatabaseAgreement {
  public:
   explicit DatabaseAgreement(Logger log) : log_(std::move(log)) {}

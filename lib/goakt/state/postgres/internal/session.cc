@@ -61,7 +61,7 @@ ErrorCode classify(const PGresult* error) {
     return ErrorCode::state_outcome_unknown;
   if (state == "55P03") return ErrorCode::request_timeout;  // of a lock
   // These concern a row or the data of the request: invalid data, a constraint, a limit, a trigger,
-  // corruption. All others concern every request, until somebody repairs it.
+  // corruption. Any other error affects every request until the server is repaired.
   for (const char* prefix : {"22", "23", "54", "P0001", "XX"})
     if (state.starts_with(prefix)) return ErrorCode::internal;
   return ErrorCode::state_unavailable;
