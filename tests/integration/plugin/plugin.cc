@@ -161,10 +161,11 @@ class Player final : public goakt::Actor {
 
 // Handles one type of message only, and has room for one that waits.
 class Narrow final : public goakt::Actor {
-  goakt::Task<Done> perform(const Do& order, ReceiveContext& ctx) {
-    if (order.action() == "fail") ctx.err(out_of_stock());
+  goakt::Task<> perform(const Do& order, ReceiveContext& ctx) {
+    // No reply: it would reach the caller before the actor is suspended.
+    if (order.action() == "fail") co_return ctx.err(out_of_stock());
     if (order.action() == "hang") static_cast<void>(co_await ctx.sleep(std::chrono::hours(1)));
-    co_return done("done");
+    ctx.response(done("done"));
   }
 
  public:
