@@ -34,6 +34,7 @@ struct DurableKind {
   std::string_view name;
   Reads reads;
   const MessageType* state;
+  Duration key_retention;
 };
 
 // The part of Durable that does not depend on the type of the state.
@@ -62,7 +63,8 @@ std::optional<DurableKind> durable_kind_of() {
     static_assert(
         requires { std::string_view(A::kind); },
         "a durable actor declares a public member `static constexpr std::string_view kind`");
-    return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>()};
+    return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>(),
+                       A::key_retention};
   } else {
     return std::nullopt;
   }
@@ -92,6 +94,9 @@ class Durable : public internal::DurableActor {
   using DurableState = State;
   // A class may declare this member again, with another value.
   static constexpr Reads reads = Reads::verified;
+  // How long an idempotency key (with_key) is kept. Zero stands for the node's setting. A class may
+  // declare this member again, too.
+  static constexpr Duration key_retention{};
 
  protected:
   // Returns the state. It is empty for a new actor.

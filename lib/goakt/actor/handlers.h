@@ -339,6 +339,11 @@ struct SentMessage {
 };
 
 template <class M>
+struct SentMessage<Keyed<M>, false> {
+  using type = M;
+};
+
+template <class M>
 struct SentMessage<M, true> {
   using type = typename FillTraits<decltype(&std::remove_cvref_t<M>::operator())>::Message;
 };

@@ -61,7 +61,7 @@ concept FillFunction =
 template <class M>
 Message to_message(M&& message) {
   using Value = std::remove_cvref_t<M>;
-  if constexpr (std::same_as<Value, Message>) {
+  if constexpr (std::derived_from<Value, Message>) {
     return std::forward<M>(message);
   } else if constexpr (FillFunction<Value>) {
     using Filled = typename FillTraits<decltype(&Value::operator())>::Message;
@@ -76,7 +76,7 @@ Message to_message(M&& message) {
 // Returns true for an empty Message.
 template <class M>
 bool is_nothing(const M& message) {
-  if constexpr (std::same_as<M, Message>)
+  if constexpr (std::derived_from<M, Message>)
     return !message;
   else
     return false;

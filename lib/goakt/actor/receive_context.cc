@@ -131,11 +131,8 @@ void ReceiveContext::unhandled() {
 
 void ReceiveContext::address(Envelope& message) const {
   message.origin = internal::origin_of_actor(self_);
-  if (GOAKT_UNLIKELY(envelope_ != nullptr && envelope_->context != nullptr &&
-                     message.context == nullptr)) {
-    envelope_->context->retain();
-    message.context = envelope_->context;
-  }
+  if (GOAKT_UNLIKELY(envelope_ != nullptr && envelope_->context != nullptr))
+    internal::inherit_context(*envelope_->context, message);
 }
 
 Status ReceiveContext::send(const Pid& to, Envelope* message) {

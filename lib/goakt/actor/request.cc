@@ -147,8 +147,8 @@ RequestCall ReceiveContext::send_request(const Result<Pid>& to, Envelope* envelo
   internal::set_ask_deadline(slot, deadline);
   Envelope* sent = message.release();
   sent->origin = record->origin;
-  if (envelope_ != nullptr && envelope_->context != nullptr && sent->context == nullptr)
-    internal::copy_context(*envelope_, *sent);
+  if (envelope_ != nullptr && envelope_->context != nullptr)
+    internal::inherit_context(*envelope_->context, *sent);
   internal::link(*x, *record);
   if (mode == ReentrancyMode::stash_non_reentrant) {
     record->holds_messages = true;

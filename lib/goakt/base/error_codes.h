@@ -161,7 +161,8 @@ namespace goakt {
   X(state_unavailable, "durable state is unavailable", state_unavailable)                          \
   X(state_outcome_unknown, "the outcome of the commit is unknown", state_outcome_unknown)          \
   X(state_too_large, "durable state is too large", state_too_large)                                \
-  X(state_unreadable, "durable state is unreadable", state_unreadable)
+  X(state_unreadable, "durable state is unreadable", state_unreadable)                             \
+  X(idempotency_mismatch, "the idempotency key was used for another message", idempotency_mismatch)
 
 // Identifies the cause of an Error. error_text() returns the text of a code.
 enum class ErrorCode : std::uint16_t {

@@ -9,12 +9,17 @@
 
 namespace goakt {
 
+// The header that carries Message::idempotency_key() between nodes.
+inline constexpr std::string_view kIdempotencyKeyHeader = "goaktd-idempotency-key";
+
 // Values that accompany a message, such as trace ids and baggage (GoAkt's propagated context
 // values). Messages that an actor sends while it handles a message inherit its context. Immutable
 // and reference-counted; most messages have none.
 struct MessageContext {
   // The values by key. Do not change them after make_context().
   std::map<std::string, std::string, std::less<>> values;
+  // Set by Message::with_idempotency_key. Unlike the values, it is never inherited.
+  std::string idempotency_key;
 
   // Returns the value of a key, or null if there is none.
   const std::string* find(std::string_view key) const {

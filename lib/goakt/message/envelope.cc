@@ -4,6 +4,32 @@
 
 namespace goakt {
 
+namespace {
+
+std::string_view key_of(const Envelope& envelope) {
+  return envelope.context == nullptr ? std::string_view() : envelope.context->idempotency_key;
+}
+
+void replace_context(Envelope& envelope, ContextRef context) {
+  const ContextRef old(std::exchange(envelope.context, context.release()));
+}
+
+// Shares the context if it can. `from` may be null.
+ContextRef values_with_key(const MessageContext* from, std::string_view key) {
+  if (key.empty() && (from == nullptr || from->values.empty())) return {};
+  if (from != nullptr && from->idempotency_key == key && !from->find(kIdempotencyKeyHeader))
+    return ContextRef::share(from);
+  auto* const context = new MessageContext;
+  ContextRef owner(context);
+  context->idempotency_key = key;
+  if (from != nullptr)
+    for (const auto& value : from->values)
+      if (value.first != kIdempotencyKeyHeader) context->values.insert(value);
+  return owner;
+}
+
+}  // namespace
+
 namespace internal {
 
 bool recycle_envelope(Envelope& envelope) noexcept {
@@ -21,9 +47,11 @@ void destroy_recycled(void* envelope) {
   pool::free_envelope_memory(recycled);
 }
 
-void copy_context(const Envelope& from, Envelope& to) {
-  if (from.context != nullptr) from.context->retain();
-  to.context = from.context;
+void inherit_context(const MessageContext& context, Envelope& to) {
+  if (to.context == nullptr && context.idempotency_key.empty())
+    to.context = ContextRef::share(&context).release();
+  else if (to.context == nullptr || (to.context->values.empty() && !key_of(to).empty()))
+    replace_context(to, values_with_key(&context, key_of(to)));
 }
 
 void release_context(const MessageContext* context) noexcept {
@@ -57,11 +85,22 @@ Result<Message> Message::parse(std::string_view type_name, std::string_view byte
 }
 
 Message Message::with_context(ContextRef context) && {
-  if (envelope_ != nullptr) {
-    if (envelope_->context != nullptr) envelope_->context->release();
-    envelope_->context = context.release();
-  }
+  if (envelope_ == nullptr) return {};
+  const std::string* const header = context ? context->find(kIdempotencyKeyHeader) : nullptr;
+  const std::string_view key = header != nullptr ? std::string_view(*header) : key_of(*envelope_);
+  if (header != nullptr || !key.empty() || (context && !context->idempotency_key.empty()))
+    context = values_with_key(context.get(), key);
+  replace_context(*envelope_, std::move(context));
   return std::move(*this);
+}
+
+Message Message::with_idempotency_key(std::string key) && {
+  if (envelope_ != nullptr) replace_context(*envelope_, values_with_key(envelope_->context, key));
+  return std::move(*this);
+}
+
+std::string_view Message::idempotency_key() const {
+  return envelope_ == nullptr ? std::string_view() : key_of(*envelope_);
 }
 
 Result<Message> Message::copy() const {
@@ -71,7 +110,7 @@ Result<Message> Message::copy() const {
   Envelope* envelope = internal::new_envelope();
   envelope_->type->copy_construct(internal::reserve_value(*envelope, *envelope_->type),
                                   envelope_->value());
-  internal::copy_context(*envelope_, *envelope);
+  envelope->context = ContextRef::share(envelope_->context).release();
   return Message(envelope);
 }
 

@@ -4,9 +4,12 @@
 #include "goakt/message/pool.h"
 #include "goakt/message/type.h"
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <new>
+#include <string>
+#include <string_view>
 #include <utility>
 
 namespace goakt {
@@ -52,7 +55,8 @@ namespace internal {
 GOAKT_API bool recycle_envelope(Envelope& envelope) noexcept;
 void destroy_recycled(void* envelope);
 
-GOAKT_API void copy_context(const Envelope& from, Envelope& to);
+// Gives `to` the values of a context, unless it has values of its own.
+GOAKT_API void inherit_context(const MessageContext& context, Envelope& to);
 GOAKT_API void release_context(const MessageContext* context) noexcept;
 
 // Reserves memory for a value of that type in a new envelope. The caller constructs the value
@@ -162,7 +166,7 @@ class Message {
 
   // Copies or moves a value into a new envelope.
   template <class M>
-  static Message of(M&& value) requires(!std::same_as<std::remove_cvref_t<M>, Message> &&
+  static Message of(M&& value) requires(!std::derived_from<std::remove_cvref_t<M>, Message> &&
                                         MessageValue<std::remove_cvref_t<M>>) {
     return make<std::remove_cvref_t<M>>(std::forward<M>(value));
   }
@@ -207,8 +211,14 @@ class Message {
     return is<M>() ? static_cast<M*>(envelope_->value()) : nullptr;
   }
 
-  // Replaces the context.
+  // Replaces the values of the context. The message keeps its idempotency key, unless there is a
+  // value named kIdempotencyKeyHeader, which becomes the key.
   GOAKT_API Message with_context(ContextRef context) &&;
+  // Sets the key by which a durable actor recognizes a repetition of this message: at most 128
+  // printable ASCII characters. An empty key removes it. Other actors ignore it.
+  GOAKT_API Message with_idempotency_key(std::string key) &&;
+  // Returns an empty text if the message has no key.
+  GOAKT_API std::string_view idempotency_key() const;
   // Returns a copy. Error: invalid_message if the type is not copyable.
   GOAKT_API Result<Message> copy() const;
   // Returns the encoded message. Error: invalid_message if the type is not a protobuf type.
@@ -227,6 +237,25 @@ class Message {
 
   Envelope* envelope_ = nullptr;
 };
+
+// The result of with_key(). Typed handles treat it like an M.
+template <class M>
+class Keyed : public Message {
+ public:
+  // Requires: the value of the message is an M.
+  explicit Keyed(Message message) : Message(std::move(message)) {}
+};
+
+// Wraps a protobuf message with an idempotency key, for any tell or ask:
+//
+//   account.ask(goakt::with_key(order_id, transfer), 2s);
+template <class M>
+Keyed<std::remove_cvref_t<M>> with_key(std::string_view key, M&& message) {
+  static_assert(internal::ProtobufMessage<std::remove_cvref_t<M>>,
+                "only protobuf messages have idempotency keys");
+  return Keyed<std::remove_cvref_t<M>>(
+      Message::of(std::forward<M>(message)).with_idempotency_key(std::string(key)));
+}
 
 // Creates a message and calls `fill` with it. Useful for protobuf classes, which have no
 // constructors for their fields.

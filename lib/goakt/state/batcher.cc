@@ -66,6 +66,13 @@ Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
   return results;
 }
 
+Results look_up(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(auto replies, connection.look_up(requests_of<Lookup>(calls)));
+  Results::value_type results;
+  for (Found& reply : replies) results.push_back(Response{.reply = std::move(reply)});
+  return results;
+}
+
 Results poll(Connection& connection, const Poll& request) {
   Response response;
   if (request.reads_backlog) {
@@ -88,6 +95,7 @@ void Batch::execute(Connection& connection) {
   results = std::holds_alternative<Load>(first)     ? load(connection, calls)
             : std::holds_alternative<Save>(first)   ? save(connection, calls)
             : std::holds_alternative<Verify>(first) ? verify(connection, calls)
+            : std::holds_alternative<Lookup>(first) ? look_up(connection, calls)
                                                     : poll(connection, std::get<Poll>(first));
 }
 

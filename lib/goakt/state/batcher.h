@@ -27,12 +27,13 @@ struct Poll {
   bool reads_backlog = false;
 };
 
-using Request = std::variant<Load, Save, Verify, Poll>;
+using Request = std::variant<Load, Save, Verify, Lookup, Poll>;
 
 // Only the member for the type of the request is set.
 struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};
+  Found reply = {};
   std::vector<std::string> due_actors = {};
   std::optional<Backlog> backlog = {};
 };

@@ -39,13 +39,14 @@ struct Effect {
     forget,      // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
     remind,      // Adds the reminder `key` with the message `body`, due in `number` milliseconds.
     event,       // Appends the event `body` of type `key` to the feed.
+    reply,       // Keeps `body` under the idempotency key `key` for `number` milliseconds.
     release,     // Removes the actor's row if it has no state.
   };
 
   Op op;                    // what it does
-  std::string key = {};     // an id, a name, a type or an error
+  std::string key = {};     // an id, a name, a type, an error or an idempotency key
   std::int64_t number = 0;  // of a message, or a delay
-  std::string body = {};    // of a message or an event
+  std::string body = {};    // of a message, an event or a reply
 };
 
 // Returns the bytes that a state and effects take.
@@ -57,6 +58,8 @@ inline std::size_t size_of(const std::optional<Value>& state, const std::vector<
 
 // The maximum number of messages that one poll finds.
 inline constexpr std::size_t kMaxPolled = 1'000;
+// The maximum number of expired idempotency keys that one poll removes.
+inline constexpr std::size_t kMaxExpiredKeys = 10'000;
 // How long a poll does not return an actor again for the same message.
 inline constexpr auto kWakeInterval = std::chrono::seconds(5);
 
@@ -73,6 +76,9 @@ struct Loaded {
   Uuid token;                // that this load has written
   std::int64_t version = 0;  // of the last save
   Value state = {};          // as of that version
+  // The idempotency keys that have not expired, up to EngineOptions::max_loaded_keys.
+  std::vector<std::string> keys = {};
+  bool has_more_keys = false;  // than that
 };
 
 // Writes `version` with its effects, if the row has this token and the version before. If the row
@@ -115,6 +121,16 @@ inline bool forgets(const Effect& effect, const DueMessage& message) {
 // The result of a Verify: the messages in the order of their numbers, or no value if it is refused.
 using Verified = std::optional<std::vector<DueMessage>>;
 
+// Reads the reply that is stored under an idempotency key. It needs no token: a stored reply is
+// committed, and if an activation that is fenced finds none, its save is refused.
+struct Lookup {
+  std::string id;   // of the actor
+  std::string key;  // of the message
+};
+
+// The result of a Lookup: the body, or no value if the key is unknown or has expired.
+using Found = std::optional<std::string>;
+
 // The messages and reminders that do not get through.
 struct Backlog {
   // Bounds the cost of reading it. If more rows have failed or are due, the values are too low.
@@ -133,6 +149,7 @@ struct StoreStatus {
   std::int64_t messages = 0;    // without reminders
   std::int64_t reminders = 0;   // including those that are not due
   std::int64_t last_event = 0;  // the highest position that was assigned
+  std::int64_t keys = 0;        // idempotency keys, including expired ones that are still stored
 };
 
 // The row of an actor that has a state.
@@ -196,8 +213,10 @@ class Connection {
   virtual Result<std::vector<bool>> save(std::span<const Save* const> saves) = 0;
   // Reads only.
   virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
+  // Reads only.
+  virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
   // Returns the ids, possibly repeated, of up to kMaxPolled messages whose receivers should be
-  // woken. Also gives new events their positions, and removes some of those that have expired.
+  // woken. Also gives new events their positions, and removes some expired events and keys.
   virtual Result<std::vector<std::string>> poll() = 0;
 
   // -- Requests of operators
@@ -239,6 +258,8 @@ struct EngineOptions {
   Duration timeout = std::chrono::seconds(5);
   // Older events are removed. Zero keeps them for ever.
   Duration event_retention{};
+  // Bounds the time that the load of a busy actor takes.
+  std::size_t max_loaded_keys = 250'000;
 };
 
 // A database. All its connections refuse, with state_unavailable, a store with another id than the

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace goakt::state {
@@ -26,6 +27,13 @@ struct WaitingMessage {
 
 using MessageKey = std::pair<std::string, std::int64_t>;  // receiver and number
 
+struct Reply {
+  std::string body;
+  WallTime expires;
+};
+
+using ReplyKey = std::pair<std::string, std::string>;  // actor and idempotency key
+
 struct Tables {
   const std::shared_ptr<const Clock> clock;
   const EngineOptions options;
@@ -34,6 +42,8 @@ struct Tables {
   std::map<std::string, Actor, std::less<>> actors = {};
   std::map<MessageKey, WaitingMessage> messages = {};
   std::deque<EventRow> events = {};
+  std::map<ReplyKey, Reply> replies = {};
+  std::set<std::pair<WallTime, ReplyKey>> expiries = {};  // of the replies
   std::int64_t last_message = 0;
   std::int64_t last_event = 0;
 };
@@ -50,6 +60,7 @@ class MemoryConnection final : public Connection {
       Actor& actor = db_->actors[std::string(id)];
       actor.token = Uuid::random();
       rows.push_back({actor.token, actor.version, actor.state});
+      read_keys(std::string(id), rows.back());
     }
     return rows;
   }
@@ -85,6 +96,17 @@ class MemoryConnection final : public Connection {
     return results;
   }
 
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
+    MutexLock lock(db_->mutex);
+    std::vector<Found> results;
+    for (const Lookup* request : lookups) {
+      Found& body = results.emplace_back();
+      const auto reply = db_->replies.find({request->id, request->key});
+      if (reply != db_->replies.end() && reply->second.expires > now()) body = reply->second.body;
+    }
+    return results;
+  }
+
   Result<std::vector<std::string>> poll() override {
     MutexLock lock(db_->mutex);
     std::vector<std::string> ids;
@@ -97,6 +119,9 @@ class MemoryConnection final : public Connection {
     while (retention.count() > 0 && !db_->events.empty() &&
            db_->events.front().at < now() - retention)
       db_->events.pop_front();
+    for (auto& expiries = db_->expiries; !expiries.empty() && expiries.begin()->first <= now();
+         expiries.erase(expiries.begin()))
+      db_->replies.erase(expiries.begin()->second);
     return ids;
   }
 
@@ -115,6 +140,7 @@ class MemoryConnection final : public Connection {
   Result<StoreStatus> status() override {
     MutexLock lock(db_->mutex);
     StoreStatus status{.store = db_->store, .version = "memory", .last_event = db_->last_event};
+    status.keys = std::ssize(db_->replies);
     for (const auto& [id, actor] : db_->actors)
       ++(actor.state.type.empty() ? status.empty_rows : status.actors);
     for (const auto& [key, message] : db_->messages)
@@ -212,6 +238,22 @@ class MemoryConnection final : public Connection {
     db_->messages[{id, number}] = {{id, {number, std::move(reminder), std::move(body)}, due}, wake};
   }
 
+  void read_keys(const std::string& id, Loaded& row) const {
+    for (auto it = db_->replies.lower_bound({id, {}});
+         it != db_->replies.end() && it->first.first == id && !row.has_more_keys; ++it) {
+      if (it->second.expires <= now()) continue;
+      row.has_more_keys = row.keys.size() == db_->options.max_loaded_keys;
+      if (!row.has_more_keys) row.keys.push_back(it->first.second);
+    }
+  }
+
+  void add_reply(const ReplyKey& key, Reply reply) {
+    Reply& stored = db_->replies[key];
+    db_->expiries.erase({stored.expires, key});
+    stored = std::move(reply);
+    db_->expiries.emplace(stored.expires, key);
+  }
+
   void apply(const std::string& id, const Effect& effect) {
     switch (effect.op) {
       case Effect::Op::send:
@@ -240,6 +282,10 @@ class MemoryConnection final : public Connection {
       case Effect::Op::event:
         db_->events.push_back({++db_->last_event, id, {effect.key, effect.body}, now()});
         return;
+      case Effect::Op::reply:
+        return add_reply(
+            {id, effect.key},
+            {effect.body, time_after(now(), std::chrono::milliseconds(effect.number))});
       case Effect::Op::release:
         if (db_->actors[id].state.type.empty()) db_->actors.erase(id);
         return;

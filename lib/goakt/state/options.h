@@ -26,6 +26,8 @@ struct Options {
   Duration timeout = std::chrono::seconds(5);
   // The limit for the state and the effects of one message together, in bytes.
   std::size_t max_size = 1 << 20;
+  // How long an idempotency key is kept, unless the kind has its own Durable::key_retention.
+  Duration key_retention = std::chrono::hours(1);
   // Called before each request, on the thread of its connection. An error fails the request.
   std::function<Status(Connection&)> admit = {};
   // For simulations, whose systems have no cluster: gets the id of each actor that is woken.

@@ -63,6 +63,8 @@ std::vector<Header> headers_of(const MessageContext* context) {
   if (context == nullptr) return headers;
   headers.reserve(context->values.size());
   for (const auto& [key, value] : context->values) headers.push_back({key, value});
+  if (!context->idempotency_key.empty())
+    headers.push_back({kIdempotencyKeyHeader, context->idempotency_key});
   return headers;
 }
 

@@ -29,7 +29,8 @@ struct Header {
 GOAKT_API const Header* find_header(std::span<const Header> headers, std::string_view key);
 
 // Converts headers to a message's context, with keys in lower case, and back. Without headers, the
-// context is null. The returned headers are views into the context.
+// context is null. The returned headers are views into the context, and include its
+// idempotency key.
 GOAKT_API ContextRef context_of(std::span<const Header> headers);
 GOAKT_API std::vector<Header> headers_of(const MessageContext* context);
 

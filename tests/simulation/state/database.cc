@@ -68,6 +68,10 @@ class Database::Attempt final : public db::Connection {
     });
   }
 
+  Result<std::vector<db::Found>> look_up(std::span<const db::Lookup* const> lookups) override {
+    return respond([&] { return *db_.connection_->look_up(lookups); });
+  }
+
   Result<std::vector<std::string>> poll() override {
     return respond([&] { return *db_.connection_->poll(); });
   }

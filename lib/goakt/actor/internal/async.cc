@@ -236,10 +236,7 @@ PendingReply::PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message
   }
   state.target = target;
   open_slot(state);
-  if (ctx.context() != nullptr && owned.get()->context == nullptr) {
-    ctx.context()->retain();
-    owned.get()->context = ctx.context();
-  }
+  if (ctx.context() != nullptr) inherit_context(*ctx.context(), *owned.get());
   owned.get()->origin = origin_of(*state.slot);
   set_ask_deadline(*state.slot, time_after(self.system->clock.now(), timeout));
   // Before the message is sent, because the target may ask this actor before the coroutine is

@@ -20,6 +20,15 @@ namespace goakt::cluster {
 namespace {
 
 using internalpb::TopicMessage;
+
+// Passes a context on together with its idempotency key, because both stand for the same message.
+Message with_context_of(const MessageContext* context, Message message) {
+  if (context == nullptr) return message;
+  return std::move(message)
+      .with_context(ContextRef::share(context))
+      .with_idempotency_key(context->idempotency_key);
+}
+
 using internalpb::TopicStatsRequest;
 using internalpb::TopicStatsResponse;
 
@@ -73,7 +82,7 @@ void RemoteTopics::publish(const Publication& publication, const Pid& topic_acto
   message.set_publisher(std::string(publication.publisher));
   for (const Peer& peer : *peers) {
     if (publication.is_repeated && !peer.drops_duplicates) continue;
-    auto sent = Message::of(message).with_context(ContextRef::share(published.get()->context));
+    auto sent = with_context_of(published.get()->context, Message::of(message));
     if (const Status status = peer.topic_actor.tell_from(topic_actor, std::move(sent)); !status)
       runtime.record_dead_letter(topic_actor.path(), peer.topic_actor.path(), published.type_name(),
                                  status.error().message());
@@ -115,8 +124,8 @@ Status RemoteTopics::receive_message(const TopicMessage& received, ReceiveContex
   auto* const message = std::get_if<Message>(&decoded);
   if (message == nullptr)
     return fail(ErrorCode::invalid_message, "a message of the runtime cannot be published");
-  return runtime.deliver_published(
-      received.topic(), std::move(*message).with_context(ContextRef::share(ctx.context())));
+  return runtime.deliver_published(received.topic(),
+                                   with_context_of(ctx.context(), std::move(*message)));
 }
 
 Result<std::size_t> RemoteTopics::count_nodes(std::string_view topic,

@@ -140,7 +140,13 @@ RequestResult<ContextRef> LocalNode::context_of(std::span<const wire::Header> he
   if (!options.extract) return is_from_goaktd ? exact_context(headers) : wire::context_of(headers);
   auto context = options.extract(headers);
   if (!context) return reject(RemoteCode::invalid_argument, context.error());
-  return *std::move(context);
+  // The key belongs to the message, whichever headers the application wants in its context.
+  const wire::Header* const key = wire::find_header(headers, kIdempotencyKeyHeader);
+  if (key == nullptr) return *std::move(context);
+  std::map<std::string, std::string, std::less<>> values;
+  if (*context) values = (*context)->values;
+  values.insert_or_assign(std::string(kIdempotencyKeyHeader), std::string(key->value));
+  return make_context(std::move(values));
 }
 
 }  // namespace goakt::remoting

@@ -38,6 +38,8 @@ std::string_view name_of_op(Effect::Op op) {
       return "remind";
     case Effect::Op::event:
       return "event";
+    case Effect::Op::reply:
+      return "reply";
     case Effect::Op::release:
       return "release";
   }
@@ -91,19 +93,25 @@ class ServerConnection final : public Connection {
     const Parameter names = std::move(array).finish();
     const TimePoint end = deadline();
     GOAKT_TRY(const Table tokens, execute_until(end, "SELECT * FROM goakt.fence($1, $2)", names));
-    const Result<Table> rows = execute_until(end, "SELECT * FROM goakt.read($1, $2)", names);
+    const Result<Table> rows = execute_until(end, "SELECT * FROM goakt.read($1, $2, $3)", names,
+                                             row_limit(options_.max_loaded_keys + 1));
     // The new tokens are committed, so this is not a request of which nothing was applied.
     if (!rows)
       return fail(
           is_rejection(rows.error()) ? rows.error().code() : ErrorCode::state_outcome_unknown,
           rows.error().message());
     GOAKT_CHECK(check_rows(tokens, ids.size()));
-    GOAKT_CHECK(check_rows(*rows, ids.size()));
     std::vector<Loaded> loaded;
-    for (int i = 0; i < tokens.rows(); ++i)
-      loaded.push_back({tokens.uuid(i, 0),
-                        rows->number(i, 0),
-                        {rows->text(i, 1), std::string(rows->bytes(i, 2))}});
+    for (int i = 0, row = 0; i < tokens.rows(); ++i) {
+      if (row == rows->rows()) return wrong_number_of_rows();
+      Loaded& actor = loaded.emplace_back(Loaded{tokens.uuid(i, 0)});
+      actor.version = rows->number(row, 0);
+      actor.state = {rows->text(row, 1), std::string(rows->bytes(row, 2))};
+      while (++row < rows->rows() && !rows->is_null(row, 3))
+        actor.keys.push_back(rows->text(row, 3));
+      actor.has_more_keys = actor.keys.size() > options_.max_loaded_keys;
+      if (actor.has_more_keys) actor.keys.pop_back();
+    }
     return loaded;
   }
 
@@ -142,11 +150,27 @@ class ServerConnection final : public Connection {
     return results;
   }
 
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
+    Array ids(Type::text), keys(Type::text);
+    for (const Lookup* request : lookups) {
+      ids.add(text(request->id));
+      keys.add(text(request->key));
+    }
+    GOAKT_TRY(const Table rows, execute("SELECT * FROM goakt.look_up($1, $2, $3)",
+                                        std::move(ids).finish(), std::move(keys).finish()));
+    GOAKT_CHECK(check_rows(rows, lookups.size()));
+    std::vector<Found> results;
+    for (int i = 0; i < rows.rows(); ++i)
+      results.push_back(rows.is_null(i, 0) ? std::nullopt : Found(rows.bytes(i, 0)));
+    return results;
+  }
+
   Result<std::vector<std::string>> poll() override {
     GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM goakt.poll($1, $2, $3, $4)", row_limit(kMaxPolled),
+              execute("SELECT * FROM goakt.poll($1, $2, $3, $4, $5)", row_limit(kMaxPolled),
                       in_milliseconds(kWakeInterval),
-                      in_milliseconds(std::max(options_.event_retention, Duration::zero()))));
+                      in_milliseconds(std::max(options_.event_retention, Duration::zero())),
+                      row_limit(kMaxExpiredKeys)));
     std::vector<std::string> ids;
     for (int i = 0; i < rows.rows(); ++i) ids.push_back(rows.text(i, 0));
     return ids;
@@ -171,7 +195,8 @@ class ServerConnection final : public Connection {
 
   Result<StoreStatus> status() override {
     GOAKT_TRY(const Table row, execute(R"(
-      SELECT split_part(current_setting('server_version'), ' ', 1), a.*, m.*, last_event
+      SELECT split_part(current_setting('server_version'), ' ', 1), a.*, m.*, last_event,
+        (SELECT count(*) FROM goakt.replies)
       FROM goakt.meta,
         (SELECT count(*) FILTER (WHERE type <> ''), count(*) FILTER (WHERE type = '')
          FROM goakt.actors) a,
@@ -184,7 +209,8 @@ class ServerConnection final : public Connection {
                        .empty_rows = row.number(0, 2),
                        .messages = row.number(0, 3),
                        .reminders = row.number(0, 4),
-                       .last_event = row.number(0, 5)};
+                       .last_event = row.number(0, 5),
+                       .keys = row.number(0, 6)};
   }
 
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
@@ -284,6 +310,10 @@ class ServerConnection final : public Connection {
 
   static Status check_rows(const Table& table, std::size_t expected) {
     if (std::cmp_equal(table.rows(), expected)) return {};
+    return wrong_number_of_rows();
+  }
+
+  static tl::unexpected<Error> wrong_number_of_rows() {
     return fail(ErrorCode::state_outcome_unknown, "PostgreSQL has returned a wrong number of rows");
   }
 

@@ -30,6 +30,9 @@ CREATE TABLE messages (n INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, na
   error TEXT NOT NULL DEFAULT '', body BLOB NOT NULL);
 CREATE TABLE events (position INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL,
   at INTEGER NOT NULL, type TEXT NOT NULL, body BLOB NOT NULL);
+CREATE TABLE replies (id TEXT NOT NULL, key TEXT NOT NULL, expires INTEGER NOT NULL,
+  body BLOB NOT NULL, PRIMARY KEY (id, key));
+CREATE INDEX replies_by_expiry ON replies (expires);
 CREATE INDEX messages_by_id ON messages (id);
 CREATE INDEX messages_by_wake ON messages (wake);
 CREATE INDEX failed_messages ON messages (n) WHERE attempts > 0;
@@ -125,6 +128,11 @@ void apply_effect(Database& db, const std::string& id, const Effect& effect) {
       db.run("INSERT INTO events (id, at, type, body) VALUES (?, ?, ?, ?)", id, stored_time(),
              effect.key, Blob{effect.body});
       return;
+    case Effect::Op::reply:
+      db.run("INSERT OR REPLACE INTO replies (id, key, expires, body) VALUES (?, ?, ?, ?)", id,
+             effect.key, stored_time(saturated(std::chrono::milliseconds(effect.number))),
+             Blob{effect.body});
+      return;
     case Effect::Op::release:
       db.run("DELETE FROM actors WHERE id = ? AND type = ''", id);
       return;
@@ -167,6 +175,20 @@ Verified verify_one(Database& db, const Verify& verify) {
   return due;
 }
 
+void read_keys(Database& db, std::string_view id, std::size_t limit, Loaded& loaded) {
+  auto row = db.query("SELECT key FROM replies WHERE id = ? AND expires > ?", id, stored_time());
+  while (!loaded.has_more_keys && row.next()) {
+    loaded.has_more_keys = loaded.keys.size() == limit;
+    if (!loaded.has_more_keys) loaded.keys.push_back(row.bytes(0));
+  }
+}
+
+Found look_up_one(Database& db, const Lookup& lookup) {
+  auto row = db.query("SELECT body FROM replies WHERE id = ? AND key = ? AND expires > ?",
+                      lookup.id, lookup.key, stored_time());
+  return row.next() ? Found(row.bytes(0)) : std::nullopt;
+}
+
 // Returns the position up to which all events have expired, but at most that of the first `limit`.
 // Returns 0 if there are none.
 std::int64_t last_expired(Database& db, Duration retention, std::int64_t limit) {
@@ -191,7 +213,9 @@ class FileConnection final : public Connection {
             "INSERT INTO actors (id, token) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET token = ?2",
             id, token.to_string());
         auto row = db.query("SELECT version, type, state FROM actors WHERE id = ?", id);
-        if (row.next()) rows.push_back({token, row.number(0), {row.bytes(1), row.bytes(2)}});
+        if (!row.next()) continue;
+        rows.push_back({token, row.number(0), {row.bytes(1), row.bytes(2)}});
+        read_keys(db, id, store_->options.max_loaded_keys, rows.back());
       }
       return rows;
     });
@@ -213,16 +237,29 @@ class FileConnection final : public Connection {
     });
   }
 
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
+    return read<std::vector<Found>>([&](Database& db) {
+      std::vector<Found> results;
+      for (const Lookup* request : lookups) results.push_back(look_up_one(db, *request));
+      return results;
+    });
+  }
+
   Result<std::vector<std::string>> poll() override {
     const Duration retention = store_->options.event_retention;
     // An idle poll does not take the write lock.
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
                 return db.number("SELECT 1 FROM messages WHERE wake <= ?", stored_time()) != 0 ||
+                       db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
                        last_expired(db, retention, 1) != 0;
               }));
     if (!has_work) return {};
     return write<std::vector<std::string>>([&](Database& db) {
       db.run("DELETE FROM events WHERE position <= ?", last_expired(db, retention, kMaxExpired));
+      db.run(
+          "DELETE FROM replies WHERE rowid IN "
+          "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
+          stored_time(), row_limit(kMaxExpiredKeys));
       std::vector<std::string> ids;
       auto row = db.query(
           "UPDATE messages SET wake = ? WHERE n IN "
@@ -263,6 +300,7 @@ class FileConnection final : public Connection {
         status.reminders = row.number(1);
       }
       status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
+      status.keys = db.number("SELECT count(*) FROM replies");
       return status;
     });
   }

@@ -20,6 +20,9 @@ CREATE TABLE actors (id text COLLATE "C" PRIMARY KEY, token uuid, version bigint
 CREATE TABLE messages (id text COLLATE "C", n bigserial, name text, body bytea,
   due timestamptz, wake timestamptz, attempts int DEFAULT 0, error text, PRIMARY KEY (id, n));
 CREATE TABLE events (n bigserial, position bigint, id text, type text, body bytea, at timestamptz);
+CREATE TABLE replies (id text COLLATE "C", key text COLLATE "C", body bytea, expires timestamptz,
+  PRIMARY KEY (id, key));
+CREATE INDEX ON replies (expires);
 CREATE INDEX ON messages (wake);
 CREATE INDEX ON messages (id, name) WHERE name IS NOT NULL;
 CREATE INDEX ON messages (n) WHERE attempts > 0;
@@ -65,11 +68,19 @@ CREATE FUNCTION fence(expected uuid, ids text[]) RETURNS SETOF uuid AS $$ BEGIN
     SELECT token FROM fenced ORDER BY id;
 END $$ LANGUAGE plpgsql;
 
--- The second half. A row that was removed in between had no state.
-CREATE FUNCTION read(expected uuid, ids text[]) RETURNS TABLE (v bigint, t text, b bytea) AS $$ BEGIN
+-- The second half. It needs its own statement, because the first would miss the keys of a save that
+-- it has waited for. Returns for each actor a row with its state, and then one for each key. A row
+-- that was removed in between had no state.
+CREATE FUNCTION read(expected uuid, ids text[], most_keys bigint)
+RETURNS TABLE (v bigint, t text, b bytea, k text) AS $$ DECLARE i text; BEGIN
   PERFORM guard(expected);
-  RETURN QUERY SELECT coalesce(version, 0), type, state FROM unnest(ids) WITH ORDINALITY w (i, o)
-    LEFT JOIN LATERAL (SELECT * FROM actors WHERE id = i LIMIT 1) a ON true ORDER BY o;
+  FOREACH i IN ARRAY ids LOOP
+    SELECT version, type, state INTO v, t, b FROM actors WHERE id = i;
+    RETURN NEXT;
+    -- IS TRUE keeps the plan from using the index on `expires`, which has the keys of all actors.
+    RETURN QUERY SELECT NULL::bigint, NULL::text, NULL::bytea, key COLLATE "default" FROM replies
+      WHERE id = i AND (expires > now()) IS TRUE LIMIT most_keys;
+  END LOOP;
 END $$ LANGUAGE plpgsql;
 
 -- Each actor has one 'save' row, followed by its effects. Returns for each whether it is saved.
@@ -97,6 +108,8 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; fresh bool; BEGIN
         ELSE DELETE FROM messages WHERE id = i AND name = k; END IF;
       WHEN 'remind' THEN INSERT INTO messages (id, name, body, due, wake) VALUES (i, k, b, after(x), after(x));
       WHEN 'event' THEN INSERT INTO events (id, type, body, at) VALUES (i, k, b, now());
+      WHEN 'reply' THEN INSERT INTO replies VALUES (i, k, b, after(x))
+        ON CONFLICT (id, key) DO UPDATE SET body = b, expires = after(x);
       WHEN 'release' THEN DELETE FROM actors WHERE id = i AND type = '';
     END CASE; END IF;
   END LOOP;
@@ -116,9 +129,16 @@ CREATE FUNCTION verify(expected uuid, ids text[], tokens uuid[], versions bigint
     WHERE (SELECT token = t AND version = v FROM actors WHERE id = i) ORDER BY o, n;
 END $$ LANGUAGE plpgsql;
 
+-- Returns one row for each request, which is NULL if there is no reply.
+CREATE FUNCTION look_up(expected uuid, ids text[], keys text[]) RETURNS SETOF bytea AS $$ BEGIN
+  PERFORM guard(expected);
+  RETURN QUERY SELECT (SELECT CASE WHEN expires > now() THEN body END FROM replies WHERE id = i AND key = k)
+    FROM unnest(ids, keys) WITH ORDINALITY w (i, k, o) ORDER BY o;
+END $$ LANGUAGE plpgsql;
+
 -- Never waits for a lock, and writes nothing if there is nothing to do. Times are in milliseconds.
-CREATE FUNCTION poll(expected uuid, most bigint, wake_interval bigint, retention bigint)
-RETURNS SETOF text AS $$
+CREATE FUNCTION poll(expected uuid, most bigint, wake_interval bigint, retention bigint,
+  most_keys bigint) RETURNS SETOF text AS $$
 DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; recorded timestamptz;
   i text; x bigint; BEGIN
   PERFORM guard(expected);
@@ -139,6 +159,10 @@ DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; 
       DELETE FROM events WHERE ctid = e;
     END LOOP;
   END IF;
+  FOR e IN SELECT ctid FROM replies WHERE expires <= now() ORDER BY expires LIMIT most_keys
+      FOR UPDATE SKIP LOCKED LOOP
+    DELETE FROM replies WHERE ctid = e;
+  END LOOP;
   FOR i, x IN SELECT id, n FROM messages WHERE wake <= now() ORDER BY wake LIMIT most
       FOR UPDATE SKIP LOCKED LOOP
     UPDATE messages SET wake = after(wake_interval) WHERE id = i AND n = x;
@@ -146,7 +170,7 @@ DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; 
   END LOOP;
 END $$ LANGUAGE plpgsql;
 
-FOREACH f IN ARRAY '{fence, read, save, verify, poll}'::regproc[] LOOP
+FOREACH f IN ARRAY '{fence, read, save, verify, look_up, poll}'::regproc[] LOOP
   EXECUTE format('ALTER FUNCTION %s SET search_path = goakt, pg_temp SET enable_seqscan = off '
     'SET jit = off SET plan_cache_mode = force_generic_plan SET lock_timeout = ''2s''', f);
 END LOOP;
