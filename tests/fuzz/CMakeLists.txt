@@ -6,6 +6,7 @@ else()
 endif()
 # The drivers need internals of the runtime, so the admin API is linked without libgoakt.
 goakt_test_program(NAME test_fuzz OWN_MAIN SOURCES *_fuzz.cc ${main} $<TARGET_OBJECTS:goakt_admin>
+                   $<TARGET_OBJECTS:goakt_httpd>
                    LINK adapters node archive fmt::fmt protobuf::libprotobuf OpenSSL::SSL)
 
 file(GLOB drivers CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_fuzz.cc)

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <memory>
 #include <netinet/in.h>
 #include <string>
 #include <string_view>
@@ -29,22 +30,17 @@ void require(bool holds, std::string_view saw) {
   std::abort();
 }
 
-struct Target {
-  Target()
-      : server(*goakt::admin::Listener::tcp("127.0.0.1", 0), options(), [](auto& request) {
-          goakt::admin::Response response;
-          response.body = request.path;
-          return response;
-        }) {}
-
-  static goakt::admin::HttpServer::Options options() {
-    goakt::admin::HttpServer::Options options;
-    options.limits.body = 4096;
-    return options;
-  }
-
-  goakt::admin::HttpServer server;
-};
+std::unique_ptr<goakt::admin::HttpServer> start_server() {
+  goakt::admin::HttpServer::Options options;
+  options.limits.body = 4096;
+  const auto handle = [](goakt::admin::Request& request) {
+    goakt::admin::Response response;
+    response.body = request.path;
+    return response;
+  };
+  return *goakt::admin::HttpServer::start(
+      *goakt::net::ServerSocket::tcp(goakt::net::Endpoint::loopback()), options, handle);
+}
 
 // Sends the bytes, ends the connection for writing and reads until the server closes it.
 std::string exchange(std::uint16_t port, std::string_view bytes) {
@@ -79,8 +75,8 @@ std::string exchange(std::uint16_t port, std::string_view bytes) {
 }  // namespace
 
 int test_input(const std::uint8_t* data, std::size_t size) {
-  static Target target;
-  const std::uint16_t port = target.server.listener().port();
+  static const auto server = start_server();
+  const std::uint16_t port = server->socket().local().port();
   const std::string answer =
       exchange(port, std::string_view(reinterpret_cast<const char*>(data), size));
   require(answer.empty() || answer.starts_with("HTTP/1."), answer);

@@ -47,7 +47,7 @@ unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster
            LINK cluster protobuf::libprotobuf)
 
 # These use libgoakt, as goaktd does.
-unit_tests(test_unit_daemon CONCURRENT FOLDERS admin daemon
+unit_tests(test_unit_daemon CONCURRENT FOLDERS httpd admin daemon SOURCES net/raw_socket.cc
            LINK adapters daemon admin/client protobuf::libprotobuf PkgConfig::cpp-httplib OpenSSL::SSL)
 
 # These tests only compile, with g++.

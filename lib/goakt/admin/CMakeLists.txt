@@ -1,4 +1,3 @@
-find_package(Boost 1.81 REQUIRED)
 find_package(OpenSSL REQUIRED)
 
 # docs/openapi.yaml and its schemas become part of the program.
@@ -15,7 +14,7 @@ add_custom_command(
 set(folders . api auth findings http pipeline routes)
 list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
-goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net actor node observe
+goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net httpd actor node observe
                 SOURCES ${sources} ${embedded}
-                EXTERNAL Boost::headers fmt::fmt OpenSSL::SSL Threads::Threads)
+                EXTERNAL fmt::fmt OpenSSL::SSL Threads::Threads)
 target_compile_definitions(goakt_admin PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")

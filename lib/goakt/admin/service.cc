@@ -1,5 +1,6 @@
 #include "goakt/admin/service.h"
 
+#include "goakt/admin/http/listen_address.h"
 #include "goakt/admin/http/tls.h"
 #include "goakt/admin/pipeline/forwarded_requests.h"
 #include "goakt/admin/pipeline/request_pipeline.h"
@@ -22,12 +23,12 @@ constexpr std::size_t kTcpConnections = 64;  // in addition to one per stream
 constexpr std::size_t kMaxWaits = 64;
 
 // Listens on the address or, if it is a default and in use, on the next free port.
-Result<Listener> listen_tcp(const net::Endpoint& at, bool is_default, bool& moved) {
-  auto listener = Listener::tcp(at.ip(), at.port());
+Result<net::ServerSocket> listen_tcp(const net::Endpoint& at, bool is_default, bool& moved) {
+  auto listener = net::ServerSocket::tcp(at);
   for (int i = 1; i <= kPortAttempts && is_default; ++i) {
     if (listener || !listener.error().is(ErrorCode::address_in_use)) break;
     moved = true;
-    listener = Listener::tcp(at.ip(), static_cast<std::uint16_t>(at.port() + i));
+    listener = net::ServerSocket::tcp(at.with_port(static_cast<std::uint16_t>(at.port() + i)));
   }
   return listener;
 }
@@ -68,21 +69,22 @@ Result<node::PreparedReload> Service::prepare_reload(const config::Settings& fre
   return prepared;
 }
 
-void Service::serve(Listener listener, const config::Settings& settings) {
+Status Service::serve(net::ServerSocket listener, const config::Settings& settings) {
   HttpServer::Options options;
   // Streams and waiting requests occupy threads. Their numbers are limited, so that admin.threads
   // remain for all other requests.
-  options.limits.threads = static_cast<std::size_t>(settings.number("admin.threads")) +
-                           admin_metrics_.max_streams() + kMaxWaits;
+  options.threads = static_cast<std::size_t>(settings.number("admin.threads")) +
+                    admin_metrics_.max_streams() + kMaxWaits;
   if (!listener.is_unix()) {
     options.limits.connections = kTcpConnections + admin_metrics_.max_streams();
     options.names = settings.list("admin.names");
-    options.tls = tls_.get();
+    options.tls = tls_;
   }
-  servers_.push_back(std::make_unique<HttpServer>(
-      std::move(listener), std::move(options),
-      [this](Request& request) { return pipeline_->handle(request); }));
-  urls_.push_back(servers_.back()->url());
+  const auto handle = [this](Request& request) { return pipeline_->handle(request); };
+  GOAKT_TRY(auto server, HttpServer::start(std::move(listener), std::move(options), handle));
+  urls_.push_back(server->url());
+  servers_.push_back(std::move(server));
+  return {};
 }
 
 void Service::open() {
@@ -102,7 +104,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   }
   const std::string& address = settings.text("admin.listen");
   const std::string& socket = settings.text("admin.socket");
-  std::optional<Listener> tcp;
+  std::optional<net::ServerSocket> tcp;
   if (!address.empty()) {
     GOAKT_TRY(const net::Endpoint at, parse_listen_address(address));
     auto listener = listen_tcp(at, settings.is_default("admin.listen"), service->moved_);
@@ -112,16 +114,19 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   if (!socket.empty()) {
     const bool is_default = socket == "auto";
     const std::string path = is_default ? default_socket_path() : socket;
-    auto listener = Listener::unix_socket(path);
+    auto listener = listen_on_path(path);
     if (!listener && is_default && tcp && listener.error().is(ErrorCode::address_in_use)) {
       service->moved_ = true;
       const auto folder = std::filesystem::path(path).parent_path();
-      listener = Listener::unix_socket(folder / ("admin-" + std::to_string(tcp->port()) + ".sock"));
+      listener =
+          listen_on_path(folder / ("admin-" + std::to_string(tcp->local().port()) + ".sock"));
     }
     if (!listener) return unexpected(std::move(listener).error().while_doing("admin.socket"));
-    service->serve(*std::move(listener), settings);
+    GOAKT_CHECK(service->serve(*std::move(listener), settings));
   }
-  if (tcp) service->serve(std::move(*tcp), settings);
+  if (tcp) {
+    GOAKT_CHECK(service->serve(std::move(*tcp), settings));
+  }
   node.set_reload_hook("admin", [service = service.get()](const config::Settings& fresh) {
     return service->prepare_reload(fresh);
   });

@@ -56,7 +56,7 @@ class Service {
   Service(const config::Settings& settings, node::Node& node);
 
   [[nodiscard]] Result<node::PreparedReload> prepare_reload(const config::Settings& fresh);
-  void serve(Listener listener, const config::Settings& settings);
+  [[nodiscard]] Status serve(net::ServerSocket listener, const config::Settings& settings);
 
   node::Node& node_;
   AdminMetrics admin_metrics_;

@@ -2,7 +2,7 @@
 
 #include "goakt/admin/auth/access.h"
 #include "goakt/admin/auth/tokens.h"
-#include "goakt/admin/http/listener.h"
+#include "goakt/admin/http/listen_address.h"
 #include "goakt/admin/http/tls.h"
 #include "goakt/base/host_port.h"
 
@@ -81,7 +81,7 @@ class Checks {
   void check_socket() {
     const std::string& socket = settings_.text("admin.socket");
     if (socket.empty()) return;
-    const Status usable = check_socket_path(socket == "auto" ? default_socket_path() : socket);
+    const Status usable = net::check_socket_path(socket == "auto" ? default_socket_path() : socket);
     if (!usable) report("admin.socket", usable.error().message());
   }
 

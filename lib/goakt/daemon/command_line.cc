@@ -1,6 +1,6 @@
 #include "goakt/daemon/command_line.h"
 
-#include "goakt/admin/http/listener.h"
+#include "goakt/admin/http/listen_address.h"
 #include "goakt/base/text.h"
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"

@@ -97,6 +97,10 @@ const Endpoint& Connection::remote() const noexcept {
   return core_->remote;
 }
 
+std::optional<std::uint32_t> Connection::peer_user() const {
+  return internal::peer_user(core_->descriptor());
+}
+
 std::string Connection::peer_subject() const {
   return core_->peer_subject;
 }

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -80,8 +81,8 @@ struct ConnectionOptions {
   int receive_buffer = 0;                          // SO_RCVBUF
 };
 
-// A byte stream to a peer over TCP, with optional TLS and compression, created by connect() or a
-// Listener. A move-only handle.
+// A byte stream to a peer over TCP or a unix socket, with optional TLS and compression, created by
+// connect() or a Listener. A move-only handle.
 //
 // Call all methods on the loop's thread, except for post() and the destructor, which are
 // thread-safe. Destroying the handle closes the connection at once, without calling on_close; if
@@ -133,8 +134,12 @@ class GOAKT_API Connection {
   // Runs the task on the loop's thread. Returns false if the loop has stopped. Thread-safe.
   bool post(Function<void()> task) const;
 
+  // 0.0.0.0:0 on a unix socket.
   const Endpoint& local() const noexcept;
   const Endpoint& remote() const noexcept;
+  // Returns the user of the process that has connected to a unix socket, as the kernel reports it.
+  // Not set for TCP, or after the connection has ended.
+  std::optional<std::uint32_t> peer_user() const;
   // Returns the subject of the peer's certificate, like "CN=alice,O=ops", or "" without one.
   std::string peer_subject() const;
   // The number of bytes after compression and before encryption.

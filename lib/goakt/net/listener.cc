@@ -4,9 +4,11 @@
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/readiness.h"
 #include "goakt/net/internal/socket.h"
+#include "goakt/net/server_socket.h"
 
 #include <algorithm>
 #include <cerrno>
+#include <fcntl.h>
 
 namespace goakt::net {
 
@@ -52,6 +54,14 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
     timer_.cancel();
   }
 
+  void accept_rest_and_close() {
+    // The shutdown resets the backlog of TCP and keeps that of a unix socket.
+    accept_backlog();
+    ::shutdown(socket_.number(), SHUT_RD);
+    accept_backlog();
+    close();
+  }
+
   void on_loop_stop() override { close(); }
 
   const std::shared_ptr<LoopCore> loop;
@@ -71,7 +81,6 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
       Descriptor accepted = accept_from(socket_.number());
       if (accepted.get() >= 0) {
         backoff_ = Duration::zero();
-        ++count;
         distribute(std::move(accepted));
       } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
         return wait();
@@ -80,6 +89,14 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
       }
     }
     loop->defer([self = shared_from_this()] { self->accept_all(); });
+  }
+
+  void accept_backlog() {
+    for (int i = 0; i <= options_.backlog; ++i) {
+      Descriptor accepted = accept_from(socket_.number());
+      if (accepted.get() < 0) return;
+      distribute(std::move(accepted));
+    }
   }
 
   void wait() {
@@ -98,6 +115,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   }
 
   void distribute(Descriptor accepted) {
+    ++count;
     Loop& target = loops_.next();
     auto task = [self = shared_from_this(), &target, accepted = std::move(accepted)]() mutable {
       self->open_connection(target, std::move(accepted));
@@ -110,6 +128,10 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
     auto core =
         std::make_shared<ConnectionCore>(target.core(), std::move(accepted), options_.connection);
     core->on_socket_closed([self = shared_from_this()] { self->on_connection_closed(); });
+    if (options_.accept_before_handshake) {
+      core->open(options_.tls.get(), {});
+      return accept_(Connection(core), target);
+    }
     core->open(options_.tls.get(), [self = shared_from_this(), core, &target](Status&& opened) {
       Connection connection(core);
       if (opened)
@@ -159,8 +181,20 @@ Result<Listener> Listener::open(Loops& loops, const ListenOptions& options, Acce
                                 Failure failure) {
   GOAKT_TRY(internal::Descriptor descriptor,
             internal::listening_socket(options.endpoint, options.reuse_port, options.backlog));
-  auto core = std::make_shared<internal::ListenerCore>(loops, options, std::move(descriptor),
-                                                       std::move(accept), std::move(failure));
+  return begin(std::make_shared<internal::ListenerCore>(loops, options, std::move(descriptor),
+                                                        std::move(accept), std::move(failure)));
+}
+
+Result<Listener> Listener::open(Loops& loops, const ServerSocket& socket,
+                                const ListenOptions& options, Accept accept, Failure failure) {
+  internal::Descriptor descriptor(::fcntl(socket.descriptor(), F_DUPFD_CLOEXEC, 0));
+  if (descriptor.get() < 0)
+    return unexpected(internal::system_error(errno, "listen on", socket.local()));
+  return begin(std::make_shared<internal::ListenerCore>(loops, options, std::move(descriptor),
+                                                        std::move(accept), std::move(failure)));
+}
+
+Result<Listener> Listener::begin(std::shared_ptr<internal::ListenerCore> core) {
   if (!core->loop->post([core] { core->begin(); })) return fail(ErrorCode::system_shutting_down);
   return Listener(std::move(core));
 }
@@ -176,6 +210,10 @@ std::size_t Listener::connections() const noexcept {
 void Listener::close() {
   // If the loop has stopped, it has closed the listener.
   core_->loop->post_cleanup([core = core_] { core->close(); });
+}
+
+void Listener::accept_rest_and_close() {
+  core_->accept_rest_and_close();
 }
 
 }  // namespace goakt::net

@@ -13,6 +13,8 @@
 
 namespace goakt::net {
 
+class ServerSocket;
+
 namespace internal {
 class ListenerCore;
 }
@@ -26,6 +28,9 @@ struct ListenOptions {
   std::size_t max_connections = 65536;
   std::shared_ptr<TlsContext> tls = nullptr;  // null: no encryption
   ConnectionOptions connection = {};
+  // Passes connections to Accept before their TLS handshake, for a server that decides itself which
+  // connections to give up. A failed handshake is then reported by ConnectionHandler::on_close.
+  bool accept_before_handshake = false;
 };
 
 // Accepts connections and distributes them over loops. If the process has no descriptors or memory
@@ -47,6 +52,11 @@ class GOAKT_API Listener {
   // system_shutting_down.
   [[nodiscard]] static Result<Listener> open(Loops& loops, const ListenOptions& options,
                                              Accept accept, Failure failure = {});
+  // The same with a duplicate of a socket that listens already, which replaces the options
+  // endpoint, reuse_port and backlog. Errors: internal, system_shutting_down.
+  [[nodiscard]] static Result<Listener> open(Loops& loops, const ServerSocket& socket,
+                                             const ListenOptions& options, Accept accept,
+                                             Failure failure = {});
 
   Listener(Listener&&) noexcept;
   Listener& operator=(Listener&&) noexcept;
@@ -58,9 +68,14 @@ class GOAKT_API Listener {
   std::size_t connections() const noexcept;
   // Stops accepting and frees the port shortly after. Open connections are not affected.
   void close();
+  // Accepts the connections in the kernel's backlog, which close() would reset, and refuses later
+  // ones. When it returns, they have been posted to their loops. Call on the first loop's thread.
+  void accept_rest_and_close();
 
  private:
   explicit Listener(std::shared_ptr<internal::ListenerCore> core);
+
+  [[nodiscard]] static Result<Listener> begin(std::shared_ptr<internal::ListenerCore> core);
 
   std::shared_ptr<internal::ListenerCore> core_;
 };

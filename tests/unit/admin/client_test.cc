@@ -30,7 +30,7 @@ Endpoints endpoints(std::initializer_list<std::string> urls) {
 }
 
 std::string closed_port() {
-  return must(Listener::tcp("127.0.0.1", 0)).url();
+  return "http://" + free_port().local().to_string();
 }
 
 }  // namespace
@@ -82,13 +82,13 @@ TEST_CASE("the socket of another user is used if only root can have created its 
 
 TEST_CASE("an unreachable endpoint is skipped, and the first one that responds stays in use") {
   std::atomic<int> calls{0};
-  HttpServer server(must(Listener::tcp("127.0.0.1", 0)), {}, [&](Request& request) {
+  const ServerPtr server = serve_on(free_port(), {}, [&](Request& request) {
     ++calls;
     Response response;
     response.body = request.request_id + request.body;
     return response;
   });
-  Client client(endpoints({closed_port(), server.listener().url()}), quick());
+  Client client(endpoints({closed_port(), server->url()}), quick());
   auto first = client.get("/v1");
   REQUIRE(first);
   CHECK(first->body.size() == 26);  // a ULID made by the client
@@ -110,17 +110,17 @@ TEST_CASE(
     "a socket that this user may not use is reported as such, and the next endpoint is tried") {
   const ScratchFolder folder;
   const std::string path = folder / "admin.sock";
-  HttpServer forbidden(must(Listener::unix_socket(path)), {},
-                       [](Request&) { return json_response(Json::object()); });
-  HttpServer other(must(Listener::tcp("127.0.0.1", 0)), {},
-                   [](Request&) { return json_response(Json::object()); });
+  const ServerPtr forbidden = serve_on(must(listen_on_path(path)), {},
+                                       [](Request&) { return json_response(Json::object()); });
+  const ServerPtr other =
+      serve_on(free_port(), {}, [](Request&) { return json_response(Json::object()); });
   REQUIRE(::chmod(path.c_str(), 0) == 0);
   // Permissions do not apply to root.
   const uid_t user = ::geteuid();
   if (user == 0) REQUIRE(::seteuid(65534) == 0);
   Client client(endpoints({"unix://" + path}), quick());
   const auto result = client.get("/v1");
-  Client with_other(endpoints({"unix://" + path, other.listener().url()}), quick());
+  Client with_other(endpoints({"unix://" + path, other->url()}), quick());
   const auto written = with_other.post("/v1/actors", "{}");
   if (user == 0) REQUIRE(::seteuid(user) == 0);
   REQUIRE(!result);
@@ -130,11 +130,11 @@ TEST_CASE(
 }
 
 TEST_CASE("a server's problem keeps code, detail and exit code; a foreign page is quoted") {
-  HttpServer server(must(Listener::tcp("127.0.0.1", 0)), {}, [](Request& request) {
+  const ServerPtr server = serve_on(free_port(), {}, [](Request& request) {
     if (request.path == "/page") return Response{404, "<html>", "text/html", {}, {}};
     return ProblemDetails(Problem::already_exists, "taken").to_response(request);
   });
-  Client client(endpoints({server.listener().url()}), quick());
+  Client client(endpoints({server->url()}), quick());
   auto result = client.post("/v1/actors", "{}");
   REQUIRE(!result);
   CHECK(result.error().code == "already-exists");
@@ -148,11 +148,11 @@ TEST_CASE("a server's problem keeps code, detail and exit code; a foreign page i
 
 TEST_CASE("reads, and writes with their key, are repeated after 503") {
   std::atomic<int> calls{0};
-  HttpServer server(must(Listener::tcp("127.0.0.1", 0)), {}, [&](Request& request) {
+  const ServerPtr server = serve_on(free_port(), {}, [&](Request& request) {
     ++calls;
     return ProblemDetails(Problem::starting, "soon").to_response(request);
   });
-  Client client(endpoints({server.listener().url()}), quick());
+  Client client(endpoints({server->url()}), quick());
   CHECK(client.get("/v1").error().exit == 6);
   CHECK(calls == 2);
   CHECK(client.post("/v1", "{}").error().exit == 6);
@@ -162,11 +162,11 @@ TEST_CASE("reads, and writes with their key, are repeated after 503") {
 TEST_CASE(
     "of three endpoints, one dead and one that is starting, reads get the third one's answer") {
   std::atomic<int> refused{0};
-  HttpServer starting(must(Listener::tcp("127.0.0.1", 0)), {}, [&](Request& request) {
+  const ServerPtr starting = serve_on(free_port(), {}, [&](Request& request) {
     ++refused;
     return ProblemDetails(Problem::starting, "soon").to_response(request);
   });
-  HttpServer server(must(Listener::tcp("127.0.0.1", 0)), {}, [](Request&) {
+  const ServerPtr server = serve_on(free_port(), {}, [](Request&) {
     Response response;
     response.body = "here";
     return response;
@@ -177,8 +177,7 @@ TEST_CASE(
   options.trace = [&](std::string_view line) {
     if (line.starts_with("pause")) pauses.emplace_back(line);
   };
-  Client client(endpoints({closed_port(), starting.listener().url(), server.listener().url()}),
-                options);
+  Client client(endpoints({closed_port(), starting->url(), server->url()}), options);
   for (int i = 0; i < 3; ++i) {
     const auto answer = client.get("/v1");
     REQUIRE(answer);
@@ -189,7 +188,7 @@ TEST_CASE(
   CHECK(refused == 1);
 
   // Without another endpoint it pauses before each further round.
-  Client poor(endpoints({closed_port(), starting.listener().url()}), options);
+  Client poor(endpoints({closed_port(), starting->url()}), options);
   CHECK(poor.get("/v1").error().exit == 6);
   CHECK(pauses.size() == 2);
   CHECK(refused == 4);
@@ -197,14 +196,14 @@ TEST_CASE(
 
 TEST_CASE("the exit code of a timeout is 7") {
   std::atomic<bool> go_on{false};
-  HttpServer server(must(Listener::tcp("127.0.0.1", 0)), {}, [&](Request&) {
+  const ServerPtr server = serve_on(free_port(), {}, [&](Request&) {
     go_on.wait(false);
     return Response{};
   });
   Client::Options options;
   options.timeout = std::chrono::milliseconds(50);
   options.retries = 0;
-  Client client(endpoints({server.listener().url()}), options);
+  Client client(endpoints({server->url()}), options);
   CHECK(client.get("/v1").error().exit == 7);
   // The idle timeout does not apply before the response has begun.
   CHECK(client.stream({"GET", "/v1", {}, {}, {}}, [](std::string_view) { return true; })

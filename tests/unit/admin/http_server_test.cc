@@ -33,20 +33,22 @@ Response echo(Request& request) {
   return response;
 }
 
-HttpServer serve(HttpServer::Handle handle = echo, HttpServer::Limits limits = {}) {
+ServerPtr serve(HttpServer::Handle handle = echo, httpd::Limits limits = {},
+                std::size_t threads = 64) {
   HttpServer::Options options;
   options.role = Role::viewer;
   options.limits = limits;
-  return HttpServer(must(Listener::tcp("127.0.0.1", 0)), std::move(options), std::move(handle));
+  options.threads = threads;
+  return serve_on(free_port(), std::move(options), std::move(handle));
 }
 
 // A client without manners.
 class RawClient {
  public:
-  explicit RawClient(const HttpServer& server) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
+  explicit RawClient(const ServerPtr& server) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
     sockaddr_in address{};
     address.sin_family = AF_INET;
-    address.sin_port = htons(server.listener().port());
+    address.sin_port = htons(server->socket().local().port());
     ::inet_pton(AF_INET, "127.0.0.1", &address.sin_addr);
     REQUIRE(::connect(socket_, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0);
   }
@@ -88,7 +90,7 @@ class RawClient {
 }  // namespace
 
 TEST_CASE("requests over TCP and over a unix socket carry the caller and its role") {
-  HttpServer tcp = serve();
+  const ServerPtr tcp = serve();
   auto client = client_of(tcp);
   auto response = client.send(get("/v1/x%2Fy?q=1"));
   REQUIRE(response);
@@ -101,7 +103,8 @@ TEST_CASE("requests over TCP and over a unix socket carry the caller and its rol
   const ScratchFolder folder;
   HttpServer::Options all_rights;
   all_rights.role = Role::admin;
-  HttpServer local(must(Listener::unix_socket(folder / "run/admin.sock")), all_rights, echo);
+  const ServerPtr local =
+      serve_on(must(listen_on_path(folder / "run/admin.sock")), all_rights, echo);
   auto by_socket = client_of(local);
   response = by_socket.send(get("/v1"));
   REQUIRE(response);
@@ -109,7 +112,7 @@ TEST_CASE("requests over TCP and over a unix socket carry the caller and its rol
 }
 
 TEST_CASE("idle connections hold no thread and do not keep others waiting") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   std::vector<http::Client> idle;
   for (int i = 0; i < 100; ++i) {
     idle.push_back(client_of(server));
@@ -118,25 +121,24 @@ TEST_CASE("idle connections hold no thread and do not keep others waiting") {
   auto another = client_of(server);
   REQUIRE(another.send(get("/")));
   const auto deadline = std::chrono::steady_clock::now() + 20s;
-  while (server.threads() != 0 && std::chrono::steady_clock::now() < deadline)
+  while (server->threads() != 0 && std::chrono::steady_clock::now() < deadline)
     std::this_thread::yield();
-  CHECK(server.threads() == 0);
+  CHECK(server->threads() == 0);
   REQUIRE(idle.front().send(get("/")));  // parked, not closed
 }
 
 TEST_CASE("a connection that stays idle too long is closed") {
-  HttpServer::Limits limits;
+  httpd::Limits limits;
   limits.idle = 1s;
-  HttpServer server = serve(echo, limits);
+  const ServerPtr server = serve(echo, limits);
   const RawClient silent(server);
   CHECK(silent.is_closed_by_server());
 }
 
 TEST_CASE("clients that do not finish their requests keep nobody out") {
-  HttpServer::Limits limits;
+  httpd::Limits limits;
   limits.connections = 4;
-  limits.threads = 1;
-  HttpServer server = serve(echo, limits);
+  const ServerPtr server = serve(echo, limits, 1);
   for (const char* part :
        {"G", "GET / HTTP/1.1\r\nHost: x\r\n",
         "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n{",
@@ -150,23 +152,23 @@ TEST_CASE("clients that do not finish their requests keep nobody out") {
 }
 
 TEST_CASE("a request that is not finished in time is closed") {
-  HttpServer::Limits limits;
+  httpd::Limits limits;
   limits.request = 1s;
-  HttpServer server = serve(echo, limits);
+  const ServerPtr server = serve(echo, limits);
   const RawClient slow(server);
   slow.send("GET / HTTP/1.1\r\n");
   CHECK(slow.is_closed_by_server());
 }
 
 TEST_CASE("a POST without a body and without a length has an empty body") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   const RawClient client(server);
   client.send("POST /a HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
   CHECK(client.read_until("POST /a").find("HTTP/1.1 200 OK") == 0);
 }
 
 TEST_CASE("a client that waits for permission to send a body gets it") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   const RawClient client(server);
   client.send(
       "POST /a HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
@@ -177,7 +179,7 @@ TEST_CASE("a client that waits for permission to send a body gets it") {
 }
 
 TEST_CASE("Range is ignored, as this server has no partial responses") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   for (const char* range : {"bytes=0-1", "bytes=1-0", "lines=x"}) {
     const RawClient client(server);
     client.send("GET /abc HTTP/1.1\r\nHost: 127.0.0.1\r\nRange: " + std::string(range) +
@@ -187,7 +189,7 @@ TEST_CASE("Range is ignored, as this server has no partial responses") {
 }
 
 TEST_CASE("a URL or header that is too long gets a response") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   for (const auto& [head, status] :
        {std::pair<std::string, const char*>{"GET /" + std::string(20'000, 'a'), "HTTP/1.1 414 "},
         {"GET / HTTP/1.1\r\nHost: 127.0.0.1\r\nX: " + std::string(20'000, 'a'), "HTTP/1.1 431 "}}) {
@@ -205,7 +207,7 @@ TEST_CASE("a connection with a descriptor above 1024 is served") {
   std::vector<int> files;
   while (files.empty() || (files.back() >= 0 && files.back() < 1100)) files.push_back(::dup(0));
   {
-    HttpServer server = serve();
+    const ServerPtr server = serve();
     auto client = client_of(server);
     const auto response = client.send(get("/a"));
     REQUIRE(response);
@@ -217,7 +219,7 @@ TEST_CASE("a connection with a descriptor above 1024 is served") {
 }
 
 TEST_CASE("pipelined requests get their responses in order") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   const RawClient client(server);
   client.send(
       "GET /a HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nGET /b HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
@@ -227,9 +229,9 @@ TEST_CASE("pipelined requests get their responses in order") {
 }
 
 TEST_CASE("invalid HTTP, oversized requests and other media types result in problem documents") {
-  HttpServer::Limits limits;
+  httpd::Limits limits;
   limits.body = 1000;
-  HttpServer server = serve(echo, limits);
+  const ServerPtr server = serve(echo, limits);
   {
     const RawClient client(server);
     client.send("BLAH\r\n\r\n");
@@ -250,7 +252,7 @@ TEST_CASE("invalid HTTP, oversized requests and other media types result in prob
 }
 
 TEST_CASE("requests from web pages of other sites are rejected") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   const RawClient named(server);
   named.send("GET / HTTP/1.1\r\nHost: evil.example:4258\r\n\r\n");
   CHECK(named.read_until("forbidden").find("HTTP/1.1 403") == 0);
@@ -262,7 +264,7 @@ TEST_CASE("requests from web pages of other sites are rejected") {
 TEST_CASE("stopping waits for running requests, whose responses arrive") {
   std::atomic<bool> inside{false};
   std::atomic<bool> go_on{false};
-  HttpServer server = serve([&](Request& request) {
+  const ServerPtr server = serve([&](Request& request) {
     inside = true;
     inside.notify_all();
     go_on.wait(false);
@@ -271,7 +273,7 @@ TEST_CASE("stopping waits for running requests, whose responses arrive") {
   const RawClient client(server);
   client.send("GET /slow HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
   inside.wait(false);
-  std::thread stopper([&] { server.stop(); });
+  std::thread stopper([&] { server->stop(); });
   go_on = true;
   go_on.notify_all();
   CHECK(client.read_until("GET /slow").find("GET /slow") != std::string::npos);
@@ -280,15 +282,15 @@ TEST_CASE("stopping waits for running requests, whose responses arrive") {
 
 TEST_CASE(
     "a server that stops answers the requests that were sent, and refuses later connections") {
-  HttpServer server = serve();
+  const ServerPtr server = serve();
   const RawClient client(server);
   client.send("GET /last HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
-  server.stop();
+  server->stop();
   CHECK(client.read_until("GET /last").find("GET /last") != std::string::npos);
   const int late = ::socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
-  address.sin_port = htons(server.listener().port());
+  address.sin_port = htons(server->socket().local().port());
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   CHECK(::connect(late, reinterpret_cast<sockaddr*>(&address), sizeof address) != 0);
   ::close(late);
@@ -297,29 +299,29 @@ TEST_CASE(
 TEST_CASE("a listener does not remove the socket of its successor") {
   const ScratchFolder folder;
   const std::string path = folder / "admin.sock";
-  std::optional<Listener> first = must(Listener::unix_socket(path));
+  std::optional<net::ServerSocket> first = must(listen_on_path(path));
   REQUIRE(::unlink(path.c_str()) == 0);
-  const Listener second = must(Listener::unix_socket(path));
+  const net::ServerSocket second = must(listen_on_path(path));
   first.reset();
   CHECK(::access(path.c_str(), F_OK) == 0);
 }
 
 TEST_CASE("an address in use is rejected, and the socket of a program that has ended is replaced") {
-  const Listener first = must(Listener::tcp("127.0.0.1", 0));
-  const auto second = Listener::tcp("127.0.0.1", first.port());
+  const net::ServerSocket first = free_port();
+  const auto second = net::ServerSocket::tcp(first.local());
   REQUIRE(!second);
   CHECK(second.error().code() == ErrorCode::address_in_use);
 
   const ScratchFolder folder;
   const std::string path = folder / "admin.sock";
   {
-    const Listener served = must(Listener::unix_socket(path));
+    const net::ServerSocket served = must(listen_on_path(path));
 
     struct stat info {};
 
     REQUIRE(::stat(path.c_str(), &info) == 0);
     CHECK((info.st_mode & 0777) == 0660);
-    const auto again = Listener::unix_socket(path);
+    const auto again = listen_on_path(path);
     REQUIRE(!again);
     CHECK(again.error().code() == ErrorCode::address_in_use);
   }
@@ -331,9 +333,9 @@ TEST_CASE("an address in use is rejected, and the socket of a program that has e
   path.copy(address.sun_path, sizeof address.sun_path - 1);
   REQUIRE(::bind(left_over, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0);
   ::close(left_over);
-  CHECK(Listener::unix_socket(path));
-  CHECK(!Listener::unix_socket("relative.sock"));
-  CHECK(!Listener::unix_socket("/" + std::string(200, 'x')));
+  CHECK(listen_on_path(path));
+  CHECK(!listen_on_path("relative.sock"));
+  CHECK(!listen_on_path("/" + std::string(200, 'x')));
   CHECK(!parse_listen_address("example.org:1"));
   CHECK(must(parse_listen_address("localhost:1")) == net::Endpoint::loopback(1));
 }

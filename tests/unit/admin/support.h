@@ -1,11 +1,13 @@
 #pragma once
 
 #include "goakt/admin/http/http_server.h"
+#include "goakt/admin/http/listen_address.h"
 #include "goakt/admin/router.h"
 #include "goakt/backend/http/client.h"
 
 #include <csignal>
 #include <filesystem>
+#include <memory>
 #include <stdlib.h>
 #include <string>
 
@@ -40,8 +42,19 @@ T must(Result<T> result) {
   return *std::move(result);
 }
 
-inline http::Client client_of(const HttpServer& server) {
-  return http::Client(*http::Address::parse(server.listener().url()), {});
+inline net::ServerSocket free_port() {
+  return must(net::ServerSocket::tcp(net::Endpoint::loopback()));
+}
+
+using ServerPtr = std::unique_ptr<HttpServer>;
+
+inline ServerPtr serve_on(net::ServerSocket socket, HttpServer::Options options,
+                          HttpServer::Handle handle) {
+  return must(HttpServer::start(std::move(socket), std::move(options), std::move(handle)));
+}
+
+inline http::Client client_of(const ServerPtr& server) {
+  return http::Client(*http::Address::parse(server->url()), {});
 }
 
 inline http::Request get(std::string target) {

@@ -185,8 +185,8 @@ TEST_CASE("clients that do not finish their TLS handshakes keep nobody out") {
 
 TEST_CASE("a dry run of a reload leaves the certificates between nodes as they are") {
   const Files files;
-  const std::string gossip_port = std::to_string(
-      must(Listener::tcp("127.0.0.1", 0)).port());  // closed at once, to find a free port
+  const std::string gossip_port =
+      std::to_string(free_port().local().port());  // closed at once, to find a free port
   Running running({{"remoting.enabled", "true"},
                    {"remoting.bind", "127.0.0.1"},
                    {"remoting.port", "0"},

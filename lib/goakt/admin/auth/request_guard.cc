@@ -25,7 +25,7 @@ bool is_json(std::string_view type) {
 
 }  // namespace
 
-std::optional<ProblemDetails> check_head(const ReceivedRequest& request, bool is_unix, bool is_tls,
+std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
                                          const std::vector<std::string>& names) {
   const std::size_t hosts = request.count("host");
   if (hosts > 1 || (hosts == 0 && !request.is_http_1_0))

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/admin/http/request_parser.h"
 #include "goakt/admin/problem_details.h"
+#include "goakt/httpd/message.h"
 
 #include <optional>
 #include <string>
@@ -15,7 +15,7 @@ namespace goakt::admin {
 // cross-site requests). Host must be an IP address, localhost or one of `names`. Origin, if
 // present, must be that of this server. Bodies must be JSON, which a browser sends to another site
 // only after asking that site.
-std::optional<ProblemDetails> check_head(const ReceivedRequest& request, bool is_unix, bool is_tls,
+std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
                                          const std::vector<std::string>& names);
 
 }  // namespace goakt::admin

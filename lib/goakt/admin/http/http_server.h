@@ -1,63 +1,61 @@
 #pragma once
 
-#include "goakt/admin/http/listener.h"
 #include "goakt/admin/http/message.h"
+#include "goakt/admin/http/worker_pool.h"
+#include "goakt/httpd/server.h"
 
-#include <chrono>
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
-namespace goakt::net {
-class TlsContext;
-}
-
 namespace goakt::admin {
 
-// Serves HTTP/1.1 (RFC 9110 and 9112) on one listener. ConnectionLoop receives requests, so that
-// clients that are idle or send slowly occupy no thread.
-//
-// A worker thread is occupied only while a request is handled or a stream is open. The handler is
-// called by several workers at the same time and must outlive the server. The program must ignore
-// SIGPIPE.
+// Runs the handlers of the admin API, which block, behind an httpd::Server. A worker thread is
+// occupied only while a request is handled or a stream is open. The handler is called by several
+// workers at the same time.
 class HttpServer {
  public:
-  struct Limits {
-    std::size_t connections = 1024;
-    std::size_t threads = 64;
-    std::size_t head = 8 << 10;        // bytes
-    std::size_t body = 16 << 20;       // bytes
-    std::chrono::seconds idle{75};     // after this time, an idle connection is closed
-    std::chrono::seconds request{30};  // for the client to send a whole request
-  };
-
   struct Options {
     Role role = Role::none;  // of every caller, before credentials are checked
-    Limits limits = {};
+    std::size_t threads = 64;
+    httpd::Limits limits = {};
     std::vector<std::string> names;  // accepted in Host, in addition to IP addresses and localhost
-    const net::TlsContext* tls = nullptr;  // null for plain HTTP
+    std::shared_ptr<net::TlsContext> tls;  // null for plain HTTP
   };
 
   using Handle = std::function<Response(Request&)>;
 
-  HttpServer(Listener listener, Options options, Handle handle);
+  // Errors: those of httpd::Server::start().
+  [[nodiscard]] static Result<std::unique_ptr<HttpServer>> start(net::ServerSocket socket,
+                                                                 Options options, Handle handle);
   ~HttpServer();
 
-  // Ends streams and idle connections, waits for running requests and closes the listener. Call it
-  // once.
+  // Refuses new connections, ends streams and idle connections, and waits for running requests.
   void stop();
 
-  const Listener& listener() const;
-  // The URL of the listener; "https://..." with TLS.
-  std::string url() const;
+  const net::ServerSocket& socket() const { return server_->socket(); }
+
+  std::string url() const { return server_->url(); }
+
   // The current number of workers, for tests.
-  std::size_t threads() const;
+  std::size_t threads() const { return pool_.threads(); }
 
  private:
-  class Engine;
+  HttpServer(ListenerKind kind, Options options, Handle handle);
 
-  std::unique_ptr<Engine> engine_;
+  void serve(httpd::Request& received, httpd::Responder& responder) const;
+  Request request_of(const httpd::Request& received) const;
+  Response answer(httpd::Request& received, Request& request) const;
+  void send_body(BodyStream& body, httpd::Stream& stream) const;
+
+  const ListenerKind kind_;
+  const Options options_;
+  const Handle handle_;
+  std::atomic<bool> is_stopping_ = false;
+  WorkerPool pool_;
+  std::unique_ptr<httpd::Server> server_;
 };
 
 }  // namespace goakt::admin

@@ -8,7 +8,7 @@ WorkerPool::~WorkerPool() {
   shutdown();
 }
 
-bool WorkerPool::submit(std::function<void()> task) {
+bool WorkerPool::submit(net::Function<void()> task) {
   MutexLock lock(mutex_);
   if (stopping_) return false;
   tasks_.push_back(std::move(task));
@@ -36,7 +36,7 @@ void WorkerPool::run() {
     tasks_.pop_front();
     lock.unlock();
     task();
-    task = nullptr;
+    task = {};
     lock.lock();
   }
   --threads_;

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/mutex.h"
+#include "goakt/net/function.h"
 
 #include <chrono>
 #include <deque>
-#include <functional>
 
 namespace goakt::admin {
 
@@ -18,7 +18,7 @@ class WorkerPool {
   ~WorkerPool();
 
   // Returns false after shutdown(): the task will not run.
-  bool submit(std::function<void()> task);
+  bool submit(net::Function<void()> task);
   // Runs the tasks that are queued and waits until all threads have ended.
   void shutdown();
 
@@ -34,7 +34,7 @@ class WorkerPool {
   mutable Mutex mutex_;
   CondVar work_;
   CondVar all_ended_;
-  std::deque<std::function<void()>> tasks_ GOAKT_GUARDED_BY(mutex_);
+  std::deque<net::Function<void()>> tasks_ GOAKT_GUARDED_BY(mutex_);
   std::size_t threads_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::size_t idle_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;

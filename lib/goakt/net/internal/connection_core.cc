@@ -142,6 +142,12 @@ void ConnectionCore::turn() {
 void ConnectionCore::handshake() {
   if (read_waits_for_ != WaitFor::none) return;
   IoResult result = stream_->handshake();
+  if (result.state == IoState::failed && !on_opened_) {
+    // With TLS 1.3, a client sends its request before it learns that its certificate is rejected.
+    // Lingering lets it read the alert with the reason.
+    end_status_ = unexpected(std::move(result.error));
+    return end_writing();
+  }
   if (result.state == IoState::failed || result.state == IoState::end) {
     return fail_with(result.state == IoState::failed
                          ? std::move(result.error)
@@ -423,7 +429,7 @@ void ConnectionCore::finish(Status why) {
   timer_.cancel();
   output_.clear();
   wire_.clear();
-  end_status_ = std::move(why);
+  if (end_status_) end_status_ = std::move(why);
   loop->defer([self] {
     if (auto closed = std::move(self->on_socket_closed_)) closed();
     if (auto opened = std::move(self->on_opened_)) {

@@ -32,6 +32,7 @@ class ConnectionCore final : public LoopResource,
   ~ConnectionCore();
 
   // Performs the TLS handshake, if any, and passes its result to `opened`, never before it returns.
+  // If `opened` is empty, the handler gets the error.
   void open(const TlsContext* tls, Function<void(Status&&)> opened);
 
   // Called once when the socket has been closed.
@@ -57,6 +58,8 @@ class ConnectionCore final : public LoopResource,
   void abandon();
 
   bool is_open() const noexcept { return phase_ == Phase::open; }
+
+  int descriptor() const noexcept { return socket_.number(); }
 
   bool is_paused() const noexcept { return is_paused_; }
 

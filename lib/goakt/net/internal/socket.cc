@@ -40,7 +40,7 @@ Endpoint name_of(int descriptor, NameCall call) {
   sockaddr_storage address = {};
   socklen_t size = sizeof address;
   call(descriptor, reinterpret_cast<sockaddr*>(&address), &size);
-  return from_socket_address(address);
+  return address.ss_family == AF_UNIX ? Endpoint() : from_socket_address(address);
 }
 
 }  // namespace
@@ -113,6 +113,16 @@ Endpoint local_endpoint(int descriptor) {
 
 Endpoint remote_endpoint(int descriptor) {
   return name_of(descriptor, ::getpeername);
+}
+
+std::optional<std::uint32_t> peer_user(int descriptor) {
+  ucred peer = {};
+  socklen_t size = sizeof peer;
+  // For TCP the call succeeds, with the user -1.
+  if (::getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 ||
+      peer.uid == static_cast<uid_t>(-1))
+    return std::nullopt;
+  return peer.uid;
 }
 
 socklen_t to_socket_address(const Endpoint& endpoint, sockaddr_storage& out) {

@@ -4,6 +4,8 @@
 #include "goakt/net/connection.h"
 #include "goakt/net/endpoint.h"
 
+#include <cstdint>
+#include <optional>
 #include <sys/socket.h>
 #include <utility>
 
@@ -53,6 +55,7 @@ void discard_on_close(int descriptor);
 
 Endpoint local_endpoint(int descriptor);
 Endpoint remote_endpoint(int descriptor);
+std::optional<std::uint32_t> peer_user(int descriptor);
 socklen_t to_socket_address(const Endpoint& endpoint, sockaddr_storage& out);
 Endpoint from_socket_address(const sockaddr_storage& address);
 

@@ -1,4 +1,4 @@
-#include "goakt/admin/http/request_parser.h"
+#include "goakt/httpd/internal/request_parser.h"
 
 #include "goakt/base/text.h"
 
@@ -6,21 +6,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
-namespace goakt::admin {
+namespace goakt::httpd::internal {
 
 namespace beast_http = boost::beast::http;
 
-std::string_view ReceivedRequest::header(std::string_view name) const {
-  for (const auto& [known, value] : headers)
-    if (known == name) return value;
-  return {};
-}
-
-std::size_t ReceivedRequest::count(std::string_view name) const {
-  return static_cast<std::size_t>(std::count_if(
-      headers.begin(), headers.end(), [name](const auto& header) { return header.first == name; }));
-}
+// The bytes of buffer that an idle connection may keep, so that short requests allocate none.
+constexpr std::size_t kKeptCapacity = 1024;
 
 // Collects one request. Beast parses it and enforces the limits. Its own message type is not used,
 // because it reserves memory for the whole body as soon as a client announces one.
@@ -32,7 +25,7 @@ class RequestParser::Assembler final : public beast_http::basic_parser<true> {
     body_limit(limits.body);
   }
 
-  ReceivedRequest request;
+  Request request;
   std::optional<InvalidRequest> problem;
   bool continue_sent = false;
 
@@ -45,11 +38,17 @@ class RequestParser::Assembler final : public beast_http::basic_parser<true> {
     request.method = method;
     request.target = target;
     request.is_http_1_0 = version == 10;
+    request.fields.reserve(256);
   }
 
   void on_field_impl(beast_http::field, View name, View value, ErrorCode& error) override {
     count_head(name.size() + value.size() + 4, error);  // with ": " and the end of the line
-    request.headers.emplace_back(lower_case({name.data(), name.size()}), value);
+    if (is_header_done()) return;                       // a trailer must not pass for a header
+    std::string& fields = request.fields;
+    for (const char c : name) fields += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    fields += ':';
+    fields.append(value.data(), value.size());
+    fields += '\n';
   }
 
   // Beast applies its limit only to the part of the head that has not been parsed yet.
@@ -58,7 +57,10 @@ class RequestParser::Assembler final : public beast_http::basic_parser<true> {
     head_left_ -= std::min(size, head_left_);
   }
 
-  void on_header_impl(ErrorCode&) override {
+  void on_header_impl(ErrorCode& error) override {
+    // Beast would take the body for the next request (RFC 9112, section 6.3).
+    if (!chunked() && request.count("transfer-encoding") != 0)
+      error = beast_http::error::bad_transfer_encoding;
     request.keep_alive = keep_alive();
     use_origin_form();
   }
@@ -66,15 +68,17 @@ class RequestParser::Assembler final : public beast_http::basic_parser<true> {
   // A client may send the whole URL, as to a proxy. It then replaces Host (RFC 9112,
   // section 3.2.2).
   void use_origin_form() {
+    if (request.target.starts_with('/')) return;
     const auto scheme = request.target.find("://");
-    if (request.target.starts_with('/') || scheme == std::string::npos) return;
+    if (scheme == std::string::npos) return;
     const auto path =
         std::min(request.target.find_first_of("/?", scheme + 3), request.target.size());
     const std::string host = request.target.substr(scheme + 3, path - scheme - 3);
     request.target.erase(0, path);
     if (!request.target.starts_with('/')) request.target.insert(0, "/");
-    for (auto& [name, value] : request.headers)
-      if (name == "host") value = host;
+    if (const std::string_view sent = request.header("host"); sent.data() != nullptr)
+      request.fields.replace(static_cast<std::size_t>(sent.data() - request.fields.data()),
+                             sent.size(), host);
   }
 
   std::size_t on_body_impl(View body, ErrorCode&) override {
@@ -110,20 +114,31 @@ void RequestParser::feed(std::string_view bytes) {
 }
 
 void RequestParser::parse() {
+  std::string_view rest = unparsed_;
   // Clients may send empty lines between requests (RFC 9112, section 2.2).
   if (!current_->got_some())
-    while (unparsed_.starts_with("\r\n")) unparsed_.erase(0, 2);
-  if (unparsed_.empty() || (!current_->got_some() && unparsed_ == "\r")) return;
-  boost::beast::error_code error;
-  const std::size_t used = current_->put(boost::asio::buffer(unparsed_), error);
-  if (error && error != beast_http::error::need_more) {
-    int status = 400;
-    if (error == beast_http::error::body_limit) status = 413;
-    if (error == beast_http::error::header_limit)
-      status = current_->request.method.empty() ? 414 : 431;
-    current_->problem = InvalidRequest{status, error.message()};
+    while (rest.starts_with("\r\n")) rest.remove_prefix(2);
+  if (!rest.empty() && (current_->got_some() || rest != "\r")) {
+    boost::beast::error_code error;
+    rest.remove_prefix(current_->put(boost::asio::buffer(rest.data(), rest.size()), error));
+    // Beast has no limit for the header of a chunk, or for trailers, until they end.
+    if (error == beast_http::error::need_more && rest.size() > limits_.head)
+      error = beast_http::error::header_limit;
+    if (error && error != beast_http::error::need_more) {
+      int status = 400;
+      if (error == beast_http::error::body_limit) status = 413;
+      if (error == beast_http::error::header_limit)
+        status = current_->request.method.empty() ? 414 : 431;
+      current_->problem = InvalidRequest{status, error.message()};
+    }
   }
-  unparsed_.erase(0, used);
+  unparsed_.erase(0, unparsed_.size() - rest.size());
+  if (unparsed_.empty() && unparsed_.capacity() > kKeptCapacity) unparsed_.shrink_to_fit();
+}
+
+std::size_t RequestParser::size() const {
+  const Request& request = current_->request;
+  return unparsed_.size() + request.target.size() + request.fields.size() + request.body.size();
 }
 
 bool RequestParser::has_begun() const {
@@ -141,11 +156,11 @@ bool RequestParser::should_send_continue() {
          equal_ignoring_case(current_->request.header("expect"), "100-continue");
 }
 
-tl::expected<ReceivedRequest, InvalidRequest> RequestParser::take() {
+tl::expected<Request, InvalidRequest> RequestParser::take() {
   const auto finished = std::exchange(current_, std::make_unique<Assembler>(limits_));
   if (finished->problem) return tl::unexpected<InvalidRequest>(*std::move(finished->problem));
   parse();
   return std::move(finished->request);
 }
 
-}  // namespace goakt::admin
+}  // namespace goakt::httpd::internal

@@ -1,10 +1,10 @@
-#include "goakt/admin/http/request_parser.h"
+#include "goakt/httpd/internal/request_parser.h"
 
 #include <doctest/doctest.h>
 
 namespace request_parser_test {
 
-using namespace goakt::admin;
+using namespace goakt::httpd::internal;
 
 namespace {
 
@@ -59,6 +59,7 @@ TEST_CASE("a request whose end is ambiguous is invalid") {
   CHECK(status_of(with_headers("Content-Length: 1\r\nTransfer-Encoding: chunked\r\n")) == 400);
   CHECK(status_of(with_headers("Content-Length : 1\r\n")) == 400);
   CHECK(status_of(with_headers("Transfer-Encoding: chunked\r\n") + "x\r\n") == 400);
+  CHECK(status_of(with_headers("Transfer-Encoding: gzip\r\n")) == 400);
 }
 
 TEST_CASE("the limits hold for requests that arrive slowly, too") {
@@ -66,11 +67,28 @@ TEST_CASE("the limits hold for requests that arrive slowly, too") {
   CHECK(status_of(with_headers("X: " + std::string(1000, 'a') + "\r\n")) == 431);
   CHECK(status_of(with_headers("Content-Length: 101\r\n")) == 413);
   CHECK(status_of(with_headers("Transfer-Encoding: chunked\r\n") + "ff\r\n") == 413);
+  const std::string chunked = with_headers("Transfer-Encoding: chunked\r\n");
+  CHECK(status_of(chunked + "1;" + std::string(1000, 'a')) == 431);
+  CHECK(status_of(chunked + "0\r\nX: " + std::string(1000, 'a')) == 431);
   RequestParser parser(kLimits);
   parser.feed("GET / HTTP/1.1\r\n");
   for (int i = 0; i < 100 && !parser.is_complete(); ++i) parser.feed("Name: value of a header\r\n");
   REQUIRE(parser.is_complete());
   CHECK(parser.take().error().status == 431);
+}
+
+TEST_CASE("headers are found by their whole name, and trailers are not headers") {
+  RequestParser parser(kLimits);
+  parser.feed(with_headers("A-B: 1\r\nA:\r\nB: a: 2\r\nb: 3\r\nTransfer-Encoding: chunked\r\n") +
+              "0\r\nC: 4\r\n\r\n");
+  REQUIRE(parser.is_complete());
+  const auto request = parser.take();
+  REQUIRE(request);
+  CHECK(request->count("a") == 1);
+  CHECK(request->header("a").empty());
+  CHECK(request->count("b") == 2);
+  CHECK(std::string(request->header("b")) == "a: 2");
+  CHECK(request->count("c") == 0);
 }
 
 TEST_CASE("a whole URL is split into the path and the host") {

@@ -1,0 +1,180 @@
+#include "goakt/httpd/internal/session.h"
+
+#include <exception>
+
+namespace goakt::httpd::internal {
+
+namespace {
+
+// Longer bodies are passed to the connection without a copy.
+constexpr std::size_t kMaxCopied = 4096;
+constexpr std::size_t kMaxStreamBacklog = 16 << 20;
+
+std::string peer_of(const net::Connection& connection) {
+  const auto user = connection.peer_user();
+  return user ? "uid=" + std::to_string(*user) : connection.remote().ip();
+}
+
+void call_once(net::Function<void()>& callback) {
+  if (auto taken = std::exchange(callback, {})) taken();
+}
+
+}  // namespace
+
+Session::Session(SessionTable& table, net::Connection connection)
+    : table_(table),
+      loop_(table.loop),
+      connection_(std::move(connection)),
+      peer_(peer_of(connection_)),
+      parser_({table.shared.options.limits.head, table.shared.options.limits.body}) {}
+
+void Session::start() {
+  connection_.start(shared_from_this());
+}
+
+void Session::close() {
+  enter(State::closing);
+  connection_.close();
+}
+
+void Session::drop() {
+  if (state_ == State::closed) return;
+  state_ = State::closed;
+  connection_.abort();
+  table_.remove(*this);
+  cancel_stream();
+  call_once(on_ready_);
+}
+
+void Session::enter(State state) {
+  state_ = state;
+  table_.update(*this);
+}
+
+std::size_t Session::on_data(std::string_view bytes) {
+  parser_.feed(bytes);
+  advance();
+  return bytes.size();
+}
+
+void Session::on_drained() {
+  if (state_ == State::draining) return finish_response();
+  call_once(on_ready_);
+}
+
+void Session::on_close(Status) {
+  drop();
+}
+
+// Passes on the requests that have arrived, for as long as they are answered at once.
+void Session::advance() {
+  is_advancing_ = true;
+  while (is_receiving() && parser_.is_complete()) dispatch();
+  is_advancing_ = false;
+  // Not reading limits the requests that wait, and lets a client that has ended its half of the
+  // connection get its response.
+  if (!is_receiving()) return connection_.pause();
+  if (parser_.should_send_continue()) send("HTTP/1.1 100 Continue\r\n\r\n");
+  if (state_ == State::idle && parser_.has_begun()) enter(State::unfinished);
+  connection_.resume();
+  table_.hold(*this, parser_.size());
+}
+
+void Session::dispatch() {
+  auto request = parser_.take();
+  enter(State::handling);
+  is_canceled_.store(false, std::memory_order_relaxed);
+  keep_alive_ = request && request->keep_alive;
+  has_body_ = !request || request->method != "HEAD";
+  if (!request) {
+    const InvalidRequest& invalid = request.error();
+    if (const auto& reject = table_.shared.options.reject) return respond(reject(invalid));
+    return respond({.status = invalid.status, .body = invalid.reason});
+  }
+  has_chunks_ = !request->is_http_1_0;
+  request->peer = peer_;
+  request->certificate = connection_.peer_subject();
+  try {
+    table_.shared.handler(*std::move(request), Responder(shared_from_this()));
+  } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the Responder has answered
+  }
+}
+
+void Session::respond(Response response) {
+  if (state_ != State::handling) return;
+  const bool has_content = response.status != 204;
+  send_head(response, has_content ? Framing::length : Framing::none);
+  if (has_body_ && has_content) send(std::move(response.body));
+  finish_response();
+}
+
+void Session::begin_stream(Response head, net::Function<void()> canceled) {
+  on_canceled_ = std::move(canceled);
+  if (state_ != State::handling) return cancel_stream();
+  enter(State::streaming);
+  keep_alive_ = keep_alive_ && has_chunks_;
+  send_head(head, has_chunks_ ? Framing::chunks : Framing::none);
+  write(std::move(head.body), {});
+  // Reads again, to notice when the client goes.
+  if (!parser_.has_begun()) connection_.resume();
+  if (!has_body_ || table_.is_stopping()) cancel_stream();
+}
+
+void Session::write(std::string piece, net::Function<void()> ready) {
+  if (connection_.unsent() > kMaxStreamBacklog) drop();
+  // An empty chunk would end the body.
+  if (state_ == State::streaming && has_body_ && !piece.empty()) {
+    if (has_chunks_) send(chunk_header(piece.size()));
+    send(std::move(piece));
+    if (has_chunks_) send("\r\n");
+  }
+  if (!ready) return;
+  call_once(on_ready_);  // of a writer that has not waited
+  on_ready_ = std::move(ready);
+  if (state_ == State::closed || !connection_.is_congested()) call_once(on_ready_);
+}
+
+void Session::end_stream() {
+  on_canceled_ = {};
+  on_ready_ = {};
+  if (state_ != State::streaming) return;
+  if (has_body_ && has_chunks_) send("0\r\n\r\n");
+  finish_response();
+}
+
+void Session::cancel_stream() {
+  is_canceled_.store(true, std::memory_order_release);
+  call_once(on_canceled_);
+}
+
+void Session::send_head(const Response& response, Framing framing) {
+  thread_local std::string head;
+  head.clear();
+  keep_alive_ = keep_alive_ && !table_.is_stopping();
+  append_head(head, response, framing, keep_alive_);
+  (void)connection_.send(head);
+}
+
+// The connection writes all that a task sends with one system call. It fails only after its end,
+// which on_close() reports.
+void Session::send(std::string bytes) {
+  if (bytes.size() <= kMaxCopied)
+    (void)connection_.send(bytes);
+  else
+    (void)connection_.send(net::Bytes::own(std::move(bytes)));
+}
+
+void Session::finish_response() {
+  if (connection_.is_congested()) {
+    enter(State::draining);
+    return connection_.pause();
+  }
+  if (!keep_alive_ || table_.is_stopping()) return close();
+  enter(State::idle);
+  if (is_advancing_) return;
+  // The handler must not be called from within Responder::send().
+  if (parser_.is_complete()) return post([](Session& session) { session.advance(); });
+  advance();
+}
+
+}  // namespace goakt::httpd::internal

@@ -1,0 +1,99 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/httpd/internal/request_parser.h"
+#include "goakt/httpd/internal/response_head.h"
+#include "goakt/httpd/internal/session_table.h"
+#include "goakt/net/connection.h"
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <thread>
+#include <utility>
+
+namespace goakt::httpd::internal {
+
+// HTTP on one connection. Call on the loop's thread, unless a method is marked as thread-safe. A
+// Responder or Stream can keep a closed session beyond the end of its table, which it then no
+// longer uses.
+class Session final : public net::ConnectionHandler, public std::enable_shared_from_this<Session> {
+ public:
+  // What the session waits for.
+  enum class State : std::uint8_t {
+    idle,        // the first byte of a request
+    unfinished,  // the rest of a request
+    handling,    // the Responder
+    streaming,   // the Stream
+    draining,    // the client, which must read a long response
+    closing,     // the client, which must read the last response and close the connection
+    closed,
+  };
+
+  Session(SessionTable& table, net::Connection connection);
+
+  void start();
+  // Closes the connection when the client has read what was sent.
+  void close();
+  // Closes the connection at once.
+  void drop();
+
+  void respond(Response response);
+  void begin_stream(Response head, net::Function<void()> canceled);
+  void write(std::string piece, net::Function<void()> ready);
+  void end_stream();
+  void cancel_stream();
+
+  State state() const { return state_; }
+
+  bool is_receiving() const { return state_ == State::idle || state_ == State::unfinished; }
+
+  bool has_unsent() const { return connection_.unsent() != 0; }
+
+  // The next four are thread-safe.
+  bool is_current() const { return std::this_thread::get_id() == thread_; }
+
+  bool is_canceled() const { return is_canceled_.load(std::memory_order_acquire); }
+
+  net::Loop& loop() const { return loop_; }
+
+  template <class Task>
+  void post(Task task) {
+    connection_.post(
+        [self = shared_from_this(), task = std::move(task)]() mutable { task(*self); });
+  }
+
+  SessionTable::Entry entry;
+
+ private:
+  std::size_t on_data(std::string_view bytes) override;
+  void on_drained() override;
+  void on_close(Status why) override;
+
+  void enter(State state);
+  void advance();
+  void dispatch();
+  void send_head(const Response& response, Framing framing);
+  void send(std::string bytes);
+  void finish_response();
+
+  SessionTable& table_;
+  net::Loop& loop_;
+  const std::thread::id thread_ = std::this_thread::get_id();
+  net::Connection connection_;
+  const std::string peer_;
+  RequestParser parser_;
+  State state_ = State::idle;
+  bool is_advancing_ = false;
+
+  // About the current request.
+  bool keep_alive_ = true;
+  bool has_body_ = true;
+  bool has_chunks_ = true;  // HTTP/1.0 has none: a stream ends with its connection
+  std::atomic<bool> is_canceled_ = false;
+  net::Function<void()> on_canceled_;
+  net::Function<void()> on_ready_;
+};
+
+}  // namespace goakt::httpd::internal

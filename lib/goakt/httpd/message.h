@@ -1,0 +1,46 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace goakt::httpd {
+
+// A request as the client sent it.
+struct Request {
+  std::string method;
+  std::string target;  // the path with the query, not decoded
+  std::string fields;  // a line "name:value\n" for each header, with the name in lower case
+  std::string body;    // without the chunks' headers
+  bool is_http_1_0 = false;
+  bool keep_alive = true;
+  std::string peer;         // "uid=1000" on a unix socket, otherwise the IP address
+  std::string certificate;  // subject of the verified client certificate, "CN=alice,O=ops"
+
+  // The parts of the target before and after "?", not decoded.
+  std::string_view path() const;
+  std::string_view query() const;
+  // The value of the first header with this name in lower case, or an empty text.
+  std::string_view header(std::string_view name) const;
+  std::size_t count(std::string_view name) const;
+};
+
+// Why a request cannot be read. The connection is closed after the response, because it is unknown
+// where the next request begins.
+struct InvalidRequest {
+  int status;  // 400, 413, 414 or 431
+  std::string reason;
+};
+
+// The server adds the headers Date, Connection, and Content-Length or Transfer-Encoding, and omits
+// the body if the method is HEAD.
+struct Response {
+  int status = 200;
+  std::string body = {};
+  std::string fields = {};  // written by add_header()
+
+  // Replaces control characters in the value by spaces, so it may come from a client.
+  void add_header(std::string_view name, std::string_view value);
+};
+
+}  // namespace goakt::httpd

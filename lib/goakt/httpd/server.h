@@ -1,0 +1,81 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/httpd/message.h"
+#include "goakt/httpd/responder.h"
+#include "goakt/net/server_socket.h"
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace goakt::net {
+class TlsContext;
+}
+
+namespace goakt::httpd {
+
+struct Limits {
+  // At this limit, a new connection replaces the one of its loop that has waited longest for a
+  // request or for the rest of one, so clients that never finish their requests cannot keep others
+  // out. The new one is closed if all others have a request that is being answered.
+  std::size_t connections = 1024;
+  std::size_t head = 8 << 10;   // bytes
+  std::size_t body = 16 << 20;  // bytes
+  // The bytes of all unfinished requests. Beyond it, the connection that has most is closed.
+  std::size_t unfinished = 256 << 20;
+  Duration idle = std::chrono::seconds(75);     // after this time, an idle connection is closed
+  Duration request = std::chrono::seconds(30);  // for the client to send a whole request
+  Duration write = std::chrono::seconds(5);     // for the client to read a part of a response
+  Duration stop = std::chrono::seconds(30);     // for running requests, when the server stops
+};
+
+struct ServerOptions {
+  std::string name = "goakt-http";  // of the threads
+  std::size_t loops = 1;            // threads, over which connections are distributed in turn
+  Limits limits = {};
+  std::shared_ptr<net::TlsContext> tls = nullptr;  // null for plain HTTP
+  // Makes the response to a request that cannot be read, on a loop's thread. Without it, the body
+  // is the reason.
+  std::function<Response(const InvalidRequest&)> reject = {};
+};
+
+// Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with event loops of its own. Neither
+// connections nor requests occupy a thread. A connection has one request at a time: the next one is
+// passed to the handler after the response to the previous one.
+class Server {
+ public:
+  // Gets each complete request on the thread of its connection's loop, and must not block. Several
+  // loops may call it at the same time.
+  using Handler = std::function<void(Request&& request, Responder responder)>;
+
+  // Error: internal, if the process has no descriptors left.
+  [[nodiscard]] static Result<std::unique_ptr<Server>> start(net::ServerSocket socket,
+                                                             ServerOptions options,
+                                                             Handler handler);
+  // Calls stop().
+  ~Server();
+
+  // Refuses new connections, gives the others a moment to send a last request, cancels streams,
+  // waits for the responses and ends the loops. The handler is not called afterwards. Do not call
+  // it on a loop's thread. Further calls have no effect.
+  void stop();
+
+  const net::ServerSocket& socket() const;
+  // "unix:///run/goaktd/admin.sock", "http://127.0.0.1:4258" or "https://10.0.0.4:4258".
+  std::string url() const;
+  // The number of open connections. Thread-safe.
+  std::size_t connections() const;
+
+ private:
+  struct Impl;
+
+  explicit Server(std::unique_ptr<Impl> impl);
+
+  const std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::httpd

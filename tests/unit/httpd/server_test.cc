@@ -1,0 +1,307 @@
+#include "goakt/httpd/server.h"
+
+#include "goakt/net/loop.h"
+#include "tests/unit/net/raw_socket.h"
+
+#include <doctest/doctest.h>
+
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <future>
+#include <list>
+#include <mutex>
+#include <stdexcept>
+#include <thread>
+#include <vector>
+
+namespace httpd_server_test {
+
+using namespace goakt;
+using namespace goakt::httpd;
+using namespace std::chrono_literals;
+using net::RawSocket;
+
+namespace {
+
+// A server that answers most requests at once with their target and body. Those for /later are left
+// to the test.
+class Served {
+ public:
+  explicit Served(ServerOptions options = {}) {
+    options.limits.write = 60s;
+    auto socket = net::ServerSocket::tcp(net::Endpoint::loopback());
+    REQUIRE(socket);
+    auto started = Server::start(
+        *std::move(socket), std::move(options),
+        [this](Request&& request, Responder responder) { handle(request, std::move(responder)); });
+    REQUIRE(started);
+    server = *std::move(started);
+  }
+
+  RawSocket connect(std::string_view first = {}) const {
+    RawSocket client(server->socket().local(), 16 << 10);
+    client.write(first);
+    return client;
+  }
+
+  Responder take() {
+    std::unique_lock lock(mutex_);
+    REQUIRE(arrived_.wait_for(lock, 60s, [this] { return !later_.empty(); }));
+    Responder responder = std::move(later_.front());
+    later_.pop_front();
+    return responder;
+  }
+
+  std::atomic<int> calls = 0;
+
+ private:
+  void handle(const Request& request, Responder responder) {
+    ++calls;
+    if (request.path() == "/throw") throw std::runtime_error("failed");
+    if (request.path() != "/later") return responder.send({.body = request.target + request.body});
+    const std::lock_guard lock(mutex_);
+    later_.push_back(std::move(responder));
+    arrived_.notify_one();
+  }
+
+  std::mutex mutex_;
+  std::condition_variable arrived_;
+  std::deque<Responder> later_;
+
+ public:
+  std::unique_ptr<Server> server;  // last, because it calls handle()
+};
+
+std::string ask(const std::string& target, const std::string& method = "GET") {
+  return method + " " + target + " HTTP/1.1\r\nHost: x\r\n\r\n";
+}
+
+// Reads up to the end of the text, or of the connection.
+std::string read_through(const RawSocket& client, std::string_view end) {
+  std::string got;
+  while (!got.ends_with(end)) {
+    const std::string byte = client.read(1);
+    if (byte.empty()) break;
+    got += byte;
+  }
+  return got;
+}
+
+std::string read_head(const RawSocket& client) {
+  return read_through(client, "\r\n\r\n");
+}
+
+std::string read_rest(const RawSocket& client) {
+  return client.read(1 << 20);
+}
+
+// Reads a response with a length.
+std::string read_body(const RawSocket& client) {
+  const std::string head = read_head(client);
+  const auto length = head.find("Content-Length: ");
+  REQUIRE(length != std::string::npos);
+  return client.read(std::stoul(head.substr(length + 16)));
+}
+
+// Returns when the loop has run what was posted to it.
+void wait_for_loop(const net::Loop& loop) {
+  std::promise<void> ran;
+  const auto done = ran.get_future();
+  loop.post([ran = std::move(ran)]() mutable { ran.set_value(); });
+  done.wait();
+}
+
+// A callback, and the future that it makes ready.
+struct Signal {
+  net::Function<void()> callback() {
+    return [called = std::move(promise)]() mutable { called.set_value(true); };
+  }
+
+  bool wait() { return future.wait_for(60s) == std::future_status::ready && future.get(); }
+
+  bool is_set() const { return future.wait_for(0s) == std::future_status::ready; }
+
+  std::promise<bool> promise;
+  std::future<bool> future = promise.get_future();
+};
+
+}  // namespace
+
+TEST_CASE("requests of many connections wait without threads, and other threads answer them") {
+  Served served({.loops = 3});
+  std::list<RawSocket> clients;
+  std::vector<Responder> responders;
+  for (int i = 0; i < 60; ++i) {
+    clients.push_back(served.connect(ask("/later") + ask("/next")));
+    responders.push_back(served.take());
+  }
+  CHECK(served.calls == 60);
+  CHECK(served.server->connections() == 60);
+  std::vector<std::jthread> workers;
+  for (std::size_t first = 0; first < 2; ++first)
+    workers.emplace_back([&responders, first] {
+      for (std::size_t i = first; i < responders.size(); i += 2)
+        responders[i].send({.body = std::to_string(i)});
+    });
+  int number = 0;
+  for (const RawSocket& client : clients) {
+    CHECK(read_body(client) == std::to_string(number++));
+    CHECK(read_body(client) == "/next");
+  }
+}
+
+TEST_CASE("a response on the loop's thread does not call the handler from within send()") {
+  Served served;
+  const RawSocket client = served.connect(ask("/later") + ask("/next"));
+  Responder responder = served.take();
+  std::atomic<int> calls_after_send = 0;
+  net::Loop& loop = responder.loop();
+  loop.post([&] {
+    responder.send({.body = "first"});
+    calls_after_send = served.calls.load();
+  });
+  wait_for_loop(loop);
+  CHECK(calls_after_send == 1);
+  CHECK(read_body(client) == "first");
+  CHECK(read_body(client) == "/next");
+}
+
+TEST_CASE("a client that has ended its half of the connection gets its response") {
+  Served served;
+  RawSocket client = served.connect(ask("/later"));
+  client.end_writing();
+  Responder responder = served.take();
+  CHECK(read_body(served.connect(ask("/other"))) == "/other");  // the loop has seen the end
+  responder.send({.body = "late"});
+  CHECK(read_rest(client).ends_with("late"));
+}
+
+TEST_CASE("a request that its handler does not answer gets status 500") {
+  Served served;
+  const RawSocket client = served.connect(ask("/later") + ask("/throw") + ask("/next"));
+  served.take();
+  CHECK(read_head(client).starts_with("HTTP/1.1 500 "));
+  CHECK(read_head(client).starts_with("HTTP/1.1 500 "));
+  CHECK(read_body(client) == "/next");
+}
+
+TEST_CASE("the value of a header cannot add headers") {
+  Response response;
+  response.add_header("A", "1\r\nB: 2");
+  CHECK(response.fields == "A: 1  B: 2\r\n");
+}
+
+TEST_CASE("a stream is sent in chunks, without them for HTTP/1.0, and not at all for HEAD") {
+  Served served;
+  const auto produce = [&] {
+    Stream stream = served.take().stream({.body = "a"});
+    stream.write("");
+    stream.write("bc");
+    stream.end();
+  };
+  const RawSocket client = served.connect(ask("/later") + ask("/later", "HEAD") + ask("/next"));
+  produce();
+  produce();
+  CHECK(read_head(client).find("Transfer-Encoding: chunked") != std::string::npos);
+  CHECK(read_head(client) == "1\r\na\r\n2\r\nbc\r\n0\r\n\r\n");
+  CHECK(read_head(client).starts_with("HTTP/1.1 200 "));
+  CHECK(read_through(client, "/next").starts_with("HTTP/1.1 200 "));
+
+  const RawSocket old = served.connect("GET /later HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
+  produce();
+  CHECK(read_rest(old).ends_with("Connection: close\r\n\r\nabc"));
+}
+
+TEST_CASE("a stream that is destroyed before its end closes the connection") {
+  Served served;
+  const RawSocket client = served.connect(ask("/later"));
+  {
+    const Stream stream = served.take().stream({.body = "a"});
+    CHECK(read_through(client, "1\r\na\r\n").ends_with("a\r\n"));
+  }
+  CHECK(read_rest(client).empty());
+}
+
+TEST_CASE("the writer of a stream waits for a slow client, and learns that it has gone") {
+  constexpr std::size_t kSize = 12 << 20;  // more than the kernel stores
+  Served served;
+  RawSocket client = served.connect(ask("/later"));
+  Responder responder = served.take();
+  const net::Loop& loop = responder.loop();
+  Signal canceled;
+  Stream stream = responder.stream({}, canceled.callback());
+  Signal ready;
+  stream.write(std::string(kSize, 'x'), ready.callback());
+  read_head(client);
+  wait_for_loop(loop);
+  CHECK(!ready.is_set());
+  CHECK(client.read(kSize + 10).ends_with("x\r\n"));
+  CHECK(ready.wait());
+  CHECK(!stream.is_canceled());
+  client.close();
+  CHECK(canceled.wait());
+  CHECK(stream.is_canceled());
+  Signal after;
+  stream.write("more", after.callback());
+  CHECK(after.wait());
+}
+
+TEST_CASE("the next request of a client is not handled until it has read a long response") {
+  constexpr std::size_t kSize = 12 << 20;
+  Served served;
+  const RawSocket client = served.connect(ask("/later") + ask("/next"));
+  served.take().send({.body = std::string(kSize, 'x')});
+  read_head(client);
+  CHECK(read_body(served.connect(ask("/other"))) == "/other");
+  CHECK(served.calls == 2);
+  CHECK(client.read(kSize).size() == kSize);
+  CHECK(read_body(client) == "/next");
+}
+
+TEST_CASE("at the limit of connections, none is replaced while its request is handled") {
+  Served served({.limits = {.connections = 1}});
+  const RawSocket busy = served.connect(ask("/later"));
+  Responder responder = served.take();
+  CHECK(read_rest(served.connect()).empty());
+  responder.send({.body = "done"});
+  CHECK(read_body(busy) == "done");
+  CHECK(read_body(served.connect(ask("/new"))) == "/new");
+  CHECK(read_rest(busy).empty());
+}
+
+TEST_CASE("at the limit of bytes in unfinished requests, the largest one is closed") {
+  Served served({.limits = {.unfinished = 1000, .request = 1h}});
+  const std::string head = "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 900\r\n\r\n";
+  const RawSocket large = served.connect(head + std::string(800, 'a'));
+  const RawSocket small = served.connect(head + std::string(300, 'b'));
+  CHECK(read_rest(large).empty());
+  small.write(std::string(600, 'b'));
+  CHECK(read_body(small) == "/" + std::string(900, 'b'));
+}
+
+TEST_CASE("a server that stops cancels its streams and sends their last pieces") {
+  Served served;
+  const RawSocket client = served.connect(ask("/later"));
+  Signal canceled;
+  Stream stream = served.take().stream({}, canceled.callback());
+  read_head(client);
+  const std::jthread stopper([&] { served.server->stop(); });
+  CHECK(canceled.wait());
+  stream.write("bye");
+  stream.end();
+  CHECK(read_rest(client) == "3\r\nbye\r\n0\r\n\r\n");
+}
+
+TEST_CASE("a server stops without a response that takes too long, and its Responder stays usable") {
+  Served served({.limits = {.stop = 1ms}});
+  const RawSocket client = served.connect(ask("/later"));
+  Responder responder = served.take();
+  served.server.reset();
+  CHECK(read_rest(client).empty());
+  Stream stream = responder.stream({});
+  CHECK(stream.is_canceled());
+  stream.write("nobody reads this");
+}
+
+}  // namespace httpd_server_test
