@@ -988,7 +988,7 @@ components:
     LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
     StateStore:
       type: object
-      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent]
+      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent, idempotencyKeys]
       properties:
         kind: {const: StateStore}
         id: {type: string, description: identifies the database; a backup has the same id}
@@ -1000,6 +1000,7 @@ components:
         failedMessages: {type: integer, minimum: 0, description: messages and reminders whose last attempt has failed}
         messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}
         lastEvent: {type: integer, minimum: 0, description: the highest position of the feed}
+        idempotencyKeys: {type: integer, minimum: 0, description: the stored keys of all actors}
     StoredState:
       type: object
       required: [kind, id, version, type, size]

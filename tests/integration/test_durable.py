@@ -289,6 +289,44 @@ def test_of_members_that_start_together_with_different_databases_one_is_refused(
         spawn(nodes[0], "a")
 
 
+def test_a_key_is_recognized_through_other_nodes_and_after_a_kill(folder):
+    def add(node, key, amount, route="ask", **more):
+        body = {"type": "durable.Add", "message": {"amount": amount, **more}, **({"timeoutMs": 30_000} if route == "ask" else {})}
+        status, document = request(node, "POST", f"/v1/actors/a/{route}", body, headers={"Idempotency-Key": key})
+        return document.get("message", {}).get("value") or document.get("errorType") or document.get("code") or status
+
+    def add_by_remoting(node, key, amount, **more):
+        """The lines of a batch are sent as tells and asks, not as forwarded requests."""
+        line = {"to": "a", "type": "durable.Add", "message": {"amount": amount}, "meta": {"goaktd-idempotency-key": key}, **more}
+        (folder / "line").write_text(json.dumps(line) + "\n")
+        return json.loads(node.ctl("send", "-f", str(folder / "line")).splitlines()[0])
+
+    cluster = cluster_of(folder, 2)
+    with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        spawn(second, "a")
+        assert [add(first, "k1", 1), add(second, "k1", 1)] == [1, 1]
+        assert add_by_remoting(first, "k1", 1, ask=30_000)["message"] == {"value": 1}
+        add_by_remoting(first, "k2", 10)
+        wait_for_value(second, "a", 11)
+        assert add(first, "k3", 100, "messages") == 202
+        wait_for_value(second, "a", 111)
+        assert add(first, "k4", 5, then="reject") == "durable.Refused"
+        second.kill()
+        first.kill()
+    with alone(folder, *configured("a")) as node:
+        assert [add(node, "k2", 10), add(node, "k3", 100), add(node, "k1", 1)] == [11, 111, 1]
+        assert add(node, "k4", 5) == "idempotency-mismatch"
+        assert ask(node, "a") == 111 and request(node, "GET", "/v1/state")[1]["idempotencyKeys"] == 4
+
+
+def test_keys_expire_after_the_configured_time(folder):
+    with alone(folder, *configured("a"), "--state.key-retention=1ms") as node:
+        node.ctl("ask", "a", "--type", "durable.Add", "--json", '{"amount": 1}')
+        assert sql(folder, "SELECT version FROM actors") == [(1,)]
+        eventually("the key is removed", lambda: sql(folder, "SELECT key FROM replies") == [])
+
+
 def test_moves_and_a_drain_under_load_fail_no_call(folder):
     cluster = cluster_of(folder, 3)
     names = ["a", "b", "c"]

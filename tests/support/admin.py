@@ -64,7 +64,7 @@ def create_actor(node, body):
     return eventually(f"{body['name']} is spawned", attempt)
 
 
-def request(node, method, path, body=None, timeout=DEADLINE):
+def request(node, method, path, body=None, timeout=DEADLINE, headers=None):
     """Returns the status and the document of the response. Never repeats the request."""
     with contextlib.closing(UnixConnection(node, timeout)) as connection:
         try:
@@ -72,7 +72,7 @@ def request(node, method, path, body=None, timeout=DEADLINE):
         except OSError:
             return NOT_SENT, None
         try:
-            connection.request(method, path, body and json.dumps(body), {"Content-Type": "application/json"})
+            connection.request(method, path, body and json.dumps(body), {"Content-Type": "application/json", **(headers or {})})
             response = connection.getresponse()
             text = response.read()
         except (OSError, http.client.HTTPException):

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::string_view kKeyHelp =
     "key of the request: for ten minutes, a request with the same key and message is not executed "
-    "again, and gets the first response";
+    "again, and gets the first response; a durable actor recognizes it at any node, for "
+    "state.key-retention";
 
 std::optional<Json> post_message(Session& session, std::string target, const Json& body,
                                  std::string key, int& exit) {

@@ -161,6 +161,7 @@ std::vector<Schema> make_schemas() {
         {"FAILED", "failedMessages", number, 85},
         {"DELAY", "messageDelaySeconds", seconds, 60},
         {"LAST EVENT", "lastEvent", number, 50},
+        wide({"KEYS", "idempotencyKeys", number, 30}),
         wide({"EMPTY ROWS", "emptyRows", number, 20}),
         wide({"ID", "id", text, 10})}},
       {"StoredState",

@@ -40,6 +40,12 @@ void report_late(const ReceiveContext& ctx, const MessageType& type) {
   });
 }
 
+// A durable actor stores the result of such a tell, because its repetition may be an ask.
+bool is_keyed_in_durable(const Envelope& message) {
+  return message.context != nullptr && !message.context->idempotency_key.empty() &&
+         this_thread.gate != nullptr;
+}
+
 }  // namespace
 
 void answer(ReceiveContext& ctx, Envelope* reply) {
@@ -47,6 +53,8 @@ void answer(ReceiveContext& ctx, Envelope* reply) {
   const std::uint8_t before = std::exchange(
       Access::outcome(ctx), static_cast<std::uint8_t>(Access::outcome(ctx) | Access::kAnswered));
   if (message == nullptr || origin_kind(message->origin) != OriginKind::slot) {
+    if (GOAKT_UNLIKELY(message != nullptr && is_keyed_in_durable(*message)))
+      return this_thread.gate->hold(OutputGate::Reply{message->origin, Message(reply)});
     delete_envelope(reply);  // a tell has no reply
     return;
   }
@@ -68,6 +76,8 @@ void reject(ReceiveContext& ctx, Error error) {
       complete_with_error(message->origin, std::move(error));
       return;
     }
+    this_thread.gate->hold(OutputGate::Reply{message->origin, unexpected(error.clone())});
+  } else if (is_keyed_in_durable(*message)) {
     this_thread.gate->hold(OutputGate::Reply{message->origin, unexpected(error.clone())});
   }
   Access::rejection(ctx) = std::make_unique<Error>(std::move(error));

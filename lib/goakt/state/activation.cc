@@ -52,6 +52,7 @@ std::optional<Activation::Request> Activation::next_request() {
   const bool wants_fetch = may_have_messages_ && fetched_.empty();
   // Saves and fetches take turns, so that neither keeps the other waiting.
   if (!unsent_.empty() && (has_just_fetched_ || !wants_fetch)) return begin_save();
+  if (lookup_ && unsent_.empty()) return begin_lookup();
   if (wants_fetch || unconfirmed() != 0) return begin_verify(wants_fetch);
   return {};
 }
@@ -71,6 +72,12 @@ Verify Activation::begin_verify(bool fetches) {
   if (fetches) may_have_messages_ = false;
   in_flight_ = InFlight{.covers = unsent_.empty() ? last_step_ : first_unsent_ - 1};
   return {id_, token_, version_, fetches ? kMaxFetched : 0};
+}
+
+// It does not check the token, so it confirms nothing.
+Lookup Activation::begin_lookup() {
+  in_flight_ = InFlight{.covers = confirmed_, .is_lookup = true};
+  return {id_, *std::exchange(lookup_, std::nullopt)};
 }
 
 void Activation::on_success(std::vector<DueMessage> fetched) {

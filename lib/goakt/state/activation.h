@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <unordered_set>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -34,7 +35,7 @@ class Activation {
  public:
   // Steps are numbered from 1.
   using Step = std::uint64_t;
-  using Request = std::variant<Save, Verify>;
+  using Request = std::variant<Save, Verify, Lookup>;
 
   static constexpr std::size_t kMaxFetched = 256;
 
@@ -55,6 +56,11 @@ class Activation {
   // The step that handles the message must have the effect `done` or `fail` for it.
   DueMessage take_message();
 
+  // Makes a request read the reply of an idempotency key, after the saves of all earlier steps.
+  void look_up(std::string key) { lookup_ = std::move(key); }
+
+  bool is_looking_up() const { return lookup_ || (in_flight_ && in_flight_->is_lookup); }
+
   // Returns nothing if a request is in flight, or none is needed.
   std::optional<Request> next_request();
   // The request in flight has succeeded.
@@ -71,6 +77,7 @@ class Activation {
   struct InFlight {
     Step covers;
     bool is_save = false;
+    bool is_lookup = false;
     std::vector<std::int64_t> settled = {};  // the messages that it removes or postpones
   };
 
@@ -78,6 +85,7 @@ class Activation {
   bool is_forgotten(const DueMessage& message) const;
   Save begin_save();
   Verify begin_verify(bool fetches);
+  Lookup begin_lookup();
 
   const std::string id_;
   const Uuid token_;
@@ -90,6 +98,7 @@ class Activation {
   Transaction unsent_;
   Step first_unsent_ = 0;  // the first step with changes in `unsent_`
   std::optional<InFlight> in_flight_;
+  std::optional<std::string> lookup_;  // the key, until its request is sent
 
   bool may_have_messages_ = true;
   bool has_just_fetched_ = false;

@@ -22,6 +22,8 @@ goakt_planted_fault(failed-message-skipped-for-ever ${activation}
   "effect.op == Effect::Op::fail" "false")
 goakt_planted_fault(save-in-flight-denied ${activation}
   "step <= in_flight_->covers" "false")
+goakt_planted_fault(lookup-overtakes-save ${activation}
+  "lookup_ && unsent_.empty()" "lookup_.has_value()")
 
 set(batcher state/batcher.cc)
 goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
@@ -46,6 +48,8 @@ goakt_planted_fault(reminder-fetched-early ${memory}
   "is_due(it->second.row)" "true")
 goakt_planted_fault(messages-not-polled ${memory}
   "message.wake > now()" "true")
+goakt_planted_fault(load-misses-keys-of-running-save ${memory}
+  "it->second.expires <= now()" "it->second.expires > now() + std::chrono::milliseconds(3600000 - 50)")
 
 set(durability actor/internal/durability.cc)
 goakt_planted_fault(no-rollback ${durability}
@@ -56,5 +60,11 @@ goakt_planted_fault(corrupt-state-accepted ${durability}
   "codec.parse(object().state_value(), encoded_)" "codec.parse(object().state_value(), encoded_) || true")
 goakt_planted_fault(tells-overtaken-after-outage ${durability}
   "!aside.empty()" "false")
+goakt_planted_fault(retry-before-first-commit ${durability}
+  "keys_.may_contain(key)" "keys_.may_contain(key) && activation_->unconfirmed() == 0")
+goakt_planted_fault(rejection-not-stored ${durability}
+  "uses_up_key(*rejection)" "false")
+goakt_planted_fault(unapplied-attempt-uses-key ${durability}
+  "is_final = false" "is_final = true")
 
 goakt_fault_tests(state LINK faulty_state goakt_gossip goakt_cluster_members)

@@ -32,12 +32,25 @@ using SlowNumber = google::protobuf::UInt32Value;  // a letter whose handler wai
 constexpr std::string_view kObserver = "observer";
 constexpr std::string_view kTopic = "outputs";
 constexpr double kSlowLetters = 0.15;
+// All letters with one key are the same message, so their numbers are in the context.
+constexpr std::string_view kAttempt = "attempt";
+constexpr std::string_view kRejectedBy = "rejected by run ";
 
 template <class M>
 M wrap(Id id) {
   M message;
   message.set_value(static_cast<decltype(message.value())>(id));
   return message;
+}
+
+// Returns the letter of a message with that number and context.
+Id letter_of(Id number, const goakt::MessageContext* context) {
+  if (context == nullptr || context->idempotency_key.empty()) return number;
+  return std::stoull(*context->find(kAttempt));
+}
+
+goakt::Error rejection_by(Id run, ErrorCode code) {
+  return goakt::Error(code, std::string(kRejectedBy) + std::to_string(run));
 }
 
 // Shows the state that a run has seen and left.
@@ -64,21 +77,23 @@ class Observer final : public goakt::Actor {
 };
 
 class Subject : public goakt::Durable<google::protobuf::StringValue> {
-  void handle(const Number& letter, ReceiveContext& ctx) {
-    ledger_.on_handler(letter.value());
-    act(plan(letter.value(), false), ctx);
+  void handle(const Number& number, ReceiveContext& ctx) {
+    const Id letter = letter_of(number.value(), ctx.context());
+    ledger_.on_handler(letter);
+    act(plan(letter, false), ctx);
   }
 
-  goakt::Task<> handle_slowly(const SlowNumber& letter, ReceiveContext& ctx) {
-    ledger_.on_handler(letter.value());
+  goakt::Task<> handle_slowly(const SlowNumber& number, ReceiveContext& ctx) {
+    const Id letter = letter_of(number.value(), ctx.context());
+    ledger_.on_handler(letter);
     const goakt::Task<> waiting = wait(ctx);
     co_await waiting;
-    const Run run = plan(letter.value(), true);
-    act(run, ctx);
+    const Run run = plan(letter, true);
+    const Id id = act(run, ctx);
     if (run.refusal != ErrorCode::invalid_argument) co_return;
     const Status slept = co_await ctx.sleep(1ms);
     ledger_.require(!slept, "rollback", "a handler has waited after a change");
-    ctx.reject(goakt::Error(ErrorCode::invalid_argument));
+    ctx.reject(rejection_by(id, ErrorCode::invalid_argument));
   }
 
  public:
@@ -176,18 +191,20 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   std::string reminder_name() { return scene_.one_of({"first", "second"}); }
 
-  void act(const Run& run, ReceiveContext& ctx) {
+  Id act(const Run& run, ReceiveContext& ctx) {
     const Id id = ledger_.add(run);
     const bool shows_first = scene_.chance(0.5);
     if (shows_first) show(id, ctx);
     make_changes(run, id);
     if (!shows_first) show(id, ctx);
     if (run.refusal == ErrorCode::panic) throw std::runtime_error("planned");
-    if (run.refusal == ErrorCode::invalid_message) return ctx.reject(goakt::Error(*run.refusal));
-    if (run.forwards)
+    if (run.refusal == ErrorCode::invalid_message)
+      ctx.reject(rejection_by(id, *run.refusal));
+    else if (run.forwards)
       ctx.forward(observer_);
     else
-      ctx.response(goakt::Ack());
+      ctx.response(wrap<Number>(id));
+    return id;
   }
 
   void make_changes(const Run& run, Id id) {
@@ -259,14 +276,29 @@ Result<Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex a
 }
 
 goakt::Message message_of(Scene& scene, Id letter) {
+  if (const Id key = scene.ledger.letter(letter).key; key != 0) {
+    goakt::Message message = key % 7 == 0 ? goakt::Message::of(wrap<SlowNumber>(key))
+                                          : goakt::Message::of(wrap<Number>(key));
+    return std::move(message)
+        .with_idempotency_key(std::to_string(key))
+        .with_context(goakt::make_context({{std::string(kAttempt), std::to_string(letter)}}));
+  }
   if (scene.chance(kSlowLetters)) return goakt::Message::of(wrap<SlowNumber>(letter));
   return goakt::Message::of(wrap<Number>(letter));
 }
 
 std::optional<Id> letter_in(const goakt::Message& message) {
-  if (const auto* letter = message.as<Number>()) return letter->value();
-  if (const auto* letter = message.as<SlowNumber>()) return letter->value();
+  if (const auto* number = message.as<Number>())
+    return letter_of(number->value(), message.get()->context);
+  if (const auto* number = message.as<SlowNumber>())
+    return letter_of(number->value(), message.get()->context);
   return {};
+}
+
+Id author_of(const Result<goakt::Message>& result) {
+  if (result) return result->is<Number>() ? result->as<Number>()->value() : 0;
+  const std::string text = result.error().message();
+  return text.starts_with(kRejectedBy) ? std::stoull(text.substr(kRejectedBy.size())) : 0;
 }
 
 }  // namespace sim::state

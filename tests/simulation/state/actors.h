@@ -20,5 +20,7 @@ Result<goakt::Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, Actor
 goakt::Message message_of(Scene& scene, Id letter);
 // The reverse. Returns nothing for other messages.
 std::optional<Id> letter_in(const goakt::Message& message);
+// Returns the run that a reply or a rejection names. Otherwise 0.
+Id author_of(const Result<goakt::Message>& result);
 
 }  // namespace sim::state

@@ -60,11 +60,21 @@ Id Ledger::add(Letter letter) {
   return letters_.size();
 }
 
+Id Ledger::add_keyed(Letter letter) {
+  if (letter.key == 0) letter.key = actors_[letter.to].keys.emplace_back(letters_.size() + 1);
+  if (const Id last = keys_[letter.key].last_run; last != 0) {
+    const RunRecord& run = runs_[last - 1];
+    if (!run.refusal && run.has_changes() && !run.is_committed) count(Race::retry_before_commit);
+  }
+  log("letter " + std::to_string(letters_.size() + 1) + " has key " + std::to_string(letter.key));
+  return add(std::move(letter));
+}
+
 void Ledger::on_sent(Id letter, Id process) {
   process_of_[letter] = process;
 }
 
-void Ledger::on_result(Id id, const Status& result) {
+void Ledger::on_result(Id id, const Status& result, Id author) {
   Letter& ask = letters_[id - 1];
   log("ask " + std::to_string(id) + ": " + (result ? "ok" : result.error().message()));
   const auto is = [&](ErrorCode code) { return !result && result.error().is(code); };
@@ -73,12 +83,35 @@ void Ledger::on_result(Id id, const Status& result) {
     return require(!ask.is_applied, "errors", "the error denies the commit of ask", id);
   }
   if (is(ErrorCode::state_outcome_unknown) || is(ErrorCode::system_shutting_down)) return;
+  if (ask.key != 0 && author != 0) use_key(ask.key, author);
+  if (ask.key != 0 && ask.run == 0 && !is(ErrorCode::dead)) return check_replay(id, result, author);
   if (ask.run == 0) return require(is(ErrorCode::dead), "errors", "no handler has run for ask", id);
   const RunRecord& run = runs_[ask.run - 1];
   // While the system stops, the target of a forward may stop first.
   require(run.refusal ? is(*run.refusal) : result || (run.forwards && is(ErrorCode::dead)),
           "errors", "wrong result of ask", id);
   check_output(ask.run);
+}
+
+void Ledger::use_key(Id key, Id run) {
+  require(letter(runs_[run - 1].letter).key == key, "keys", "another key has the result of run",
+          run);
+  const Id earlier = std::exchange(keys_[key].used_by, run);
+  require(earlier == 0 || earlier == run, "keys", "a key is used again by run", run);
+}
+
+void Ledger::check_replay(Id id, const Status& result, Id author) {
+  const Id first = keys_[letter(id).key].used_by;
+  if (first == 0) return require(false, "keys", "no run has used the key of ask", id);
+  const RunRecord& run = runs_[first - 1];
+  const auto is = [&](ErrorCode code) { return !result && result.error().is(code); };
+  require(run.refusal    ? author != 0 && is(*run.refusal)
+          : run.forwards ? is(ErrorCode::no_reply)
+                         : author != 0 && result,
+          "keys", "another result than the first is replayed to ask", id);
+  require(run.is_committed || run.refusal || !run.has_changes(), "durability",
+          "a replay shows uncommitted state of run", first);
+  if (actors_[letter(id).to].loaded > run.time) count(Race::replay_after_load);
 }
 
 void Ledger::on_expiry(Id letter) {
@@ -148,6 +181,7 @@ Id Ledger::add(Run run) {
   require(run.saw == life.state, "rollback", "the accepted state is not seen by run", id);
   if (run.letter != 0) {
     letters_[run.letter - 1].run = id;
+    if (const Id key = letter(run.letter).key; key != 0) keys_[key].last_run = id;
     letters_[run.letter - 1].has_failed |= run.refusal.has_value();
   }
   if (!run.refusal && run.has_changes()) {
@@ -238,6 +272,7 @@ void Ledger::commit(Id id) {
   run.is_committed = true;
   history.push_back(run.writes ? id : run.erases ? 0 : run.saw);
   if (run.letter != 0) consume(run.letter, run);
+  if (run.letter != 0 && letter(run.letter).key != 0) use_key(letter(run.letter).key, id);
 
   const auto cancel = [&](const std::string& name) {
     std::erase_if(waiting_, [&](Id waiting) {
@@ -311,6 +346,7 @@ void Ledger::check_tells() {
   for (const auto& [id, process] : process_of_) {
     const Letter& tell = letter(id);
     if (tell.kind != Letter::Kind::tell || tell.is_applied || tell.is_dead_letter) continue;
+    if (tell.key != 0 && tell.run == 0 && keys_[tell.key].last_run != 0) continue;  // a repetition
     require(tell.run != 0 && (tell.has_failed || !runs_[tell.run - 1].has_changes()),
             "dead letters", "there is no trace of tell", id);
   }

@@ -53,6 +53,7 @@ struct Letter {
   ActorIndex from = 0;        // of a durable message
   std::string reminder = {};  // its name
   Duration delay{};           // of a reminder
+  Id key = 0;                 // the first letter with the same idempotency key; 0 if it has none
 
   // For the Ledger.
   Id run = 0;  // the last one
@@ -111,6 +112,8 @@ Id run_in(const db::Value& state);
 //                  have failed.
 //   reminders      The same, not early, and not after it was cancelled or replaced.
 //   punctual       On an idle cluster, both take effect within a second.
+//   keys           Of the letters with one idempotency key, at most one takes effect, and all get
+//                  the reply or rejection of the same run.
 //   feed           The positions of events have no gaps.
 //   start          An actor starts with the state that is stored, and only if that is readable.
 //   batches        The ids of a batch are distinct and ascending.
@@ -121,9 +124,16 @@ class Ledger {
   // -- Callers
 
   Id add(Letter letter);
+  // Adds an ask or tell with a key: that of an earlier letter, or a new one if `key` is 0.
+  Id add_keyed(Letter letter);
+
+  // Returns the keys that were used for an actor, the oldest first.
+  const std::vector<Id>& keys_of(ActorIndex actor) const { return actors_[actor].keys; }
+
   // The letter has entered the mailbox of its actor in that process.
   void on_sent(Id letter, Id process);
-  void on_result(Id letter, const Status& result);
+  // `author` is the run that the reply or rejection names, or 0.
+  void on_result(Id letter, const Status& result, Id author);
   void on_expiry(Id letter);
   void on_dead_letter(Id letter);
   // A tell or a publication has arrived.
@@ -196,6 +206,12 @@ class Ledger {
     std::int64_t version = 0;
     TimePoint loaded{};
     std::map<Id, Id> last_handled = {};  // the ask or tell, by process
+    std::vector<Id> keys = {};
+  };
+
+  struct Key {
+    Id last_run = 0;
+    Id used_by = 0;  // the run that is committed, or whose result has left
   };
 
   Actor& actor_of(std::string_view id);
@@ -203,6 +219,8 @@ class Ledger {
   void check_fence(const db::Save& save, bool is_saved, TimePoint sent);
   void commit_up_to(Id newest, std::vector<Id>& events);
   void commit(Id id);
+  void use_key(Id key, Id run);
+  void check_replay(Id letter, const Status& result, Id author);
   void consume(Id letter, const RunRecord& run);
   std::vector<db::EventRow> read_events();
   std::set<Id> read_messages();
@@ -214,7 +232,8 @@ class Ledger {
   std::deque<Life> lives_;
   std::vector<Actor> actors_{kMaxActors};
   std::map<Id, Id> process_of_;  // by letter
-  std::vector<Id> waiting_;      // durable letters, in the order of their commits
+  std::map<Id, Key> keys_;
+  std::vector<Id> waiting_;  // durable letters, in the order of their commits
   std::int64_t last_event_ = 0;
   bool is_idle_ = false;
   std::optional<Violation> violation_;

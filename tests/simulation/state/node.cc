@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <utility>
 #include <variant>
+#include <vector>
 
 namespace sim::state {
 
@@ -211,8 +212,20 @@ bool Node::has(ActorIndex actor) const {
   return system_->actor_exists(name_of(actor));
 }
 
+// A retry repeats one of the latest keys, whose first attempt may still be open, or an older one.
+Id Node::add_letter(Letter::Kind kind, ActorIndex actor) {
+  Letter letter{kind, actor};
+  if (!scene_.trouble(scene_.keyed_letters)) return scene_.ledger.add(letter);
+  if (const std::vector<Id>& keys = scene_.ledger.keys_of(actor);
+      !keys.empty() && scene_.chance(0.5)) {
+    const std::size_t latest = std::min(keys.size(), scene_.one_of<std::size_t>({1, 4, 50}));
+    letter.key = keys[keys.size() - 1 - scene_.below(latest)];
+  }
+  return scene_.ledger.add_keyed(letter);
+}
+
 void Node::ask(ActorIndex actor) {
-  const Id letter = scene_.ledger.add(Letter{Letter::Kind::ask, actor});
+  const Id letter = add_letter(Letter::Kind::ask, actor);
   has_replied_[actor] = false;
   if (!actors_[actor]) return;
   auto reply = goakt::AskFuture::ask(actors_[actor], message_of(scene_, letter), 24h);
@@ -223,7 +236,7 @@ void Node::ask(ActorIndex actor) {
 }
 
 void Node::tell(ActorIndex actor) {
-  const Id letter = scene_.ledger.add(Letter{Letter::Kind::tell, actor});
+  const Id letter = add_letter(Letter::Kind::tell, actor);
   if (actors_[actor] && actors_[actor].tell(message_of(scene_, letter)))
     scene_.ledger.on_sent(letter, process_);
 }
@@ -259,9 +272,11 @@ void Node::run(TimePoint now, const std::function<void()>& task) {
 void Node::collect_replies() {
   asks_.remove_if([&](Ask& ask) {
     if (ask.reply.ready()) {
-      const Status result = ask.reply.get().map([](const goakt::Message&) {});
+      Result<goakt::Message> reply = ask.reply.get();
+      const Id author = author_of(reply);
+      const Status result = std::move(reply).map([](const goakt::Message&) {});
       has_replied_[scene_.ledger.letter(ask.letter).to] = result.has_value();
-      scene_.ledger.on_result(ask.letter, result);
+      scene_.ledger.on_result(ask.letter, result, author);
       return true;
     }
     if (scene_.world.now() < ask.expiry) return false;

@@ -85,6 +85,7 @@ class Node final : public Machine {
     TimePoint expiry;
   };
 
+  Id add_letter(Letter::Kind kind, ActorIndex actor);
   void sleep(Duration duration);
   void end_blocking();
   void end_move(ActorIndex actor, const goakt::Pid& pid);

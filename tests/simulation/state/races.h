@@ -20,9 +20,11 @@ enum class Race : std::uint8_t {
   stop_with_messages,
   move_with_messages,
   batch_of_several,
+  retry_before_commit,
+  replay_after_load,
 };
 
-inline constexpr std::array<std::string_view, 10> kRaceNames{
+inline constexpr std::array<std::string_view, 12> kRaceNames{
     "a request of an earlier activation is refused",
     "a load overtakes a save",
     "a node is frozen during a load",
@@ -33,6 +35,8 @@ inline constexpr std::array<std::string_view, 10> kRaceNames{
     "an actor stops with fetched messages",
     "an actor moves with fetched messages",
     "a batch has several actors",
+    "a retry is sent before the first attempt is committed",
+    "a later activation replays a result",
 };
 
 inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};

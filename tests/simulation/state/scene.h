@@ -50,6 +50,8 @@ struct Scene {
   const double failed_requests = one_of({0.0, 0.03, 0.15});
   const double failed_handlers = one_of({0.0, 0.05, 0.25});
   const double lost_wakeups = one_of({0.0, 0.2, 1.0});
+  // The share of asks and tells with an idempotency key.
+  const double keyed_letters = one_of({0.0, 0.0, 0.3, 0.8});
 };
 
 }  // namespace sim::state

@@ -28,6 +28,18 @@ struct Echo final : Actor {
   static constexpr auto handles = handlers(&Echo::echo);
 };
 
+// Replies with the idempotency keys of all messages so far.
+struct KeyLog final : Actor {
+  StringValue note(const StringValue&, ReceiveContext& ctx) {
+    keys += ctx.context() == nullptr ? "-" : ctx.context()->idempotency_key;
+    return words(keys);
+  }
+
+  static constexpr auto handles = handlers(&KeyLog::note);
+
+  std::string keys;
+};
+
 // Counts the tells that arrive in their order.
 struct Sequence final : Actor {
   explicit Sequence(std::atomic<int>* counter) : next(counter) {}
@@ -177,6 +189,21 @@ TEST_CASE("nodes connect with each codec and TLS unless they are pinned to diffe
         CHECK(connects(dialer, acceptor, codec, false) == agree);
         CHECK(connects(dialer, acceptor, codec, true) == agree);
       }
+}
+
+TEST_CASE("tells and asks keep their idempotency keys in both protocols") {
+  for (const Protocol protocol : {Protocol::legacy, Protocol::duplex}) {
+    const SocketNode near = node_with(protocol);
+    const SocketNode far = node_with(protocol);
+    REQUIRE(far.system->spawn<KeyLog>("log"));
+    const PidOf<KeyLog> log(near.pid(far.endpoint().port(), "log"));
+    REQUIRE(log.tell(with_key("a", words("x"))));
+    REQUIRE(log.tell(words("x")));
+    REQUIRE(log.tell(with_key("B", words("x"))));
+    const Result<StringValue> reply = log.ask(with_key("c", words("x")), kTimeout);
+    REQUIRE(reply);
+    CHECK(reply->value() == "a-Bc");
+  }
 }
 
 TEST_CASE("ten thousand requests in flight share one duplex connection") {

@@ -58,7 +58,9 @@ constexpr auto kRetention = 24h;
 template <class Store>
 void run_on(void (*test)(TestStore&, Connection&)) {
   Store store;
-  test(store, *store.connect({.timeout = kPatient.timeout, .event_retention = kRetention}));
+  test(store,
+       *store.connect(
+           {.timeout = kPatient.timeout, .event_retention = kRetention, .max_loaded_keys = 3}));
 }
 
 Effect send_to(std::string id, std::string body) {
@@ -73,10 +75,17 @@ Effect event(std::string body) {
   return {Op::event, "test.Event", 0, std::move(body)};
 }
 
-Ids polled(Connection& db) {
-  Ids ids = value_of(db.poll());
+Effect reply(std::string key, std::string body, std::chrono::milliseconds retention = 1h) {
+  return {Op::reply, std::move(key), retention.count(), std::move(body)};
+}
+
+Ids sorted(Ids ids) {
   std::ranges::sort(ids);
   return ids;
+}
+
+Ids polled(Connection& db) {
+  return sorted(value_of(db.poll()));
 }
 
 // Returns the events as POSITION=BODY.
@@ -305,6 +314,81 @@ ON_EACH_ENGINE("a release removes only a row without a state") {
   CHECK(again.row.version == 0);
   CHECK(again.row.token != actor.row.token);
   CHECK(again.due() == "x");
+}
+
+ON_EACH_ENGINE("replies are stored with their save, by actor and key") {
+  const std::string binary("\0\xff", 2);
+  Writer first(db, "a/1");
+  const Save save = first.next({reply("k1", "one"), reply("k2", binary)});
+  CHECK((first.save(save) && first.save(save)));
+  Writer(db, "a/3").commit({reply("k1", "other")});
+  CHECK(first.reply("k2") == binary);
+
+  const std::string_view ids[] = {"a/1", "a/2", "a/3"};
+  const auto rows = value_of(db.load(ids));
+  CHECK(sorted(rows.at(0).keys) == Ids{"k1", "k2"});
+  CHECK(rows.at(1).keys.empty());
+  CHECK(rows.at(2).keys == Ids{"k1"});
+  CHECK(!first.save(first.next({reply("k3", "fenced")})));
+
+  const Lookup lookups[] = {{"a/1", "k1"}, {"a/2", "k1"}, {"a/3", "k1"}};
+  const Lookup* const requests[] = {&lookups[0], &lookups[1], &lookups[2]};
+  CHECK(value_of(db.look_up(requests)) == std::vector<Found>{"one", std::nullopt, "other"});
+  CHECK(value_of(db.status()).keys == 3);
+}
+
+ON_EACH_ENGINE("a key expires, can be used again, and is removed by a poll") {
+  Writer(db, "a/1").commit({reply("k1", "old"), reply("k2", "old"), reply("k3", "kept", 3h)});
+  store.pass(2h);
+  Writer actor(db, "a/1");
+  CHECK(actor.row.keys == Ids{"k3"});
+  CHECK(actor.reply("k1") == "(none)");
+  actor.commit({reply("k1", "new")});
+  value_of(db.poll());
+  CHECK(value_of(db.status()).keys == 2);
+  CHECK(actor.reply("k1") == "new");
+}
+
+ON_EACH_ENGINE("a load says if it returns only some of the keys") {
+  Writer(db, "a/1").commit({reply("k1", "x"), reply("k2", "x"), reply("k3", "x")});
+  Writer actor(db, "a/1");
+  CHECK(!actor.row.has_more_keys);
+  actor.commit({reply("k4", "x"), reply("k5", "x")});
+  const Loaded row = Writer(db, "a/1").row;
+  CHECK(row.has_more_keys);
+  CHECK(row.keys.size() == 3);
+}
+
+ON_EACH_ENGINE("keys remain when the state of their actor is deleted") {
+  Writer actor(db, "a/1");
+  actor.write("one");
+  actor.commit({reply("k", "kept")});
+  CHECK(value_of(apply_repair(db, delete_state("a/1"))));
+  value_of(db.prune());
+  CHECK(Writer(db, "a/1").row.keys == Ids{"k"});
+}
+
+TEST_CASE("PostgreSQL: a load returns the keys of the save that it has waited for") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  const Writer first(*db, "a/1");
+  store.sql(
+      "BEGIN; UPDATE goakt.actors SET version = 1; "
+      "INSERT INTO goakt.replies VALUES ('a/1', 'k', '', 'infinity')");
+  Result<std::vector<Loaded>> rows;
+  std::jthread loader([&](const std::stop_token& stop) {
+    const std::string_view ids[] = {"a/1"};
+    do rows = db->load(ids);
+    while (!rows && rows.error().is(ErrorCode::request_timeout) && !stop.stop_requested());
+  });
+  store.wait_until(
+      "SELECT count(*) FROM pg_locks WHERE NOT granted AND pg_backend_pid() = "
+      "ANY (pg_blocking_pids(pid))",
+      "1");
+  store.sql("COMMIT");
+  loader.join();
+  CHECK(value_of(std::move(rows)).at(0).keys == Ids{"k"});
 }
 
 ON_EACH_ENGINE("a poll returns the receiver of a waiting message at intervals") {

@@ -130,6 +130,17 @@ struct Writer {
     return std::move(verified.at(0));
   }
 
+  Result<Found> try_look_up(std::string key) {
+    const Lookup request{id, std::move(key)};
+    const Lookup* const requests[] = {&request};
+    GOAKT_TRY(auto found, db.look_up(requests));
+    return std::move(found.at(0));
+  }
+
+  std::string reply(std::string key) {
+    return value_of(try_look_up(std::move(key))).value_or("(none)");
+  }
+
   bool is_current() { return value_of(try_verify()).has_value(); }
 
   std::vector<DueMessage> fetch(std::size_t limit = 256) {

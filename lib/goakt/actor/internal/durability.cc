@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/stored_reply.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/assert.h"
@@ -14,7 +15,9 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/state/message_body.h"
 
+#include <chrono>
 #include <utility>
+#include <variant>
 
 namespace goakt::internal {
 
@@ -35,6 +38,11 @@ Error state_error(ErrorCode code, const std::string& reason) {
 Effect failure_of(std::int64_t message, const Error& error) {
   constexpr std::size_t kMaxText = 1'024;
   return {Effect::Op::fail, error.message().substr(0, kMaxText), message};
+}
+
+// Returns true for the stored errors that are no rejections. A tell has no use for them.
+bool is_result_of_applied(const Error& error) {
+  return error.code() == ErrorCode::no_reply || error.code() == ErrorCode::invalid_response;
 }
 
 Result<Message> decode(const state::DueMessage& due) {
@@ -133,6 +141,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
                     id_ + " is stored as " + row->state.type + ": " + restored.error().message()));
   object().durability_ = this;
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
+  keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
   advance();
   co_return Status();
 }
@@ -190,6 +199,7 @@ void Durability::end_activation(const Error& cause) {
     return code == cause.code() ? cause.clone() : Error(code);
   });
   activation_.reset();
+  looked_up_.reset();
   client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0) +
                                                           std::exchange(unsent_bytes_, 0)));
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
@@ -234,7 +244,10 @@ void Durability::advance() {
         std::visit([&](auto& next) { return client_->submit(std::move(next), done); }, *request);
   }
   const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
-  if (waiting >= kMaxUnconfirmed || (waiting != 0 && client_->is_congested()))
+  // Later messages must not overtake one that waits for a lookup. During an outage they are taken,
+  // because asks then fail at once.
+  if (waiting >= kMaxUnconfirmed || (waiting != 0 && client_->is_congested()) ||
+      (is_looking_up() && client_->is_available()))
     cell_.masked |= kMaskUnconfirmed;
   else
     cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
@@ -242,6 +255,10 @@ void Durability::advance() {
 
 void Durability::on_response(Result<state::Response> response) {
   if (!response) return abort(response.error());
+  if (const auto* lookup = std::get_if<state::Lookup>(&call_->request)) {
+    looked_up_ = LookedUp{lookup->key, std::move(response->reply)};
+    return_stash(cell_);
+  }
   call_ = nullptr;
   client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0)));
   activation_->on_success(std::move(response->messages));
@@ -281,25 +298,35 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   }
   // While the database is down, tells are set aside, so that the asks behind them can fail at once.
   // Later messages must not overtake them.
-  EnvelopeList& aside = extension_of(cell_).stash;
+  const EnvelopeList& aside = extension_of(cell_).stash;
   if (!aside.empty() || (!client_->is_available() && !envelope->as<PostStart>())) {
-    if (aside.empty()) await_database();
-    aside.push_back(message.release());
-    advance();
+    set_aside(std::move(message));
     return nullptr;
   }
-  handling_ = Handling{ContextRef::share(envelope->context)};
+  if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
+  if (!message.idempotency_key().empty()) return begin_keyed(std::move(message));
+  handling_ = Handling{.context = ContextRef::share(envelope->context), .origin = envelope->origin};
   return message.release();
 }
 
+void Durability::set_aside(Message message) {
+  extension_of(cell_).stash.push_back(message.release());
+  await_database();
+  advance();
+}
+
 void Durability::await_database() {
+  if (std::exchange(awaits_database_, true)) return;
   call_at(cell_.system->clock.now() + state::Client::kPollInterval, &Durability::check_database);
 }
 
 void Durability::check_database() {
+  awaits_database_ = false;
   if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
-  if (!client_->is_available()) return await_database();
-  return_stash(cell_);
+  if (client_->is_available() && !is_looking_up())
+    return_stash(cell_);
+  else
+    await_database();
   advance();
 }
 
@@ -307,8 +334,12 @@ void Durability::before_wait() {
   if (!handling_) return;
   if (handling_->has_changes())
     throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
-  if (gate_.has_staged_reply()) handling_->has_replied = true;
-  if (gate_.has_staged()) end_step({});
+  state::Transaction changes;
+  if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
+    handling_->has_replied = true;
+    if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
+  }
+  if (gate_.has_staged()) end_step(std::move(changes));
 }
 
 Result<state::Transaction> Durability::commit(Handling& handling) {
@@ -347,25 +378,38 @@ void Durability::end_message(ReceiveContext& ctx) {
   std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
   const bool has_changes = handling.has_changes();
 
+  const bool forwards = (Access::outcome(ctx) & Access::kForward) != 0;
+  // A handler that only forwards its message leaves the key to the next actor.
+  bool is_final = !failure && (rejection ? uses_up_key(*rejection) : has_changes || !forwards);
+
   state::Transaction changes;
   if (!failure && !rejection) {
-    if (auto committed = commit(handling))
+    if (auto committed = commit(handling)) {
       changes = std::move(*committed);
-    else
+    } else {
       rejection = std::make_unique<Error>(std::move(committed).error());
+      is_final = false;
+    }
   }
   const Error* const refusal = failure ? failure.get() : rejection.get();
   const bool is_rolled_back = refusal != nullptr && has_changes;
   if (is_rolled_back) roll_back();
   if (failure) actor_failed(cell_, failure->clone(), message.get());
 
+  if (handling.key && is_final) {
+    if (const Result<Message>* reply = gate_.staged_reply(handling.origin))
+      store_key(handling, *reply, changes);
+    else
+      store_key(handling, unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)),
+                changes);
+  }
   if (handling.due_message)
     changes.effects.push_back(refusal != nullptr
                                   ? failure_of(*handling.due_message, *refusal)
                                   : Effect{Effect::Op::done, {}, *handling.due_message});
   const std::uint64_t origin = message.get()->origin;
   const bool is_ask = origin_kind(origin) == OriginKind::slot;
-  if ((Access::outcome(ctx) & Access::kForward) != 0 && !is_rolled_back) {
+  if (forwards && !is_rolled_back) {
     gate_.hold(Access::forward_to(ctx), message.release(), !is_ask && !handling.due_message);
   } else if (is_ask) {
     if (refusal != nullptr)
@@ -388,6 +432,57 @@ void Durability::end_step(state::Transaction changes) {
   client_->add_pending_bytes(static_cast<std::ptrdiff_t>(changes.size()));
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();
+}
+
+// -- Idempotency keys
+
+Duration Durability::key_retention() const {
+  return kind_.key_retention.count() > 0 ? kind_.key_retention : client_->options().key_retention;
+}
+
+// Like begin_message(). A message whose key may be stored comes here again after the lookup.
+Envelope* Durability::begin_keyed(Message message) {
+  Result<std::uint64_t> digest = digest_of_keyed(message);
+  if (!digest) {
+    replay(std::move(message), unexpected(std::move(digest).error()));
+    return nullptr;
+  }
+  std::string key(message.idempotency_key());
+  if (looked_up_ && looked_up_->key == key) {
+    if (const state::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
+      replay(std::move(message), decode_reply(*digest, *stored));
+      return nullptr;
+    }
+  } else if (keys_.may_contain(key)) {
+    activation_->look_up(std::move(key));
+    set_aside(std::move(message));
+    return nullptr;
+  }
+  handling_ = Handling{.context = ContextRef::share(message.get()->context),
+                       .origin = message.get()->origin,
+                       .key = Key{std::move(key), *digest}};
+  return message.release();
+}
+
+// Gives a message its result without a handler, in the order of all output.
+void Durability::replay(Message message, Result<Message> result) {
+  if (const std::uint64_t origin = message.get()->origin; origin_kind(origin) == OriginKind::slot)
+    gate_.hold(OutputGate::Reply{origin, std::move(result)});
+  else if (!result && !is_result_of_applied(result.error()))
+    gate_.hold(OutputGate::Handled{std::move(message), result.error().message()});
+  else
+    return;
+  end_step({});
+}
+
+void Durability::store_key(Handling& handling, const Result<Message>& result,
+                           state::Transaction& changes) {
+  std::optional<Key> key = std::exchange(handling.key, std::nullopt);
+  if (!key) return;
+  keys_.add(key->text, cell_.system->clock.now());
+  changes.effects.push_back({Effect::Op::reply, std::move(key->text),
+                             std::chrono::ceil<std::chrono::milliseconds>(key_retention()).count(),
+                             encode_reply(key->digest, result, client_->options().max_size)});
 }
 
 // -- Changes

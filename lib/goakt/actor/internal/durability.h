@@ -8,6 +8,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/state/activation.h"
 #include "goakt/state/client.h"
+#include "goakt/state/known_keys.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -59,6 +60,9 @@ class Durability {
 
   bool is_handling() const { return handling_.has_value(); }
 
+  // Returns true while a message waits for the reply that may be stored under its key.
+  bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
+
   // KIND/NAME.
   const std::string& id() const { return id_; }
 
@@ -83,10 +87,24 @@ class Durability {
  private:
   enum class Write : std::uint8_t { none, changed, erased };
 
+  // The idempotency key of a message.
+  struct Key {
+    std::string text;
+    std::uint64_t digest;  // of the message
+  };
+
+  // The result of a lookup, until a message with that key takes it.
+  struct LookedUp {
+    std::string key;
+    state::Found reply;
+  };
+
   // What a handler has done so far.
   struct Handling {
     ContextRef context;
     std::optional<std::int64_t> due_message = {};  // its number, if the message is a durable one
+    std::uint64_t origin = 0;                      // of the message
+    std::optional<Key> key = {};                   // until it is stored
     bool has_replied = false;                      // before a wait
     Write write = Write::none;
     std::vector<state::Effect> effects = {};
@@ -97,6 +115,11 @@ class Durability {
   DurableActor& object() const { return static_cast<DurableActor&>(*cell_.actor); }
 
   Status restore(state::Value stored);
+  Envelope* begin_keyed(Message message);
+  void set_aside(Message message);
+  void replay(Message message, Result<Message> result);
+  void store_key(Handling& handling, const Result<Message>& result, state::Transaction& changes);
+  Duration key_retention() const;
   Result<state::Transaction> commit(Handling& handling);
   void roll_back();
   void end_step(state::Transaction changes);
@@ -119,6 +142,9 @@ class Durability {
   std::optional<state::Activation> activation_;
   std::string encoded_;  // the state after the last message that was accepted
   std::optional<Handling> handling_;
+  state::KnownKeys keys_;
+  std::optional<LookedUp> looked_up_;
+  bool awaits_database_ = false;             // check_database() will be called
   state::CallPtr call_;                      // the request in flight
   std::uint64_t calls_ = 0;                  // identifies it
   std::size_t unsent_bytes_ = 0;             // of the changes after `call_`

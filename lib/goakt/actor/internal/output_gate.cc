@@ -3,9 +3,8 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
-
-#include <algorithm>
 
 namespace goakt::internal {
 
@@ -15,6 +14,7 @@ struct Release {
   Cell& cell;
 
   void operator()(OutputGate::Reply& reply) const {
+    if (origin_kind(reply.origin) != OriginKind::slot) return;
     if (reply.result)
       complete(reply.origin, reply.result->release());
     else
@@ -36,7 +36,10 @@ struct Discard {
   Cell& cell;
   Error error;
 
-  void operator()(OutputGate::Reply& reply) { complete_with_error(reply.origin, std::move(error)); }
+  void operator()(OutputGate::Reply& reply) {
+    if (origin_kind(reply.origin) == OriginKind::slot)
+      complete_with_error(reply.origin, std::move(error));
+  }
 
   void operator()(OutputGate::Delivery& delivery) {
     if (delivery.is_handled_tell)
@@ -58,9 +61,11 @@ void OutputGate::hold(const Pid& to, Envelope* message, bool is_handled_tell) {
   hold(Delivery{to, Message(message), remote_actor(to), is_handled_tell});
 }
 
-bool OutputGate::has_staged_reply() const {
-  return std::ranges::any_of(
-      staged_, [](const Output& output) { return std::holds_alternative<Reply>(output); });
+const Result<Message>* OutputGate::staged_reply(std::uint64_t origin) const {
+  for (const Output& output : staged_)
+    if (const auto* reply = std::get_if<Reply>(&output); reply && reply->origin == origin)
+      return &reply->result;
+  return nullptr;
 }
 
 void OutputGate::seal(std::uint64_t step) {

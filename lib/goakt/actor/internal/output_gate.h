@@ -28,7 +28,7 @@ namespace goakt::internal {
 // that sends looks there. For the thread that runs the actor's turn.
 class OutputGate {
  public:
-  // The result of an ask.
+  // The result of an ask. That of a tell with an idempotency key is only stored, not sent.
   struct Reply {
     std::uint64_t origin;
     Result<Message> result;
@@ -62,7 +62,8 @@ class OutputGate {
 
   bool has_staged() const { return !staged_.empty(); }
 
-  bool has_staged_reply() const;
+  // Returns the first result that the running step has for the message of that origin, or null.
+  const Result<Message>* staged_reply(std::uint64_t origin) const;
 
   // Destroys the outputs of the running step.
   void drop_staged() { staged_.clear(); }

@@ -264,8 +264,10 @@ bool Runner::handle_next_durable(Cell& cell, Durability& durability) {
   }
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
-  if (has_started) count_processed(cell);
-  handle_durable(cell, durability, durability.begin_message(message));
+  Envelope* const begun = durability.begin_message(message);
+  // A message that waits for the lookup of its key comes here again.
+  if (has_started && !durability.is_looking_up()) count_processed(cell);
+  handle_durable(cell, durability, begun);
   return true;
 }
 

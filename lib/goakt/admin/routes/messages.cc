@@ -104,6 +104,9 @@ tl::expected<RequestedMessage, ProblemDetails> read_message(const Request& reque
   const Kind* const its_kind = parts.type.empty() ? kind() : nullptr;
   auto message = to_message(std::move(parts), its_kind, **types);
   if (!message) return problem(message.error());
+  // A durable actor then recognizes a repetition that another node has received.
+  if (const std::string_view key = request.header("idempotency-key"); !key.empty())
+    message = std::move(*message).with_idempotency_key(std::string(key));
   return RequestedMessage{std::make_shared<Message>(*std::move(message)), *std::move(types),
                           timeout_ms, wants_bytes};
 }

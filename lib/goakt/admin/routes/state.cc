@@ -66,7 +66,7 @@ HandlerResult get_store(const Request&, const StateStore& store) {
   json.set("emptyRows", status->empty_rows).set("messages", status->messages);
   json.set("reminders", status->reminders).set("failedMessages", backlog->failed);
   json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
-  json.set("lastEvent", status->last_event);
+  json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
   return json_response(json);
 }
 

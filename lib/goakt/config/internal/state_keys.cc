@@ -42,6 +42,11 @@ constexpr Key kStateKeys[] = {
      .max = 67'108'864,
      .doc = "maximum size of an actor's state together with the durable messages and events of "
             "one message"},
+    {.name = "state.key-retention",
+     .type = KeyType::duration,
+     .default_value = "1h",
+     .doc = "a durable actor recognizes a repeated idempotency key for this time, unless its kind "
+            "sets its own"},
     {.name = "state.event-retention",
      .type = KeyType::duration,
      .default_value = "unlimited",
