@@ -12,7 +12,7 @@ add_custom_target(concurrent_tests DEPENDS ${concurrent})
 
 if(BUILD_SHARED_LIBS)
   goakt_add_subdirectories(cli/plugin cli/twin faults/plugin integration/plugin
-                           integration/durable_plugin interop/plugin)
+                           integration/durable_plugin integration/grain_plugin interop/plugin)
   add_custom_target(test_plugins DEPENDS behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
-                                         interop_plugin ledger_plugin)
+                                         grain_plugin interop_plugin ledger_plugin)
 endif()

@@ -12,6 +12,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/held_message.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"

@@ -4,6 +4,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/message/pool.h"
@@ -33,6 +34,9 @@ class GOAKT_API Context {
 
   // Returns the actor's own name, without that of its parent.
   std::string_view actor_name() const { return self_.name(); }
+
+  // Returns the id of the actor if it is a grain, and otherwise an invalid one.
+  GrainId grain() const;
 
   // Returns the actor system that runs the actor.
   ActorSystem& system() const { return *self_.system(); }

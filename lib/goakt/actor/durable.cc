@@ -1,6 +1,7 @@
 #include "goakt/actor/durable.h"
 
 #include "goakt/actor/internal/durability.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
 
 #include <algorithm>
@@ -33,7 +34,8 @@ void DurableActor::mark_erased() {
 
 void DurableActor::add_send(std::string_view kind, std::string_view name, const Message& message) {
   Durability& durability = Durability::of_handler(*this);
-  if (Status valid = names::check_user_actor(name); !valid) throw std::move(valid).error();
+  // The receiver may be a grain, whose name is free text.
+  if (Status valid = GrainId("durable", name).validate(); !valid) throw std::move(valid).error();
   durability.add_effect(
       {Op::send, std::string(kind).append("/").append(name), 0, durability.body_of(message)});
 }

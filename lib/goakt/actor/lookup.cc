@@ -26,10 +26,6 @@ struct Matches {
   std::size_t other_count = 0;         // all of these
 };
 
-bool is_top_level(const Cell& cell) {
-  return cell.parent == nullptr || cell.parent->has(internal::kSystemActor);
-}
-
 Matches look_up(const internal::System& system, std::string_view path, ActorScope scope) {
   const auto slash = path.rfind('/');
   const bool has_parents = slash != std::string_view::npos && slash != 0;
@@ -46,7 +42,7 @@ Matches look_up(const internal::System& system, std::string_view path, ActorScop
     const Pid pid = internal::pid_of(const_cast<Cell&>(cell));
     if (has_parents ? internal::is_below(cell, parents) : is_top_level(cell)) {
       matches.exact = pid;
-    } else if (!has_parents) {
+    } else if (!has_parents && (flags & internal::kGrain) == 0) {
       if (matches.other_count < kMaxListed) matches.others[matches.other_count] = pid;
       ++matches.other_count;
     }

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output_gate.h"
@@ -226,6 +227,12 @@ void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
   });
 }
 
+void ReceiveContext::tell_grain(const GrainId& grain, Message message) {
+  if (!message) return send_or_bury(Pid(), nullptr);
+  address(*message.get());
+  static_cast<void>(cell_of(*this).system->grains.send(grain, std::move(message)));
+}
+
 void ReceiveContext::pipe_to_name(std::string_view name, internal::PipeTask task,
                                   PipeOptions options) {
   if (!task) return err(Error(ErrorCode::undefined_task));
@@ -240,6 +247,10 @@ void ReceiveContext::check_pipe(Status status) {
   const std::string path = self_.path();
   internal::dead_letter(*cell_of(*this).system, path, path, goakt::message_type<NoMessage>().name,
                         status.error().message());
+}
+
+GrainId Context::grain() const {
+  return internal::grain_of(self_).value_or(GrainId());
 }
 
 void Context::subscribe(std::string_view topic) const {

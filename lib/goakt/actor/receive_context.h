@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
@@ -38,6 +39,8 @@ class GOAKT_API PendingReply {
  public:
   PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message,
                std::chrono::nanoseconds timeout);
+  PendingReply(ReceiveContext& ctx, const GrainId& to, Envelope* message,
+               std::chrono::nanoseconds timeout);
   PendingReply(PendingReply&& other) noexcept;
   PendingReply& operator=(PendingReply&&) = delete;
   ~PendingReply();
@@ -54,6 +57,11 @@ class GOAKT_API PendingReply {
   std::uint64_t open(ReceiveContext& ctx, std::string_view what);
 
   std::unique_ptr<State> state_;
+
+ private:
+  // Makes the message an ask of `target`, which may be empty. Returns false if the ask has failed.
+  bool begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& message,
+                 std::chrono::nanoseconds timeout);
 };
 
 template <class R>
@@ -151,6 +159,9 @@ class GOAKT_API ReceiveContext {
   // Returns the handle of the actor that handles the message.
   Pid self() const { return self_; }
 
+  // Returns the id of this actor if it is a grain, and otherwise an invalid one.
+  GrainId grain() const { return Context(self_).grain(); }
+
   // Returns the actor system that runs this actor.
   ActorSystem& system() const { return *self_.system(); }
 
@@ -242,6 +253,19 @@ class GOAKT_API ReceiveContext {
     tell_name(name, internal::to_message(std::forward<M>(message)).release());
   }
 
+  // Sends to a grain, which is activated if necessary.
+  template <class M>
+  void tell(const GrainId& grain, M&& message) {
+    tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  }
+
+  // As above, but compiles only if A handles the message.
+  template <class A, class M>
+  void tell(const GrainOf<A>& grain, M&& message) {
+    internal::check_listed<A, M>();
+    tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  }
+
   // Sends messages in order.
   void batch_tell(const Pid& to, std::vector<Message> messages);
   // For coroutine handlers: asks one message after the other, each with the same timeout. The first
@@ -286,6 +310,28 @@ class GOAKT_API ReceiveContext {
     internal::check_listed<A, M>();
     return ask<internal::TypedReply<A, M>>(static_cast<const Pid&>(to), std::forward<M>(message),
                                            timeout);
+  }
+
+  // Asks a grain. Also: the errors of ActorSystem::ask for grains.
+  template <class R = Message, class M>
+  internal::PendingAsk<R> ask(const GrainId& grain, M&& message, std::chrono::nanoseconds timeout) {
+    static_assert(internal::kSafeInAwait<M&&>,
+                  "name this message first: g++ 12 destroys such a temporary twice in a co_await "
+                  "expression");
+    if constexpr (internal::FillFunction<M>)
+      static_assert(
+          std::is_lvalue_reference_v<M&&> || std::is_trivially_copyable_v<std::remove_cvref_t<M>>,
+          "capture by reference, or name the function first: g++ 12 destroys its captures twice");
+    return internal::PendingAsk<R>(
+        *this, grain, internal::to_message(std::forward<M>(message)).release(), timeout);
+  }
+
+  // As above, with the type of the reply that A lists.
+  template <class A, class M>
+  auto ask(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout) {
+    internal::check_listed<A, M>();
+    return ask<internal::TypedReply<A, M>>(static_cast<const GrainId&>(grain),
+                                           std::forward<M>(message), timeout);
   }
 
   // For coroutine handlers: co_await ctx.sleep(100ms). Does not block the thread.
@@ -513,6 +559,7 @@ class GOAKT_API ReceiveContext {
   Pid find(std::string_view name) const;
   Result<Pid> resolve(std::string_view name) const;
   void tell_name(std::string_view name, Envelope* message);
+  void tell_grain(const GrainId& grain, Message message);
   RequestCall send_request(const Result<Pid>& to, Envelope* message, const RequestOptions& options);
   void pipe_to_name(std::string_view name, internal::PipeTask task, PipeOptions options);
   void publish_message(std::string_view topic, Message message, const PublishOptions& options);

@@ -126,10 +126,7 @@ Pid RemoteAccess::find(std::string_view parent, std::string_view name) const {
   Pid found;
   system_.names.visit(name, [&](const Cell& cell) {
     if (cell.has(internal::kStarting)) return;
-    const Cell* above = cell.parent;
-    const bool is_top =
-        above == nullptr || above->has(internal::kSystemActor) || cell.has(internal::kSystemActor);
-    if (is_top ? parent.empty() : !parent.empty() && internal::is_below(cell, parent))
+    if (is_top_level(cell) ? parent.empty() : !parent.empty() && internal::is_below(cell, parent))
       found = internal::pid_of(const_cast<Cell&>(cell));
   });
   return found;
@@ -183,8 +180,38 @@ void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
   reject(std::move(to), std::move(message), error);
 }
 
+void RemoteAccess::tell(const GrainId& to, Message message, const Pid& from) const {
+  const internal::NonBlockingScope non_blocking;
+  message.get()->origin = internal::origin_of_actor(from);
+  static_cast<void>(system_.grains.send(to, std::move(message)));
+}
+
 void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
                        RemoteAskHandler& handler) const {
+  open_ask(from, limit, handler, [&](std::uint64_t origin) {
+    if (message.is<PoisonPill>())
+      return static_cast<void>(to.tell(std::move(message)));  // no reply
+    if (!message) return;
+    message.get()->origin = origin;
+    const internal::NonBlockingScope non_blocking;
+    Status sent = internal::is_starting(to) ? internal::deliver_early(to, message)
+                                            : internal::deliver(to, message.release());
+    if (!sent) internal::complete_with_error(origin, std::move(sent).error());
+  });
+}
+
+void RemoteAccess::ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
+                       RemoteAskHandler& handler) const {
+  open_ask(from, limit, handler, [&, &grains = system_.grains](std::uint64_t origin) {
+    message.get()->origin = origin;
+    const internal::NonBlockingScope non_blocking;
+    static_cast<void>(grains.send(to, std::move(message)));  // An error is the reply.
+  });
+}
+
+template <class Send>
+void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& handler,
+                            const Send& send) const {
   internal::System& system = system_;  // when the reply arrives, the handler may delete this object
   const Pid sender = from ? from : facade_.no_sender();
   internal::ReplySlot& slot = internal::acquire_slot();
@@ -216,15 +243,7 @@ void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoin
   handler.timer_ = system_.timers.at(limit, time_out);
   handler.on_started(origin);
   slot.word.store(word, std::memory_order_release);
-  if (message.is<PoisonPill>()) {  // has no reply
-    static_cast<void>(to.tell(std::move(message)));
-  } else if (message) {
-    message.get()->origin = origin;
-    const internal::NonBlockingScope non_blocking;
-    Status sent = internal::is_starting(to) ? internal::deliver_early(to, message)
-                                            : internal::deliver(to, message.release());
-    if (!sent) internal::complete_with_error(origin, std::move(sent).error());
-  }
+  send(origin);
   if (system.clock.now() >= limit)
     time_out();  // the timer may have fired while the slot was closed
 }

@@ -7,6 +7,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
@@ -161,6 +162,12 @@ class GOAKT_API RemoteAccess {
   void ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
            RemoteAskHandler& handler) const;
 
+  // As ReceiveContext::tell of the actor `from`, and as ask(), for a grain on any node. They never
+  // block: a full mailbox refuses the message.
+  void tell(const GrainId& to, Message message, const Pid& from) const;
+  void ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
+           RemoteAskHandler& handler) const;
+
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails.
   void forward(const Pid& to, Message message) const;
@@ -221,6 +228,11 @@ class GOAKT_API RemoteAccess {
   static KindOptions options_of(const Pid& pid);
 
  private:
+  // Calls `send` with the origin of a new ask.
+  template <class Send>
+  void open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& handler,
+                const Send& send) const;
+
   ActorSystem& facade_;
   internal::System& system_;
 };

@@ -15,7 +15,11 @@ state::Client* state_client(const ActorSystem& system) {
 void wake_durable(ActorSystem& system, std::string_view id) {
   if (!system.internals().running()) return;
   const internal::NonBlockingScope non_blocking;
-  internal::deliver_by_name(system, id.substr(id.find('/') + 1), Message::make<WakeUp>());
+  const std::size_t slash = id.find('/');
+  if (internal::Grains& grains = system.internals().grains; grains.find_kind(id.substr(0, slash)))
+    static_cast<void>(grains.send(GrainId(id), Message::make<WakeUp>()));
+  else
+    internal::deliver_by_name(system, id.substr(slash + 1), Message::make<WakeUp>());
 }
 
 bool discard_activation(const Pid& actor) {

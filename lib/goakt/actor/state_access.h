@@ -24,7 +24,8 @@ struct WakeUp {
   static constexpr bool kControl = true;
 };
 
-// Sends a WakeUp to the actor with the id KIND/NAME, on any node of the cluster.
+// Sends a WakeUp to the actor with the id KIND/NAME, on any node of the cluster. It activates a
+// grain.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
 
 // Restarts a durable actor without waiting for its open commits. Returns false if it is not a

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/directory.h"
 #include "goakt/actor/extension.h"
+#include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/spawn.h"
@@ -142,6 +143,24 @@ Result<Pid> ActorSystem::spawn_singleton(std::string_view name, std::string_view
   return spawn_on(name, kind, {.actor = std::move(options)});
 }
 
+Status ActorSystem::register_grain_recipe(internal::GrainRecipe recipe) {
+  return system_->grains.add_kind(std::move(recipe));
+}
+
+Status ActorSystem::tell_grain(const GrainId& grain, Message message) const {
+  if (!message) return fail(ErrorCode::invalid_message);
+  if (system_->state < System::State::running) return fail(ErrorCode::actor_system_not_started);
+  return system_->grains.send(grain, std::move(message));
+}
+
+Result<Message> ActorSystem::ask_grain(const GrainId& grain, Message message,
+                                       std::chrono::nanoseconds timeout) const {
+  if (!message) return fail(ErrorCode::invalid_message);
+  if (const Pid active = system_->grains.find_active(grain))
+    return internal::ask(active, message.release(), timeout);
+  return internal::ask_inactive_grain(*system_, grain, std::move(message), timeout);
+}
+
 void ActorSystem::name_kind(const std::type_info& actor_class, std::string_view kind) {
   system_->name_kind(actor_class, kind);
 }
@@ -199,7 +218,7 @@ ActorSystem::Page ActorSystem::scan_actors(std::uint64_t cursor, std::size_t lim
   Page page;
   page.next = system_->names.scan(cursor, limit, [&](Cell& cell) {
     const std::uint32_t flags = cell.flags.load(std::memory_order_acquire);
-    if ((flags & internal::kRunning) == 0) return false;
+    if ((flags & (internal::kRunning | internal::kGrain)) != internal::kRunning) return false;
     if ((flags & (internal::kSystemActor | internal::kInternal)) != 0 && !with_system_actors)
       return false;
     page.actors.push_back(internal::pid_of(cell));

@@ -5,6 +5,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/factory.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/metric.h"
 #include "goakt/actor/pid.h"
@@ -56,8 +57,9 @@ struct ActorRecipe {
 GOAKT_API Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,
                                   SpawnOptions options);
 
-template <class A, class... Args>
-ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
+// Returns a recipe without the object and its factory.
+template <class A>
+ActorRecipe recipe_of_class() {
   static_assert(std::is_base_of_v<Actor, A>, "an actor derives from goakt::Actor");
   static_assert(!std::is_base_of_v<Actor, A> || HasHandles<A> || overrides_receive<A>(),
                 "this actor handles no messages: declare a public member `static constexpr auto "
@@ -69,9 +71,34 @@ ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
   recipe.class_name = kName;
   recipe.starts_async = overrides_pre_start_async<A>();
   recipe.durable = durable_kind_of<A>();
+  return recipe;
+}
+
+template <class A, class... Args>
+ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
+  ActorRecipe recipe = recipe_of_class<A>();
   if (!options.keep_on_restart) recipe.factory = make_factory<A>(args...);
   recipe.object = std::make_unique<A>(std::forward<Args>(args)...);
   return recipe;
+}
+
+// A kind of grain, without the static type of its class.
+struct GrainRecipe {
+  std::string kind;
+  GrainOptions options;
+  std::function<ActorRecipe()> make;  // without the object, which the activation creates
+};
+
+template <class A, class... Args>
+GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const Args&... args) {
+  static_assert(CanMakeAgain<A, std::decay_t<const Args&>...>,
+                "each activation constructs the grain from copies of these arguments");
+  return {std::string(kind), std::move(options),
+          [... kept = KeptArgument<std::decay_t<const Args&>>(args)] {
+            ActorRecipe recipe = recipe_of_class<A>();
+            recipe.factory = make_factory<A>(kept...);
+            return recipe;
+          }};
 }
 
 }  // namespace internal
@@ -109,7 +136,7 @@ class GOAKT_API ActorSystem {
   bool is_running() const;
   // Returns the time since create(). The counter has 32 bits and wraps after 49 days.
   std::chrono::milliseconds uptime() const;
-  // Number of user actors, without routers, routees and system actors.
+  // Number of user actors, without grains, routers, routees and system actors.
   std::size_t num_actors() const;
 
   // Creates a top-level actor and calls its pre_start on this thread. If an actor of that name is
@@ -148,6 +175,24 @@ class GOAKT_API ActorSystem {
   // the name), and those of spawn_on().
   Result<Pid> spawn_singleton(std::string_view name, std::string_view kind,
                               KindOptions options = {}) const;
+
+  // Makes the actor class A a kind of grain, under its member `kind`. Each activation constructs an
+  // A from copies of `args`. Errors: actor_system_not_started, grain_kind_conflict (the kind is
+  // registered already), and those of invalid kinds and options.
+  template <class A, class... Args>
+  Status register_grain(GrainOptions options = {}, const Args&... args) {
+    return register_grain_recipe(
+        internal::grain_recipe_of<A>(A::kind, std::move(options), args...));
+  }
+
+  // As above, under another kind.
+  template <class A, class... Args>
+  Status register_grain(std::string_view kind, GrainOptions options, const Args&... args) {
+    return register_grain_recipe(internal::grain_recipe_of<A>(kind, std::move(options), args...));
+  }
+
+  // register_grain() without the static type. For kinds that plugins register.
+  Status register_grain_recipe(internal::GrainRecipe recipe);
 
   // Names the kind of a class of actors, for tools and metrics. By default, that is the name of the
   // C++ class. Call it before start().
@@ -198,6 +243,37 @@ class GOAKT_API ActorSystem {
   Result<R> ask(std::string_view name, M&& message, std::chrono::nanoseconds timeout) const {
     GOAKT_TRY(Pid to, receiver_of_ask(name));
     return to.template ask<R>(std::forward<M>(message), timeout);
+  }
+
+  // Sends a message to a grain, which is activated if necessary. Does not wait for that: if it
+  // fails, the message becomes a dead letter. Errors: invalid_grain_identity, mailbox_full, and
+  // grain_not_registered unless another node may have the kind.
+  template <class M>
+  Status tell(const GrainId& grain, M&& message) const {
+    return tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  }
+
+  // As above, but compiles only if A handles the message.
+  template <class A, class M>
+  Status tell(const GrainOf<A>& grain, M&& message) const {
+    internal::check_listed<A, M>();
+    return tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  }
+
+  // Asks a grain and blocks until the reply. Errors: those of tell() and of Pid::ask;
+  // grain_activation_failure, grain_activation_barrier_timeout, no_eligible_node.
+  template <class R = Message, class M>
+  Result<R> ask(const GrainId& grain, M&& message, std::chrono::nanoseconds timeout) const {
+    return internal::reply_as<R>(
+        ask_grain(grain, internal::to_message(std::forward<M>(message)), timeout));
+  }
+
+  // As above, with the type of the reply that A lists.
+  template <class A, class M>
+  auto ask(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout) const {
+    internal::check_listed<A, M>();
+    return ask<internal::TypedReply<A, M>>(static_cast<const GrainId&>(grain),
+                                           std::forward<M>(message), timeout);
   }
 
   // Sends a message once after `delay`. Returns the reference of the schedule. A schedule ends with
@@ -335,6 +411,9 @@ class GOAKT_API ActorSystem {
   explicit ActorSystem(std::unique_ptr<internal::System> system);
 
   Status publish_message(std::string_view topic, Message message, const PublishOptions& options);
+  Status tell_grain(const GrainId& grain, Message message) const;
+  Result<Message> ask_grain(const GrainId& grain, Message message,
+                            std::chrono::nanoseconds timeout) const;
   // As actor_of(), but these send no request while the name is cached.
   Result<Pid> receiver_of_tell(std::string_view name) const;
   Result<Pid> receiver_of_ask(std::string_view name) const;

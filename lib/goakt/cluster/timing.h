@@ -121,6 +121,12 @@ inline constexpr Duration kMaxSearchInterval = std::chrono::seconds(1);
 inline constexpr Duration kLoadTimeout = std::chrono::milliseconds(300);
 inline constexpr Duration kRemoteSpawnTimeout = std::chrono::seconds(30);
 
+// -- Grains
+
+// How long messages wait for a grain while the store, the quorum or the chosen member is missing.
+inline constexpr Duration kGrainWait = kRelocationWait;
+inline constexpr Duration kRemoteActivationTimeout = std::chrono::seconds(10);
+
 // -- Relocation
 
 // A node that is present although its session has ended may only have lost the store for a moment.

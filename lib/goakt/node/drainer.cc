@@ -1,5 +1,6 @@
 #include "goakt/node/drainer.h"
 
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/remote.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/placement_service.h"
@@ -167,6 +168,12 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   while (placement_.is_starting_actors() && !operation.is_cancelled() &&
          clock.now() - began < request.limits.grace)
     clock.sleep_for(std::chrono::milliseconds(5));
+  // Grains need no plan: their next message activates them on another node.
+  const GrainAccess grains(node_.system());
+  while (grains.count() != 0 && !operation.is_cancelled()) {
+    grains.evacuate_some(request.limits.grace);
+    clock.sleep_for(std::chrono::milliseconds(5));
+  }
   const auto make_plan = [&](const cluster::MoveProgress& progress) {
     return plan_for(progress.remaining(local_actors()), request);
   };

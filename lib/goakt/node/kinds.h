@@ -27,6 +27,7 @@ struct Kind {
   std::function<internal::ActorRecipe(const SpawnOptions&)> make;
   const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
   std::optional<internal::DurableKind> durable = {};  // set if the class derives from Durable
+  std::optional<internal::GrainRecipe> grain = {};    // set if messages activate its actors
 };
 
 // A class of dependencies that can be created from its marshalled form, for spawn requests of

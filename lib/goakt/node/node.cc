@@ -14,6 +14,7 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/grain_placer.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/topics/remote_topics.h"
@@ -66,6 +67,17 @@ std::shared_ptr<cluster::ActorMover> make_mover(
     events.add({0, SystemClock::instance().wall(), "actor.moved", name, std::move(text)});
   };
   return std::make_shared<cluster::ActorMover>(system, std::move(parts));
+}
+
+// Requires a cluster with an actor registry.
+cluster::GrainPlacer& grain_placer(ActorSystem& system) {
+  return static_cast<cluster::GrainPlacer&>(*RemoteAccess(system).ports().grains);
+}
+
+Status register_grains(ActorSystem& system, const Kinds& kinds) {
+  for (const Kind* kind : kinds.all())
+    if (kind->grain) GOAKT_CHECK(system.register_grain_recipe(*kind->grain));
+  return {};
 }
 
 }  // namespace
@@ -126,7 +138,10 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     system_options.extensions.push_back(remoting->extension());
   }
   ClusterPorts ports;
-  if (has_cluster_names(settings)) ports.directory = std::make_shared<cluster::ActorDirectory>();
+  if (has_cluster_names(settings)) {
+    ports.directory = std::make_shared<cluster::ActorDirectory>();
+    ports.grains = std::make_shared<cluster::GrainPlacer>();
+  }
   if (settings.flag("cluster.enabled"))
     ports.topic_relay = std::make_shared<cluster::RemoteTopics>();
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
@@ -226,7 +241,10 @@ Node::~Node() {
   if (relocator_) relocator_->stop();
   mover_.reset();
   // The registry and the split-brain resolver report to the event log until then.
-  if (names_) names_->close();
+  if (names_) {
+    grain_placer(*system_).close();
+    names_->close();
+  }
   if (cluster_) cluster_->stop();
 }
 
@@ -275,7 +293,8 @@ Result<ReloadReport> Node::reload() {
 
 Status Node::start() {
   GOAKT_CHECK(system_->start());
-  if (Status joined = join(); !joined) {
+  if (Status joined = register_grains(*system_, kinds_).and_then([this] { return join(); });
+      !joined) {
     static_cast<void>(stop());
     return joined;
   }
@@ -319,6 +338,8 @@ Status Node::join() {
   if (names_) {
     maintenance_ = std::make_unique<Maintenance>(*this, *placement_, names_->store(),
                                                  options_.log.named("cluster"), options_.on_leave);
+    grain_placer(*system_).open({cluster_, remoting_->shared_client(), names_->store(),
+                                 names_->registry(), placement_->states(), maintenance_->rules()});
     start_relocator();
     places.store = names_->store();
     places.states = placement_->states();
@@ -388,7 +409,10 @@ Status Node::stop() {
         "this node still forwards messages to actors that have moved; some may be lost");
   Status stopped = system_->stop();
   placer_->close();
-  if (names_) names_->close();
+  if (names_) {
+    grain_placer(*system_).close();
+    names_->close();
+  }
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();
   // Same order as GoAkt: the node stays a member until its actors have stopped.

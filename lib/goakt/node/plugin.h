@@ -25,6 +25,7 @@
 //
 //   GOAKT_PLUGIN("bank", plugin) {
 //     plugin.actor<Account>("bank.account");
+//     plugin.grain<Cart>();
 //     plugin.dependency<Ledger>();
 //     plugin.messages<bank::Report>();
 //     plugin.on_start([](goakt::ActorSystem& system) -> goakt::Status {
@@ -44,30 +45,28 @@ class GOAKT_API Plugin {
   // Registers the actor class A as `kind`. Each spawn constructs an A from copies of `args`.
   template <class A, class... Args>
   void actor(std::string_view kind, SpawnOptions defaults = {}, Args... args) {
-    Kind entry;
-    entry.name = kind;
-    entry.from = name_;
-    entry.type = &typeid(A);
-    entry.durable = internal::durable_kind_of<A>();
-    const Behaviour& behaviour = internal::behaviour_of<A>();
-    if (!behaviour.takes_anything)
-      for (const Behaviour::Entry& handled : behaviour.entries)
-        entry.accepts.push_back(handled.type);
-    entry.defaults = std::move(defaults);
-    // The recipe refers to the name, so the name must live as long as the kind.
-    auto name = std::make_shared<const std::string>(kind);
-    entry.make = [name, ... args = std::move(args)](const SpawnOptions& options) {
-      auto recipe = internal::recipe_of<A>(options, args...);
-      recipe.kind = *name;
-      return recipe;
-    };
-    check(kinds_.add(std::move(entry)));
+    check(kinds_.add(kind_of<A>(kind, std::move(defaults), std::move(args)...)));
   }
 
   // Registers a durable actor class under its own kind.
   template <class A>
   void actor() {
     actor<A>(A::kind);
+  }
+
+  // Registers the actor class A as a kind of grain, under its member `kind`. Each activation
+  // constructs an A from copies of `args`.
+  template <class A, class... Args>
+  void grain(GrainOptions options = {}, Args... args) {
+    grain<A>(A::kind, std::move(options), std::move(args)...);
+  }
+
+  // As above, under another kind.
+  template <class A, class... Args>
+  void grain(std::string_view kind, GrainOptions options, Args... args) {
+    Kind entry = kind_of<A>(kind, {}, args...);
+    entry.grain = internal::grain_recipe_of<A>(kind, std::move(options), args...);
+    check(kinds_.add(std::move(entry)));
   }
 
   // Registers a type of dependency, so that operators and other nodes can pass it when they spawn
@@ -108,6 +107,28 @@ class GOAKT_API Plugin {
   const Status& status() const { return status_; }
 
  private:
+  template <class A, class... Args>
+  Kind kind_of(std::string_view kind, SpawnOptions defaults, Args... args) const {
+    Kind entry;
+    entry.name = kind;
+    entry.from = name_;
+    entry.type = &typeid(A);
+    entry.durable = internal::durable_kind_of<A>();
+    const Behaviour& behaviour = internal::behaviour_of<A>();
+    if (!behaviour.takes_anything)
+      for (const Behaviour::Entry& handled : behaviour.entries)
+        entry.accepts.push_back(handled.type);
+    entry.defaults = std::move(defaults);
+    // The recipe refers to the name, so the name must live as long as the kind.
+    auto name = std::make_shared<const std::string>(kind);
+    entry.make = [name, ... args = std::move(args)](const SpawnOptions& options) {
+      auto recipe = internal::recipe_of<A>(options, args...);
+      recipe.kind = *name;
+      return recipe;
+    };
+    return entry;
+  }
+
   void check(Status added) {
     if (!added && status_) status_ = std::move(added);
   }

@@ -80,8 +80,9 @@ std::future<Result<std::string>> Client::send(const std::string& host, std::uint
 
 void Client::send(const std::string& host, std::uint16_t port,
                   const google::protobuf::MessageLite& request, Duration timeout,
-                  std::function<void(Result<std::string>)> done) {
+                  std::function<void(Result<std::string>)> done, const MessageContext* context) {
   wire::Metadata metadata;
+  metadata.headers = wire::headers_of(context);
   metadata.remaining = timeout;
   wire::Buffer bytes;
   Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);

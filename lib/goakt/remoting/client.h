@@ -103,10 +103,11 @@ class GOAKT_API Client {
   [[nodiscard]] std::future<Result<std::string>> send(const std::string& host, std::uint16_t port,
                                                       const google::protobuf::MessageLite& request,
                                                       Duration timeout);
-  // The same with a callback, which is called once, on any thread.
+  // The same with a callback, which is called once, on any thread. The values of `context`, which
+  // may be null, become the headers.
   void send(const std::string& host, std::uint16_t port,
             const google::protobuf::MessageLite& request, Duration timeout,
-            std::function<void(Result<std::string>)> done);
+            std::function<void(Result<std::string>)> done, const MessageContext* context = nullptr);
 
   // Sends a request with one header, and returns at once. Calls `done` once with the frame of the
   // response, on any thread. `timeout` includes the time to connect.
@@ -117,6 +118,8 @@ class GOAKT_API Client {
   // Returns how many bytes the items of one request may have together. The rest of a frame is left
   // for their encoding and the other fields.
   std::size_t max_batch_bytes() const { return options_.max_frame_size / 2; }
+
+  const wire::Serializers& serializers() const { return *options_.serializers; }
 
   const RemoteAccess& runtime() const noexcept { return runtime_; }
 

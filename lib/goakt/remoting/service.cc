@@ -13,6 +13,7 @@ Service::Service(ActorSystem& system, ServiceOptions options)
       handlers_(new Handlers, [node = node_](const Handlers* handlers) { delete handlers; }) {
   add_message_requests(*handlers_, *node_);
   add_actor_requests(*handlers_, *node_);
+  add_grain_requests(*handlers_, *node_);
   add_spawn_requests(*handlers_, *node_);
   add_member_requests(*handlers_, *node_);
   add_placement_requests(*handlers_, *node_);

@@ -17,7 +17,8 @@ inline bool is_below(const Cell& cell, std::string_view parents) {
     if (!parents.empty() && !parents.ends_with('/')) return false;
     if (!parents.empty()) parents.remove_suffix(1);
   }
-  return true;
+  // The name of a grain means nothing without its kind.
+  return !above->has(kGrain);
 }
 
 }  // namespace goakt::internal

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/reply_slot.h"
@@ -51,8 +52,23 @@ Status send_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
   if (GOAKT_UNLIKELY(cell.has(kRemote)))
     return deliver_to_remote(PidAccess::make(&cell, generation), message);
   Status sent = enqueue(cell, generation, message);
-  if (GOAKT_UNLIKELY(!sent)) delete_envelope(message);
+  if (GOAKT_LIKELY(sent.has_value())) return sent;
+  if (follow_grain(PidAccess::make(&cell, generation), message, sent.error())) return {};
+  delete_envelope(message);
   return sent;
+}
+
+// Releases a slot that has its reply.
+Result<Message> take_reply(ReplySlot& slot) {
+  Envelope* reply = std::exchange(slot.reply, nullptr);
+  std::unique_ptr<Error> error = std::move(slot.error);
+  release_slot(slot);
+  if (reply == nullptr) return unexpected(std::move(*error));
+  return Message(reply);
+}
+
+tl::unexpected<Error> blocking_ask_in_durable_actor() {
+  return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
 }
 
 }  // namespace
@@ -66,6 +82,8 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
   }
   const std::uint32_t generation = PidAccess::generation(to);
   if (GOAKT_UNLIKELY(!cell->accepts(generation) && !(cell->has(kRemote) && cell->is(generation)))) {
+    if (const auto grain = grain_of(to))
+      return ask_inactive_grain(*cell->system, *grain, Message(message), timeout);
     delete_envelope(message);
     return fail(refusal_of(*cell, generation));
   }
@@ -73,7 +91,7 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
   if (Cell* self = this_thread.running; GOAKT_UNLIKELY(self != nullptr)) {
     if (this_thread.gate != nullptr) {
       delete_envelope(message);
-      return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
+      return blocking_ask_in_durable_actor();
     }
     if (std::string cycle; closes_ask_cycle(*self, cell, cycle)) {
       delete_envelope(message);
@@ -112,11 +130,25 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
     dead_letter(system, path_of(*system.no_sender), to.path(), type, kNoReplyInTime);
     return unexpected(ask_timeout_error(to, type, timeout));
   }
-  Envelope* reply = std::exchange(slot.reply, nullptr);
-  std::unique_ptr<Error> error = std::move(slot.error);
+  return take_reply(slot);
+}
+
+Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message message,
+                                   std::chrono::nanoseconds timeout) {
+  if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
+  if (system.state < System::State::running) return fail(ErrorCode::actor_system_not_started);
+  if (this_thread.gate != nullptr) return blocking_ask_in_durable_actor();
+  ReplySlot& slot = acquire_slot();
+  message.get()->origin = origin_of(slot);
+  set_ask_deadline(slot, time_after(system.clock.now(), timeout));
+  const std::string_view type = message.type().name;
+  system.dispatcher.normal().flush_lane();
+  static_cast<void>(system.grains.route(id, std::move(message)));  // An error is the reply.
+  if (await_reply(system, slot, timeout)) return take_reply(slot);
   release_slot(slot);
-  if (reply == nullptr) return unexpected(std::move(*error));
-  return Message(reply);
+  dead_letter(system, path_of(*system.no_sender), system.address_prefix() + id.path(), type,
+              kNoReplyInTime);
+  return fail(ErrorCode::request_timeout);
 }
 
 bool await_reply(System& system, ReplySlot& slot, std::chrono::nanoseconds timeout) {

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/base/error.h"
+#include "goakt/base/grain_id.h"
 
 #include <chrono>
 #include <string_view>
@@ -10,6 +11,10 @@ namespace goakt::internal {
 
 struct ReplySlot;
 class System;
+
+// As ask(), for a grain that is not active on this node.
+Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message message,
+                                   std::chrono::nanoseconds timeout);
 
 // Waits for the reply on a thread that asks. A seeded system runs meanwhile, and `timeout` counts
 // on its clock. Returns false after the timeout; the slot then takes no reply any more.

@@ -129,6 +129,19 @@ void close_slot(PendingReply::State& state) {
   release_slot(slot);
 }
 
+// Sets the timer of an ask to a Pid or a GrainId.
+template <class Receiver>
+void limit_ask(PendingReply::State& state, const Receiver& to, std::string_view type,
+               Duration timeout) {
+  System& system = *PidAccess::cell(state.self)->system;
+  const std::uint64_t origin = origin_of(*state.slot);
+  state.timer = system.timers.after(timeout, [&system, origin, self = state.self, to, type] {
+    if (!complete_with_error(origin, Error(ErrorCode::request_timeout))) return;
+    const std::string prefix = std::same_as<Receiver, GrainId> ? system.address_prefix() : "";
+    dead_letter(system, self.path(), prefix + to.path(), type, kNoReplyInTime);
+  });
+}
+
 }  // namespace
 
 ReceiveContext& detach_context(ReceiveContext& ctx, AsyncReceive*& receive) {
@@ -203,57 +216,56 @@ void run_async_here(Cell& cell) {
   }
 }
 
+bool PendingReply::begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& message,
+                             std::chrono::nanoseconds timeout) {
+  State& state = *state_;
+  const auto refuse = [&](auto... why) {
+    state.error = std::make_unique<Error>(why...);
+    return false;
+  };
+  if (state.receive == nullptr)
+    return refuse(ErrorCode::invalid_argument, "ask needs a coroutine handler");
+  if (timeout.count() <= 0) return refuse(ErrorCode::invalid_timeout);
+  if (state.receive->canceled) return refuse(ErrorCode::request_canceled);
+  Cell& self = *PidAccess::cell(state.self);
+  CellExtension& x = extension_of(self);
+  const bool holds = !(x.reentrancy && x.reentrancy->mode == ReentrancyMode::allow_all);
+  if (std::string cycle; holds && closes_ask_cycle(self, PidAccess::cell(target), cycle))
+    return refuse(ErrorCode::ask_cycle, "ask cycle: " + cycle);
+  state.target = PidAccess::cell(target);
+  open_slot(state);
+  if (ctx.context() != nullptr) inherit_context(*ctx.context(), message);
+  message.origin = origin_of(*state.slot);
+  set_ask_deadline(*state.slot, time_after(self.system->clock.now(), timeout));
+  // Before the message is sent, because the target may ask this actor before the coroutine is
+  // suspended.
+  if (holds) publish_awaited(x, state);
+  return true;
+}
+
 PendingReply::PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message,
                            std::chrono::nanoseconds timeout)
     : state_(new_state(ctx)) {
   State& state = *state_;
   Message owned(message);
-  if (state.receive == nullptr) {
-    state.error =
-        std::make_unique<Error>(ErrorCode::invalid_argument, "ask needs a coroutine handler");
-    return;
-  }
-  if (timeout.count() <= 0) {
-    state.error = std::make_unique<Error>(ErrorCode::invalid_timeout);
-    return;
-  }
-  if (state.receive->canceled) {
-    state.error = std::make_unique<Error>(ErrorCode::request_canceled);
-    return;
-  }
-  if (!to) {
-    state.error = std::make_unique<Error>(ErrorCode::actor_not_found);
-    return;
-  }
-  Cell* target = PidAccess::cell(to);
-  Cell& self = *PidAccess::cell(state.self);
-  CellExtension& x = extension_of(self);
-  const bool holds = !(x.reentrancy && x.reentrancy->mode == ReentrancyMode::allow_all);
-  std::string cycle;
-  if (holds && closes_ask_cycle(self, target, cycle)) {
-    state.error = std::make_unique<Error>(ErrorCode::ask_cycle, "ask cycle: " + cycle);
-    return;
-  }
-  state.target = target;
-  open_slot(state);
-  if (ctx.context() != nullptr) inherit_context(*ctx.context(), *owned.get());
-  owned.get()->origin = origin_of(*state.slot);
-  set_ask_deadline(*state.slot, time_after(self.system->clock.now(), timeout));
-  // Before the message is sent, because the target may ask this actor before the coroutine is
-  // suspended.
-  if (holds) publish_awaited(x, state);
+  if (!begin_ask(ctx, to, *message, timeout)) return;
   const std::string_view type = owned.type().name;
-  const std::uint64_t origin = owned.get()->origin;
-  if (Status sent = deliver(to, owned.release()); !sent) {
+  if (Status sent = to ? deliver(to, owned.release()) : fail(ErrorCode::actor_not_found); !sent) {
     close_slot(state);
     state.error = std::make_unique<Error>(std::move(sent).error());
     return;
   }
-  System& system = *self.system;
-  state.timer = system.timers.after(timeout, [&system, origin, self_pid = state.self, to, type] {
-    if (complete_with_error(origin, Error(ErrorCode::request_timeout)))
-      dead_letter(system, self_pid.path(), to.path(), type, kNoReplyInTime);
-  });
+  limit_ask(state, to, type, timeout);
+}
+
+PendingReply::PendingReply(ReceiveContext& ctx, const GrainId& to, Envelope* message,
+                           std::chrono::nanoseconds timeout)
+    : state_(new_state(ctx)) {
+  Grains& grains = ctx.system().internals().grains;
+  Message owned(message);
+  if (!begin_ask(ctx, grains.find_active(to), *message, timeout)) return;
+  limit_ask(*state_, to, owned.type().name, timeout);
+  static_cast<void>(grains.send(to, std::move(owned)));  // An error is the reply.
 }
 
 PendingReply::PendingReply() = default;

@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/cell.h"
 
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/system.h"
 
 #include <utility>
@@ -21,6 +22,7 @@ const Supervisor& supervisor_of(const Cell& cell) {
   if (const auto* extension = extension_or_null(cell);
       extension != nullptr && extension->supervisor)
     return *extension->supervisor;
+  if (cell.has(kGrain)) return *grain_kind_of(cell).recipe.options.supervisor;
   if (const auto& system_default = cell.system->options.default_supervisor) return *system_default;
   return kDefault;
 }
@@ -32,10 +34,10 @@ void delete_object(Cell& cell) {
 
 std::string path_of(const Cell& cell) {
   std::string path = cell.system->address_prefix();
-  const Cell* parent = cell.parent;
-  if (parent != nullptr && !parent->has(kSystemActor) && !cell.has(kSystemActor))
-    path.append(parent->name()).append("/");
-  return path.append(cell.name());
+  if (is_top_level(cell)) return path.append(cell.name());
+  // Grains of different kinds may have the same name.
+  if (cell.parent->has(kGrain)) path.append(cell.parent->parent->name()).append("/");
+  return path.append(cell.parent->name()).append("/").append(cell.name());
 }
 
 Duration init_timeout_of(const Cell& cell) {

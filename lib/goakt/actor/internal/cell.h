@@ -57,6 +57,7 @@ enum Flag : std::uint32_t {
   kArrived = 1u << 26,            // has just moved here; earlier messages may be on their way
   kDurable = 1u << 27,            // its state is kept in a database (durability.h)
   kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
+  kGrain = 1u << 29,              // is activated by its messages (grain_lifecycle.h)
 };
 
 // An actor accepts messages if of these flags only kRunning is set.
@@ -163,6 +164,12 @@ static_assert(offsetof(Cell, inbox) == 64 && offsetof(Cell, last_activity_ms) < 
 
 inline Pid pid_of(Cell& cell) {
   return PidAccess::make(&cell, cell.generation.load(std::memory_order_relaxed));
+}
+
+// Returns true if the address of the actor has no parent.
+inline bool is_top_level(const Cell& cell) {
+  return !cell.has(kGrain) &&
+         (cell.parent == nullptr || cell.parent->has(kSystemActor) || cell.has(kSystemActor));
 }
 
 // Destroys the actor's object and its factory.

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/remote.h"
@@ -20,6 +21,7 @@ namespace {
 enum class Refused : std::uint8_t { destroyed, dead_letter };
 
 Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
+  if (follow_grain(to, message, error)) return {};
   System& system = *PidAccess::cell(to)->system;
   if (then == Refused::dead_letter || error.code() == ErrorCode::system_shutting_down) {
     fail_ask(*message, error.clone());
@@ -104,11 +106,11 @@ Result<bool> enqueue_if_room(const Pid& to, Message& message) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   bool accepted;
-  if (Status room = reserve_room(cell, generation, message.get(), accepted); !room) {
-    if (room.error().code() == ErrorCode::mailbox_full) return false;
-    return unexpected(std::move(room).error());
-  }
-  GOAKT_CHECK(push_to_inbox(cell, generation, message.get()));
+  Status sent = reserve_room(cell, generation, message.get(), accepted);
+  if (!sent && sent.error().code() == ErrorCode::mailbox_full) return false;
+  if (sent) sent = push_to_inbox(cell, generation, message.get());
+  if (!sent && !follow_grain(to, message.get(), sent.error()))
+    return unexpected(std::move(sent).error());
   static_cast<void>(message.release());
   return true;
 }
@@ -138,6 +140,21 @@ Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& t
   dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,
               sent.error().message());
   return sent;
+}
+
+Status deliver_or_report(const Pid& to, Envelope* message) {
+  return deliver_or<Refused::dead_letter>(to, message);
+}
+
+bool follow_grain(const Pid& to, Envelope* message, const Error& refusal) {
+  const bool is_ending =
+      refusal.code() == ErrorCode::dead || refusal.code() == ErrorCode::suspended;
+  const auto grain = is_ending ? grain_of(to) : std::nullopt;
+  if (!grain) return false;
+  System& system = *PidAccess::cell(to)->system;
+  system.dispatcher.normal().flush_lane();
+  static_cast<void>(system.grains.route(*grain, Message(message)));
+  return true;
 }
 
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation) {

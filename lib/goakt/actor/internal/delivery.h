@@ -50,6 +50,13 @@ inline bool is_starting(const Pid& actor) {
 // dead letter. Errors: dead, mailbox_full.
 Status deliver_early(const Pid& to, Message& message);
 
+// As deliver_or_dead_letter() for a handle that is not empty, but also returns the error.
+Status deliver_or_report(const Pid& to, Envelope* message);
+
+// If `to` is a grain that has refused a message because it is ending, sends the message to its next
+// activation and returns true. Takes ownership in that case only.
+bool follow_grain(const Pid& to, Envelope* message, const Error& refusal);
+
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation);
 

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/departure.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -93,6 +94,8 @@ Status Durability::check_spawn(const Cell& parent, const DurableKind& kind,
   if (kind.name.empty() || kind.name.find('/') != std::string_view::npos)
     return refuse("needs a kind that is not empty and has no slash");
   if (&parent != parent.system->user) return refuse("must be a top-level actor");
+  if (parent.system->grains.find_kind(kind.name) != nullptr)
+    return refuse("is a grain, and cannot be spawned");
   if (options.stashing || options.keep_on_restart ||
       (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
     return refuse("cannot have a stash, reentrancy or keep_on_restart");
@@ -103,7 +106,8 @@ Durability::Durability(Cell& cell, const DurableKind& kind)
     : cell_(cell),
       client_(cell.system->state_client),
       kind_(kind),
-      id_(std::string(kind.name).append("/").append(cell.name())),
+      id_(std::string(kind.name).append("/").append(cell.has(kGrain) ? grain_id_of(cell).name()
+                                                                     : std::string(cell.name()))),
       gate_(cell) {}
 
 Durability::~Durability() {
@@ -142,6 +146,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   object().durability_ = this;
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
+  if (std::exchange(is_woken_early_, false)) activation_->wake();
   advance();
   co_return Status();
 }
@@ -223,6 +228,7 @@ void Durability::abort(const Error& cause) {
 // -- Requests
 
 void Durability::wake() {
+  is_woken_early_ = !activation_;
   if (!activation_) return;
   activation_->wake();
   advance();

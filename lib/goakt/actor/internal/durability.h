@@ -150,6 +150,7 @@ class Durability {
   std::size_t unsent_bytes_ = 0;             // of the changes after `call_`
   std::size_t sent_bytes_ = 0;               // of those in it
   std::optional<TimePoint> drain_deadline_;  // set while a stop waits
+  bool is_woken_early_ = false;              // before the state was loaded
   unsigned recent_aborts_ = 0;
   TimePoint last_abort_{};
 };

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/departure.h"
 #include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/remote_watches.h"
@@ -123,7 +124,10 @@ void close_cell(Cell& cell) {
   std::int64_t count;
   close_admission(cell);
   Envelope* waiting = cell.inbox.close(count);
-  drain_to_dead_letters(cell, waiting, drain_reason(*cell.system));
+  if (cell.has(kGrain) && cell.system->running())
+    leave_mailbox(cell, waiting);
+  else
+    drain_to_dead_letters(cell, waiting, drain_reason(*cell.system));
   close_control(cell);
   delete_object(cell);
 }
@@ -136,13 +140,16 @@ void unregister(Cell& cell, const std::string& path) {
     return ActorStopped{path, system.clock.wall()};
   });
   cell.kind->actors.fetch_sub(1, std::memory_order_relaxed);
-  if (!cell.has(kSystemActor | kInternal))
+  if (!cell.has(kSystemActor | kInternal | kGrain))
     system.user_actors.fetch_sub(1, std::memory_order_relaxed);
 
   system.topics.forget(cell);
   if (has_cluster_name(cell) && !cell.has(kMoved)) system.ports.directory->release(cell.name());
   // From here on the name is free, and the parent may end, too.
-  system.names.erase(cell);
+  if (cell.has(kGrain))
+    release_grain(cell);
+  else
+    system.names.erase(cell);
   system.actor_stopped(cell);
   child_stopped(cell);
 }

@@ -66,6 +66,8 @@ void send_post_start(Cell& cell);
 void record_state(Cell& cell, std::string_view reason);
 // Creates the object again and calls its pre_start, until that succeeds or the tries are used up.
 void begin_start(Cell& cell);
+// The same for the first start of a grain.
+void begin_activation(Cell& cell);
 // Cancels the attempt of a restart that is waiting, and makes another one.
 void start_again(Cell& cell);
 // Ends a restart: the actor handles messages again.

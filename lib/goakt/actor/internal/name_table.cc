@@ -80,8 +80,8 @@ bool NameTable::insert(Cell& cell, bool& wire_address_taken) {
     if (other.name() != name) continue;
     if (other.parent == cell.parent) return false;
     // An address on the wire contains only the parent's name: parents of one name would share it.
-    if (other.parent != nullptr && cell.parent != nullptr &&
-        other.parent->name() == cell.parent->name()) {
+    if (other.parent != nullptr && cell.parent != nullptr && !other.parent->has(kGrain) &&
+        !cell.parent->has(kGrain) && other.parent->name() == cell.parent->name()) {
       wire_address_taken = true;
       return false;
     }

@@ -54,7 +54,15 @@ void OwnTimers::fire(Cell& cell, std::uint64_t id) {
   add_to_mailbox(cell, Message::make<TimerFired>(id, std::move(message)).release());
 }
 
+std::optional<std::uint32_t> OwnTimers::undisturbed_since(const Cell& cell) const {
+  if (cell.processed.load(std::memory_order_relaxed) != processed_at_last_) return std::nullopt;
+  return undisturbed_since_;
+}
+
 Message OwnTimers::take(Cell& cell, TimerFired& fired) {
+  const std::uint64_t processed = cell.processed.load(std::memory_order_relaxed);
+  if (std::exchange(processed_at_last_, processed) + 1 != processed || !undisturbed_since_)
+    undisturbed_since_ = cell.system->now_ms();
   const auto it = by_id_.find(fired.timer);
   if (it == by_id_.end()) return {};
   OwnTimer& timer = it->second;

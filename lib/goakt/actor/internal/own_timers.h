@@ -48,6 +48,10 @@ class OwnTimers {
 
   bool empty() const { return by_id_.empty(); }
 
+  // If the actor has handled nothing but timers lately, returns the time of the first of them, as
+  // System::now_ms.
+  std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const;
+
   // Returns the message of a timer whose turn has come, and sets the next time of a repeated one.
   // Returns an empty message if the timer has been cancelled or replaced.
   Message take(Cell& cell, TimerFired& fired);
@@ -57,6 +61,8 @@ class OwnTimers {
   // Adds the message of a timer to the mailbox.
   void fire(Cell& cell, std::uint64_t id);
 
+  std::uint64_t processed_at_last_ = 0;  // Cell::processed with the last timer
+  std::optional<std::uint32_t> undisturbed_since_;
   // Ids are not used again, so that a late message of a former timer is recognised.
   std::uint64_t last_id_ = 0;
   std::unordered_map<std::uint64_t, OwnTimer> by_id_;

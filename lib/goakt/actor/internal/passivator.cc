@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/durability.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
 
@@ -18,11 +19,26 @@ constexpr std::int64_t kMaxSpan = std::chrono::milliseconds(std::chrono::hours(2
 std::int64_t timeout_of(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   if (x != nullptr && x->passivation) return x->passivation->timeout().count();
+  if (cell.has(kGrain)) return grain_kind_of(cell).recipe.options.deactivate_after.count();
   return cell.system->options.passivation_timeout.count();
 }
 
-std::uint32_t idle_for(const Cell& cell, std::uint32_t now) {
-  const std::uint32_t last = cell.last_activity_ms.load(std::memory_order_relaxed);
+bool are_timers_work(const Cell& cell) {
+  return !cell.has(kGrain) || grain_kind_of(cell).recipe.options.timers_keep_alive;
+}
+
+std::uint32_t last_activity_of(const Cell& cell) {
+  return cell.last_activity_ms.load(std::memory_order_relaxed);
+}
+
+// The same for the actor's own turn, without the timers that do not count.
+std::uint32_t last_work_of(const Cell& cell) {
+  const CellExtension* x = extension_or_null(cell);
+  if (x == nullptr || !x->timers || are_timers_work(cell)) return last_activity_of(cell);
+  return x->timers->undisturbed_since(cell).value_or(last_activity_of(cell));
+}
+
+std::uint32_t idle_for(std::uint32_t last, std::uint32_t now) {
   // The activity may be a little later than a `now` that was read before it.
   return static_cast<std::int32_t>(now - last) < 0 ? 0 : now - last;
 }
@@ -30,11 +46,12 @@ std::uint32_t idle_for(const Cell& cell, std::uint32_t now) {
 // Open coroutines, requests and timers are work, too.
 bool is_busy(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
-  if (cell.depth() > 0) return true;
+  // A timer that is due at the same time must not keep a grain alive.
+  if (cell.depth() > 0 && last_work_of(cell) == last_activity_of(cell)) return true;
   if (const Durability* durability = durability_of(cell); durability && durability->is_busy())
     return true;
-  if (x != nullptr &&
-      (x->async != nullptr || x->requests != nullptr || (x->timers && !x->timers->empty())))
+  if (x != nullptr && (x->async != nullptr || x->requests != nullptr ||
+                       (x->timers && !x->timers->empty() && are_timers_work(cell))))
     return true;
   return cell.system->options.passivation_children == PassivationChildren::keep &&
          cell.first_child != nullptr;
@@ -149,9 +166,10 @@ bool Passivator::was_active(Entry& entry, std::uint32_t now) {
   // Special cases are decided by review() in the actor's turn, because no other thread may use its
   // extension.
   constexpr std::uint32_t kSpecial =
-      kStopping | kSuspended | kPassivationPaused | kPassivationSkipNext;
+      kStopping | kSuspended | kPassivationPaused | kPassivationSkipNext | kGrain;
   if (cell.has(kSpecial) || cell.extension.load(std::memory_order_relaxed) != nullptr) return false;
-  const std::int64_t left = system_.options.passivation_timeout.count() - idle_for(cell, now);
+  const std::int64_t left =
+      system_.options.passivation_timeout.count() - idle_for(last_activity_of(cell), now);
   if (!cell.is(entry.generation) || left <= 0) return false;
   entry.due = now + span(left);
   rearmed_.fetch_add(1, std::memory_order_relaxed);
@@ -160,7 +178,7 @@ bool Passivator::was_active(Entry& entry, std::uint32_t now) {
 
 void Passivator::review(Cell& cell) {
   const std::uint32_t flags = cell.flags.load(std::memory_order_relaxed);
-  if ((flags & (kStopping | kMoved)) != 0) return;
+  if ((flags & (kStopping | kPassivating | kMoved)) != 0) return;
   if ((flags & kPassivationPaused) != 0) {
     cell.flags.fetch_or(kPassivationParked, std::memory_order_relaxed);
     return;
@@ -172,7 +190,7 @@ void Passivator::review(Cell& cell) {
   else if ((flags & (kSuspended | kRestarting | kAwaitsRestart | kDeparting | kStoppedForMove)) ==
                0 &&
            !is_busy(cell)) {
-    const std::int64_t left = timeout - idle_for(cell, now);
+    const std::int64_t left = timeout - idle_for(last_work_of(cell), now);
     if (left <= 0) return begin_stop(cell, StopMode::passivate, nullptr);
     rearmed_.fetch_add(1, std::memory_order_relaxed);
     return wait(cell, now + span(left));

@@ -2,6 +2,7 @@
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/start.h"
@@ -68,15 +69,56 @@ void try_start_after(Cell& cell, Duration delay) {
   });
 }
 
+// Lets an actor that has started handle its messages.
+void open_mailbox(Cell& cell) {
+  cell.masked &= static_cast<std::uint8_t>(~(kMaskStopping | kMaskSuspended | kMaskRestarting));
+  cell.flags.fetch_and(~std::uint32_t{kSuspended | kRestarting | kAwaitsRestart | kStoppedForMove},
+                       std::memory_order_release);
+  const std::uint32_t now = cell.system->now_ms();
+  cell.started_ms.store(now, std::memory_order_relaxed);
+  cell.last_activity_ms.store(now, std::memory_order_relaxed);
+}
+
+void finish_activation(Cell& cell) {
+  if (CellExtension* const x = extension_or_null(cell)) {
+    x->start.reset();
+    x->stop_mode = StopMode::stop;
+    finish_all(std::exchange(x->completions, {}), {});
+  }
+  announce_start(cell);
+  open_mailbox(cell);
+  send_post_start(cell);
+  cell.system->actor_started(cell);
+}
+
+// The messages that wait for the grain fail with the error.
+void abandon_activation(Cell& cell, Error error) {
+  ++grain_kind_of(cell).failures;
+  // The node reports an outage of the database once, not for each grain.
+  if (!error.is(ErrorCode::state_unavailable)) {
+    cell.system->observe_failure(cell, error);
+    cell.system->log_failure(cell, "activation", error);
+  }
+  extension_of(cell).start.reset();
+  cancel_async(cell);
+  end_life(cell);
+  abandon_start(cell, std::move(error));
+}
+
 // If the try has failed, a timer starts the next one.
 void end_try(Cell& cell, Status status) {
   System& system = *cell.system;
   CellExtension& x = extension_of(cell);
   StartTries& tries = *x.start;
+  if (status && tries.is_activation) return finish_activation(cell);
   if (status) {
     announce_start(cell);
     return finish_start(cell);
   }
+  // Callers should learn of it at once, and grains must not pile up during an outage.
+  if (tries.is_activation && (status.error().is(ErrorCode::state_unavailable) ||
+                              status.error().is(ErrorCode::state_unreadable)))
+    return abandon_activation(cell, std::move(status).error());
   // The actor is not at fault, so it waits for the database without using up its tries.
   if (status.error().is(ErrorCode::state_unavailable))
     return try_start_after(cell, kStartAfterMoveBackoff.initial);
@@ -87,6 +129,9 @@ void end_try(Cell& cell, Status status) {
   Duration delay = RetryBackoff{.max = timeout}.after(tries.failed, Rng::local());
   if (tries.failed >= static_cast<unsigned>(system.options.actor_init_max_retries) ||
       now >= tries.deadline) {
+    if (tries.is_activation)
+      return abandon_activation(
+          cell, Error::join(ErrorCode::grain_activation_failure, std::move(status).error()));
     if (++tries.rounds_failed >= tries.rounds) {
       Error error(ErrorCode::init_failure, "actor=(" + std::string(cell.name()) +
                                                ") failed to restart: " + status.error().message());
@@ -160,6 +205,29 @@ void begin_start(Cell& cell) {
   try_start(cell);
 }
 
+void begin_activation(Cell& cell) {
+  const bool waits = cell.has(kStartsAsync);
+  // Most grains start at once, and need no extension.
+  Status status =
+      waits ? Status() : make_object(cell).and_then([&] { return call_pre_start(cell); });
+  if (!waits && status) return finish_activation(cell);
+
+  CellExtension& x = extension_of(cell);
+  x.stop_mode = StopMode::restart;
+  x.start = StartTries{.after_move = nullptr, .is_activation = true};
+  if (!waits) return end_try(cell, std::move(status));
+  const Duration timeout = grain_kind_of(cell).recipe.options.activation_timeout;
+  cell.system->timers.after(timeout, [grain = pid_of(cell)] {
+    post(grain, [](Cell& late) {
+      if (const auto& start = extension_of(late).start; start && start->is_activation)
+        abandon_activation(late,
+                           Error::join(ErrorCode::grain_activation_failure,
+                                       Error(ErrorCode::internal, "it has not ended in time")));
+    });
+  });
+  try_start(cell);
+}
+
 void start_again(Cell& cell) {
   try_start_after(cell, Duration::zero());
   cancel_async(cell);
@@ -172,14 +240,9 @@ void finish_start(Cell& cell) {
   x.start.reset();
   x.stop_error.reset();
   x.stop_mode = StopMode::stop;  // the default, which a plain stop does not set
-  cell.masked &= static_cast<std::uint8_t>(~(kMaskStopping | kMaskSuspended | kMaskRestarting));
-  cell.flags.fetch_and(~std::uint32_t{kSuspended | kRestarting | kAwaitsRestart | kStoppedForMove},
-                       std::memory_order_release);
+  open_mailbox(cell);
   cell.restarts.store(static_cast<std::uint16_t>(cell.restarts.load(std::memory_order_relaxed) + 1),
                       std::memory_order_relaxed);
-  const std::uint32_t now = system.now_ms();
-  cell.started_ms.store(now, std::memory_order_relaxed);
-  cell.last_activity_ms.store(now, std::memory_order_relaxed);
   x.count_base = cell.processed.load(std::memory_order_relaxed);
   record_state(cell, {});
   if (is_new) {
@@ -207,6 +270,8 @@ void suspend(Cell& cell, std::string_view reason) {
   cell.masked |= kMaskSuspended;
   cell.flags.fetch_or(kSuspended, std::memory_order_release);
   note_failure(cell, reason);
+  // Nobody would reinstate it. Its next message gets a new activation instead.
+  if (cell.has(kGrain)) request_stop(pid_of(cell), StopMode::stop, nullptr);
 }
 
 void reinstate(Cell& cell) {

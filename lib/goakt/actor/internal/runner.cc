@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote_watches.h"
@@ -196,6 +197,8 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
 [[gnu::noinline]] void call_without_entry(Cell& cell, ReceiveContext& ctx, Envelope& message) {
   if (message.type == kTimerFired)
     handle_timer(cell, ctx, message);
+  else if (message.type == &message_type<ActivateGrain>())
+    ctx.response(Ack());
   else if (cell.behaviour->takes_anything)
     cell.actor->receive(ctx);
   else
@@ -288,7 +291,10 @@ template <bool kPlain>
 void Runner::handle_control(Cell& cell, Envelope* message) {
   if (message->type == &message_type<PoisonPill>()) {
     discard_control(message);
-    if (!cell.has(kSystemActor)) begin_stop(cell, StopMode::stop, nullptr);
+    if (cell.has(kGrain))
+      request_deactivation(pid_of(cell), cell.system->options.ask_timeout);
+    else if (!cell.has(kSystemActor))
+      begin_stop(cell, StopMode::stop, nullptr);
   } else if (message->type == &message_type<WakeUp>()) {
     discard_control(message);
     if (Durability* const durability = durability_of(cell)) durability->wake();
@@ -583,19 +589,24 @@ bool has_waiting(const Cell& cell) {
 }
 
 void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, std::string_view reason) {
+  drain_mailbox(cell, closed_inbox,
+                [&cell, &reason](Envelope* message) { dead_letter(cell, message, reason); });
+}
+
+void drain_mailbox(Cell& cell, Envelope* closed_inbox, const std::function<void(Envelope*)>& take) {
   CellExtension* extension = extension_or_null(cell);
   Admission* admission = extension == nullptr ? nullptr : extension->admission.get();
   auto bury = [&](Envelope* message) {
     if (message->type == kPostStart) return delete_envelope(message);
     if (admission != nullptr) free_places(*admission, 1);
-    dead_letter(cell, message, reason);
+    take(message);
   };
   if (extension != nullptr) {
-    while (Envelope* message = extension->stash.pop_front()) dead_letter(cell, message, reason);
+    while (Envelope* message = extension->stash.pop_front()) take(message);
     extension->stash_size.store(0, std::memory_order_relaxed);
   }
   if (extension != nullptr && extension->queue != nullptr)
-    while (Envelope* message = pop_queue(cell, *extension)) dead_letter(cell, message, reason);
+    while (Envelope* message = pop_queue(cell, *extension)) take(message);
   while (Envelope* message = cell.local_head) {
     cell.local_head = message->next;
     count_shared(cell, -1);

@@ -11,6 +11,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/move.h"
+#include "goakt/base/assert.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -94,23 +95,6 @@ Status start_blocking(Cell& cell) {
   }
 }
 
-Status check_options(const SpawnOptions& o) {
-  if (o.init_timeout && o.init_timeout->count() <= 0) return fail(ErrorCode::invalid_timeout);
-  if (o.passivation && o.passivation->kind() == Passivation::Kind::time_based &&
-      o.passivation->timeout().count() <= 0)
-    return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
-  if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based &&
-      o.passivation->messages() == 0)
-    return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
-  if (o.reentrancy && o.reentrancy->mode > ReentrancyMode::stash_non_reentrant)
-    return fail(ErrorCode::invalid_reentrancy_mode);
-  for (const auto& dependency : o.dependencies) {
-    if (!dependency) return fail(ErrorCode::dependency_not_found, "dependency must not be null");
-    GOAKT_CHECK(names::check_id(dependency->id()));
-  }
-  return {};
-}
-
 bool needs_extension(const SpawnRequest& request, const Cell& parent) {
   const SpawnOptions& o = request.options;
   const CellExtension* inherited = extension_or_null(parent);
@@ -135,6 +119,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
   if (request.recipe.starts_async) flags |= kStartsAsync;
   if (const auto& kind = request.recipe.durable) {
     flags |= kDurable | kStartsAsync;
+    cell.flags.store(flags & kGrain, std::memory_order_relaxed);  // It determines the id.
     extension_of(cell).durability = std::make_shared<Durability>(cell, *kind);
   }
   if (needs_extension(request, *cell.parent)) {
@@ -256,7 +241,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
   if (request.name.empty() || request.name.size() > names::kMaxLength)
     GOAKT_CHECK(names::check_actor(request.name));
   if (!request.recipe.object) return fail(ErrorCode::undefined_actor);
-  GOAKT_CHECK(check_options(request.options));
+  GOAKT_CHECK(check_spawn_options(request.options));
   if (const auto& kind = request.recipe.durable)
     GOAKT_CHECK(Durability::check_spawn(*request.parent, *kind, request.options));
   if (!request.recipe.factory && !request.options.keep_on_restart)
@@ -395,6 +380,42 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
 }
 
 }  // namespace
+
+Status check_spawn_options(const SpawnOptions& o) {
+  if (o.init_timeout && o.init_timeout->count() <= 0) return fail(ErrorCode::invalid_timeout);
+  if (o.passivation && o.passivation->kind() == Passivation::Kind::time_based &&
+      o.passivation->timeout().count() <= 0)
+    return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
+  if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based &&
+      o.passivation->messages() == 0)
+    return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
+  if (o.reentrancy && o.reentrancy->mode > ReentrancyMode::stash_non_reentrant)
+    return fail(ErrorCode::invalid_reentrancy_mode);
+  for (const auto& dependency : o.dependencies) {
+    if (!dependency) return fail(ErrorCode::dependency_not_found, "dependency must not be null");
+    GOAKT_CHECK(names::check_id(dependency->id()));
+  }
+  return {};
+}
+
+Result<Pid> create_unstarted(System& system, SpawnRequest request) {
+  Cell& cell = make_cell(system, request);
+  cell.flags.fetch_or(kRestarting, std::memory_order_relaxed);
+  cell.masked = kMaskStopping;
+  cell.last_activity_ms.store(system.now_ms(), std::memory_order_relaxed);
+  // Before anybody can find the cell, so that it precedes all other tasks.
+  post(pid_of(cell), [](Cell& in_turn) { begin_activation(in_turn); });
+  if (!link_child(system, *request.parent, cell)) {
+    discard_cell(cell);
+    return fail(ErrorCode::system_shutting_down);
+  }
+  bool is_address_taken;
+  const bool is_inserted = system.names.insert(cell, is_address_taken);
+  GOAKT_ASSERT(is_inserted);
+  cell.kind->actors.fetch_add(1, std::memory_order_relaxed);
+  if (system.is_paused) cell.masked |= kMaskPaused;
+  return pid_of(cell);
+}
 
 const Cell* starting_actor() noexcept {
   const Starting* const start = Starting::innermost;

@@ -19,7 +19,7 @@ struct SpawnRequest {
   std::string_view name;
   ActorRecipe recipe;
   SpawnOptions options;
-  std::uint32_t flags = 0;  // kSystemActor, kInternal, kSystemPool
+  std::uint32_t flags = 0;  // kSystemActor, kInternal, kSystemPool, kGrain
 };
 
 // Creates an actor and runs its pre_start on the calling thread. Returns the actor that already has
@@ -29,6 +29,13 @@ Result<Pid> spawn_actor(System& system, SpawnRequest request);
 // same time. Returns the results in the order of the requests.
 std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests,
                                       Starts starts);
+
+// Creates an actor without an object, whose name must be free. It starts in its first turn
+// (begin_activation), and is kStarting until the caller, which owns its turn, makes it kRunning.
+// Error: system_shutting_down.
+Result<Pid> create_unstarted(System& system, SpawnRequest request);
+
+Status check_spawn_options(const SpawnOptions& options);
 
 // Returns the actor whose first start the calling thread is running, unless that start waits and
 // the thread runs the turn of another actor meanwhile. Async-signal-safe.

@@ -288,7 +288,10 @@ Status System::stop() {
       stopped = unexpected(Error(ErrorCode::request_timeout)
                                .while_doing("stopping the actor system: " + stuck_actors()));
     shutdown.add(std::move(stopped));
-    if (guardian == user) forwarders.stop(deadline);
+    if (guardian == user) {
+      forwarders.stop(deadline);
+      grains.stop();
+    }
     if (!all_stopped) break;
   }
   shutdown.run(ShutdownPhase::after_actors_stop, ShutdownPhase::after_actors_stop,

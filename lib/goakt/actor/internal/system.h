@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/dispatcher.h"
 #include "goakt/actor/internal/evictor.h"
 #include "goakt/actor/internal/forwarders.h"
+#include "goakt/actor/internal/grains.h"
 #include "goakt/actor/internal/name_table.h"
 #include "goakt/actor/internal/passivator.h"
 #include "goakt/actor/internal/remote_watches.h"
@@ -47,6 +48,7 @@ struct KindInfo {
   std::string name;
   const std::type_info* type = nullptr;  // the class of its actors
   std::atomic<std::int64_t> actors{0};
+  const GrainKind* grain = nullptr;  // for its cells with the flag kGrain
 
   // Sums of the actors that have stopped.
   std::atomic<std::uint64_t> processed{0};
@@ -108,6 +110,7 @@ class System {
   DeadLetters dead_letters;
   RemoteWatches remote_watches;
   Forwarders forwarders{*this};
+  Grains grains{*this};
   std::shared_ptr<Placer> placer;  // constant after the start
   Topics topics;
   std::shared_ptr<goakt::state::Client>

@@ -1,5 +1,6 @@
 #include "goakt/cluster/go/go_records.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
@@ -108,6 +109,27 @@ coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std:
   // After an error the copy remains for restore_record_copies().
   static_cast<void>(co_await store.remove(copy_key(record), unchanged(copy.entry)));
   co_return std::move(started);
+}
+
+coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, GoSpawn request) {
+  const ActorRecord record{.address = std::move(grain), .kind = {}};
+  const std::string key = actor_key(record.name());
+  GOAKT_CO_TRY(const StoreWrite written,
+               co_await store.create(key, record.encode(), Duration::zero()));
+  if (!written.applied) co_return unexpected(errors::actor_already_exists(record.name()));
+  auto response = store.strand().call<void>(std::move(request));
+  Status activated = co_await response;
+  // A node that has activated the grain after all has written the record again.
+  if (!activated) static_cast<void>(co_await store.remove(key, unchanged(written.entry)));
+  co_return std::move(activated);
+}
+
+coro::Task<Status> remove_go_grain(StoreClient store, Address grain) {
+  const std::string key = actor_key(std::string(grain.qualified_name()));
+  GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
+  if (stored && DepartedGoNodes::owner_of(*stored) == NodeAddress::of(grain))
+    GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
+  co_return Status();
 }
 
 coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::string spec) {

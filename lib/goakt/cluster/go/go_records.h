@@ -48,6 +48,13 @@ coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::st
 coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
                                        GoSpawn spawn);
 
+// Activates a grain on the Go node of its address, and returns the result of `request`. GoAkt
+// expects the caller to have written the record. Error: also actor_already_exists.
+coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, GoSpawn request);
+
+// Removes the record of a grain if a Go node has written it for the node of that address.
+coro::Task<Status> remove_go_grain(StoreClient store, Address grain);
+
 // Adds an encoded internalpb.SingletonSpec to the record of an actor that a Go node has just
 // started as an ordinary one. Spawns and relocations then treat it as a singleton, until that node
 // writes the record again.

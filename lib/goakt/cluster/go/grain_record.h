@@ -18,7 +18,7 @@ struct GrainRecord {
   // Its node has left. GoAkt ignores this field, and writes another record when it activates it.
   bool is_released = false;
 
-  // Returns nothing if the bytes are invalid or name no node.
+  // Returns nothing if the bytes are invalid, name no node, or are the record of a goaktd.
   static std::optional<GrainRecord> decode(const std::string& bytes);
   // Returns the encoded record with `is_released`. All other fields remain, also unknown ones.
   static std::string released(const std::string& bytes);

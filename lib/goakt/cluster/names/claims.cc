@@ -42,7 +42,8 @@ Claims::Claims(coro::Strand& strand, StoreClient& store, Session& session, Optio
 // -- Acquiring
 
 coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName former) {
-  const std::string name(record.address.name());
+  const std::string name = record.name();
+  has_had_grains_ = has_had_grains_ || record.is_grain();
   while (!is_stopping_ && names_.contains(name)) {
     Name& earlier = names_.at(name);
     if (earlier.state != State::releasing) co_return unexpected(errors::actor_already_exists(name));
@@ -122,6 +123,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
   if (other.version == 0) co_return Expected(0);
   const std::string value = corrected(name, other.value);
   const auto record = ActorRecord::decode(value);
+  if (is_reserved_here(record)) co_return unchanged(other);
   if (!record || !record->owner.is_goaktd())
     co_return unexpected(errors::actor_already_exists(name));
   // The target has given the name back, or an earlier attempt has taken it back.
@@ -348,6 +350,11 @@ const std::string& Claims::corrected(const std::string& name, const std::string&
   if (fallback != state->second.fallbacks.end()) return fallback->second;
   const std::string& successor = state->second.successor;
   return !successor.empty() && is_own(ActorRecord::decode(stored)) ? successor : stored;
+}
+
+bool Claims::is_reserved_here(const std::optional<ActorRecord>& record) const {
+  return record && record->is_grain() && !record->owner.is_goaktd() &&
+         record->owner.node == session_.id().node;
 }
 
 bool Claims::is_own(const std::optional<ActorRecord>& record) const {

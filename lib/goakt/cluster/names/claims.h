@@ -164,6 +164,9 @@ class Claims {
   // Returns true if the record names a session of this process.
   bool is_own(const std::optional<ActorRecord>& record) const;
 
+  // Returns true if another node has written the record of a grain so that this one activates it.
+  bool is_reserved_here(const std::optional<ActorRecord>& record) const;
+
   // claims_repair.cc
   // Writes a record that names this node. The name is in doubt if the write may be applied later.
   coro::Task<Result<StoreWrite>> write_own(const std::string& name, const std::string& value,
@@ -200,6 +203,8 @@ class Claims {
   std::set<std::string> singletons_;
   std::unordered_map<std::string, InDoubt> in_doubt_;
   bool is_stopping_ = false;
+  // Otherwise no record of a grain names this process, and compare_all() need not read them.
+  bool has_had_grains_ = false;
 
   // The names whose records the next tick reads.
   std::unordered_set<std::string> suspects_;

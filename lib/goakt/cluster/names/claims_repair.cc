@@ -3,6 +3,7 @@
 #include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 // Running actors are the truth, and the store can be wrong. This part of Claims removes records of
@@ -93,7 +94,12 @@ coro::Task<> Claims::audit() {
 }
 
 coro::Task<> Claims::compare_all() {
-  const auto entries = co_await store_.list(kActorPrefix);
+  auto entries = co_await store_.list(kActorPrefix);
+  if (entries && has_had_grains_) {
+    auto grains = co_await store_.list(kGrainPrefix);
+    if (grains) std::ranges::move(*entries, std::back_inserter(*grains));
+    entries = std::move(grains);
+  }
   if (!entries) {
     next_round_ = strand_.now() + kAuditInterval;
     co_return suspect_all();
@@ -102,7 +108,7 @@ coro::Task<> Claims::compare_all() {
   std::size_t compared = 0;
   for (const StoreEntry& entry : *entries) {
     if (++compared % kComparisonsPerTick == 0) co_await strand_.next_tick();
-    const std::string name = entry.key.substr(kActorPrefix.size());
+    const std::string name = *name_in_key(entry.key);
     if (const auto found = names_.find(name); found != names_.end()) {
       if (found->second.version == entry.version && found->second.value == entry.value)
         suspects_.erase(name);
@@ -221,7 +227,8 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
                                                             const StoreEntry& other,
                                                             std::optional<TimePoint>& rival_since) {
   const auto record = ActorRecord::decode(other.value);
-  if (is_own(record) || (!record && !claim.is_disputed)) co_return unchanged(other);
+  if (is_own(record) || is_reserved_here(record) || (!record && !claim.is_disputed))
+    co_return unchanged(other);
   // While a store is being founded, no claim succeeds. Its records are those of failing claims, or
   // of nodes that have lost the name without knowing it.
   if (!session_.is_store_open() && (!record || session_.is_safe())) co_return unchanged(other);

@@ -2,6 +2,7 @@
 
 #include "goakt/base/errors.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/wire/grain_message.h"
 
 #include <utility>
 
@@ -33,7 +34,9 @@ coro::Task<> Lookup::serve(std::string name, Request& request) {
       result = found->address;
       Shard& shard = shard_of(name);
       MutexLock lock(shard.mutex);
-      if (is_current) shard.cache.insert(name, *std::move(found));
+      // A Go node passes a call back if it does not have the grain, and reports nothing.
+      if (is_current && !wire::is_go_grain(found->address))
+        shard.cache.insert(name, *std::move(found));
     } else {
       // The actor may have started since the request was sent. Other errors end all calls.
       is_current = !found.error().is(ErrorCode::actor_not_found);

@@ -61,10 +61,9 @@ struct Registry::Parts {
       session.suspect();
       lookup.forget_all();
       if (session.has_started()) claims.suspect_all();
-    } else if (key.starts_with(kActorPrefix)) {
-      const std::string name = key.substr(kActorPrefix.size());
-      lookup.forget_name(name);
-      claims.suspect(name);
+    } else if (const auto name = name_in_key(key)) {
+      lookup.forget_name(*name);
+      claims.suspect(*name);
     } else if (key.starts_with(kSessionPrefix)) {
       lookup.forget_session(key.substr(kSessionPrefix.size()));
       if (key == session_key(session.id())) session.suspect();

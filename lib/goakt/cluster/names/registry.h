@@ -50,6 +50,7 @@ struct RegistryOptions {
 };
 
 // The names of the actors of a cluster. Each name belongs to at most one actor, wherever it runs.
+// The name of a grain is its GrainId::path().
 // This is the thread-safe interface of Session, Claims and Lookup, which run on one Strand.
 //
 // The node that runs an actor claims its name before the actor starts and releases it after the

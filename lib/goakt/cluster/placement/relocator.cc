@@ -3,6 +3,7 @@
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/placement/eager_grains.h"
 #include "goakt/cluster/placement/ended_sessions.h"
+#include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 
@@ -147,7 +148,8 @@ TimePoint Relocator::next_read() const {
     return doubling_up_to(kGraceReadInterval);
   if (relocation_.has_missing()) return doubling_up_to(kRetryReadInterval);
   if (unchanged_for < kUnsettledTime) return doubling_up_to(kIdleReadInterval);
-  return *read_at_ + std::max(kIdleReadInterval, kIdleTimePerRecord * record_count_);
+  return *read_at_ +
+         std::max(kIdleReadInterval, kIdleTimePerRecord * (record_count_ + grain_count_));
 }
 
 coro::Task<Status> Relocator::look() {
@@ -199,6 +201,7 @@ coro::Task<Status> Relocator::read_records() {
     options_.log.error("an actor is quarantined", {{"actor", name}, {"reason", reason}});
     options_.on_quarantined(name, reason);
   }
+  if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
   record_count_ = std::ssize(records);
   read_at_ = strand_->now();
   co_return Status();
@@ -207,7 +210,6 @@ coro::Task<Status> Relocator::read_records() {
 coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) {
   const bool has_go_leader = !is_goaktd(present_.front());
   if (has_go_leader) options_.departed_go_nodes->forget_departed(present_);
-  // Only GoAkt nodes have grains.
   const bool has_go_nodes = !present_go_nodes().empty();
   std::vector<StoreEntry> grains, with_grains;
   if (has_go_nodes) {
@@ -239,6 +241,15 @@ coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
   for (const auto& [id, reason] : failures)
     options_.log.warn("an eager grain of a node that has left could not be activated",
                       {{"grain", id}, {"reason", reason}});
+}
+
+coro::Task<> Relocator::clear_grains() {
+  is_clearing_grains_ = true;
+  // After an error, the next read tries again.
+  const auto count = co_await clear_orphaned_grains(store_, present_, !present_go_nodes().empty(),
+                                                    options_.activate_grain);
+  if (count) grain_count_ = static_cast<std::ptrdiff_t>(*count);
+  is_clearing_grains_ = false;
 }
 
 coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {

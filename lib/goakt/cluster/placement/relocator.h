@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
@@ -45,6 +46,9 @@ struct RelocatorOptions {
   // These two are for a store that can lose partitions.
   Partitioning partitioning = {};
   std::shared_ptr<KnownSingletons> singletons = std::make_shared<KnownSingletons>();
+  // Sends a message to an eager grain of a node that has failed. If it is empty, the records of
+  // such nodes' grains are not cleared.
+  std::function<void(const GrainId&)> activate_grain = {};
   Logger log = {};
 
   // Nodes are named by their ids.
@@ -123,6 +127,8 @@ class Relocator {
   // activate their eager grains.
   coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
   coro::Task<> activate_grains(std::vector<StoreEntry> grains, std::vector<NodeAddress> go_nodes);
+  // Does not delay the actors, because there may be millions of grains.
+  coro::Task<> clear_grains();
   // Gives the names of actors that run on GoAkt nodes to these.
   coro::Task<Status> register_go_actors(std::vector<StoreEntry>& records);
 
@@ -151,6 +157,7 @@ class Relocator {
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
   bool is_activating_grains_ = false;
+  bool is_clearing_grains_ = false;
   // They wait for the next step, because records that are being read may be older than they are.
   std::vector<Response> responses_;
 
@@ -165,6 +172,7 @@ class Relocator {
   // When the records were read. Empty if that was before the last change.
   std::optional<TimePoint> read_at_;
   std::ptrdiff_t record_count_ = 0;
+  std::ptrdiff_t grain_count_ = 0;
 };
 
 }  // namespace goakt::cluster

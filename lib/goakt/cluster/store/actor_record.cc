@@ -1,11 +1,14 @@
 #include "goakt/cluster/store/actor_record.h"
 
+#include "goakt/wire/grain_message.h"
+
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/message.h>
 #include <google/protobuf/unknown_field_set.h>
 
 #include <charconv>
 #include <internal/actor.pb.h>
+#include <internal/grain.pb.h>
 #include <system_error>
 #include <vector>
 
@@ -24,6 +27,51 @@ void copy_unknown_fields(const google::protobuf::Message& from, google::protobuf
     if (field->message_type() != nullptr && !field->is_repeated() && reflection.HasField(to, field))
       copy_unknown_fields(reflection.GetMessage(from, field),
                           *reflection.MutableMessage(&to, field));
+}
+
+// Both kinds of records begin with field 1. That of a grain is a message, which begins with its own
+// field 1; that of an actor is an address.
+bool is_record_of_grain(std::string_view bytes) {
+  constexpr char kFirstField = 0x0a;
+  std::size_t last_of_length = 1;
+  while (last_of_length < bytes.size() && (bytes[last_of_length] & 0x80) != 0) ++last_of_length;
+  return last_of_length + 1 < bytes.size() && bytes[0] == kFirstField &&
+         bytes[last_of_length + 1] == kFirstField;
+}
+
+std::string encode_grain(const ActorRecord& record) {
+  internalpb::Grain grain;
+  wire::write_grain(record.address, grain);
+  grain.set_eager_relocation(record.is_eager);
+  if (record.role) grain.set_role(*record.role);
+  if (record.owner.is_goaktd()) {
+    grain.set_address(record.address.text());
+    grain.set_incarnation_id(record.address.incarnation().to_string());
+    grain.set_owner_birthdate(record.owner.birthdate);
+    grain.set_owner_session(record.owner.number);
+  }
+  return grain.SerializeAsString();
+}
+
+std::optional<ActorRecord> decode_grain(std::string_view bytes) {
+  internalpb::Grain from;
+  if (!from.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return std::nullopt;
+  const GrainId id = GrainId::from_escaped(from.grain_id().value());
+  if (!id.validate() || from.host().empty()) return std::nullopt;
+  ActorRecord record{.address = wire::grain_address(id, {}, from.host(), from.port()),
+                     .kind = std::string(id.kind())};
+  record.owner.node = NodeAddress::of(record.address);
+  if (from.has_role()) record.role = from.role();
+  record.is_eager = from.eager_relocation() && !from.disable_relocation();
+  // A Go node that takes a grain over may keep the fields that it does not know.
+  auto own = Address::parse(from.address(), Uuid::parse(from.incarnation_id()).value_or(Uuid()));
+  if (own && from.owner_birthdate() != 0 && own->host_port() == record.address.host_port() &&
+      own->qualified_name() == record.address.qualified_name()) {
+    record.address = *std::move(own);
+    record.owner.birthdate = from.owner_birthdate();
+    record.owner.number = from.owner_session();
+  }
+  return record;
 }
 
 }  // namespace
@@ -61,6 +109,7 @@ void ActorRecord::keep_unknown_fields(const ActorRecord& former) {
 }
 
 std::string ActorRecord::encode() const {
+  if (is_grain()) return encode_grain(*this);
   internalpb::Actor record;
   record.ParseFromString(options);
   // GoAkt stops an actor without a strategy after two minutes without messages.
@@ -80,12 +129,14 @@ std::string ActorRecord::encode() const {
 }
 
 std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
+  if (is_record_of_grain(bytes)) return decode_grain(bytes);
   internalpb::Actor from;
   if (!from.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return std::nullopt;
   auto address =
       Address::parse(from.address(), Uuid::parse(from.incarnation_id()).value_or(Uuid()));
   if (!address || address->name().empty()) return std::nullopt;
   ActorRecord record{.address = *std::move(address), .kind = from.type()};
+  if (record.is_grain()) return std::nullopt;
   record.owner = {.node = NodeAddress::of(record.address),
                   .birthdate = from.owner_birthdate(),
                   .number = from.owner_session()};
@@ -110,7 +161,7 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
 
 bool ActorRecord::is_of_singleton(const std::string& bytes) {
   internalpb::Actor record;
-  return record.ParseFromString(bytes) && record.has_singleton();
+  return !is_record_of_grain(bytes) && record.ParseFromString(bytes) && record.has_singleton();
 }
 
 }  // namespace goakt::cluster

@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/store/node_address.h"
 
 #include <cstdint>
@@ -57,6 +58,9 @@ GOAKT_API Error quarantine_error(const std::string& name);
 
 // What the cluster stores about an actor: GoAkt's message internalpb.Actor. Additional fields,
 // which GoAkt ignores, name the session of the node that runs the actor.
+//
+// For a grain, the message is internalpb.Grain, and the address is that of wire/grain_message.h.
+// It has no options or crashes, and is not relocatable.
 struct ActorRecord {
   // With the incarnation of the actor.
   Address address;
@@ -77,6 +81,15 @@ struct ActorRecord {
   Crashes crashes = {};
   // An endpoint of reliable delivery, which only GoAkt (Go) nodes can run. Set by decode() only.
   bool needs_go = false;
+  // See GrainOptions::eager.
+  bool is_eager = false;
+
+  bool is_grain() const { return address.parent_name().starts_with(GrainId::kPathPrefix); }
+
+  // Returns the name in the Registry.
+  std::string name() const {
+    return std::string(is_grain() ? address.qualified_name() : address.name());
+  }
 
   // Returns true if both records are those of one actor, possibly for different sessions.
   bool is_same_actor(const ActorRecord& other) const {

@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/store/actor_record.h"
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -10,8 +11,7 @@ namespace goakt::cluster {
 
 // Followed by the name of an actor, as in GoAkt. The value is an ActorRecord.
 inline constexpr std::string_view kActorPrefix = "actors::";
-// Followed by KIND/NAME of a grain, as in GoAkt. Only GoAkt (Go) nodes have grains; the relocator
-// reads these keys to find those of a node that has left.
+// Followed by KIND/NAME of a grain, as in GoAkt. The value is an ActorRecord.
 inline constexpr std::string_view kGrainPrefix = "grains::";
 // Followed by a NodeSession. The entry exists while that session lasts.
 inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
@@ -22,8 +22,17 @@ inline constexpr std::string_view kStoreIdentityKey = "goaktd.store";
 // Members create this entry to find out whether the store accepts writes. Its value has no meaning.
 inline constexpr std::string_view kProbeKey = "goaktd.probe";
 
+// The name of a grain is its GrainId::path().
 inline std::string actor_key(const std::string& name) {
-  return std::string(kActorPrefix) + name;
+  if (!name.starts_with(GrainId::kPathPrefix)) return std::string(kActorPrefix) + name;
+  return std::string(kGrainPrefix).append(name, GrainId::kPathPrefix.size());
+}
+
+// The inverse of actor_key(). Returns nothing for other keys.
+inline std::optional<std::string> name_in_key(std::string_view key) {
+  if (key.starts_with(kActorPrefix)) return std::string(key.substr(kActorPrefix.size()));
+  if (!key.starts_with(kGrainPrefix)) return std::nullopt;
+  return std::string(GrainId::kPathPrefix).append(key.substr(kGrainPrefix.size()));
 }
 
 inline std::string session_key(const NodeSession& session) {

@@ -59,6 +59,8 @@ class ActorNames {
 
   std::shared_ptr<cluster::Store> store() const { return store_; }
 
+  std::shared_ptr<cluster::Registry> registry() const { return registry_; }
+
   std::shared_ptr<cluster::ActorDirectory> directory() const { return directory_; }
 
   // Returns false while the actors of this node are paused, because the store does not respond or

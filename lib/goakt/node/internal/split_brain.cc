@@ -1,5 +1,6 @@
 #include "goakt/node/internal/split_brain.h"
 
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
@@ -21,6 +22,7 @@ void give_up_actors(ActorSystem& system) {
     directory.offer_when_stopped(std::string(actor.name()), [](const auto&) {});
     stop_on_this_node(actor);
   }
+  GrainAccess(system).give_up_all();
 }
 
 }  // namespace

@@ -36,8 +36,9 @@ class AskBatchRunner final : public RemoteAskHandler {
     if (next_ == batch_.batch.messages.size()) return succeed();
     const wire::RemoteMessage& remote = batch_.batch.messages[next_++];
     auto receiver = find(remote.receiver);
-    if (!receiver) return end(receiver.error());
-    if (!batch_.is_from_goaktd && !receiver->accepts_messages())
+    const auto grain = receiver ? std::nullopt : node_.absent_grain(remote.receiver);
+    if (!receiver && !grain) return end(receiver.error());
+    if (!batch_.is_from_goaktd && !grain && !receiver->accepts_messages())
       return end(remote_send_failure(RemoteCode::internal_error, error_text(ErrorCode::dead)));
     auto message =
         decode(node_.serializers(), remote.payload, unknown_types(batch_.is_from_goaktd));
@@ -50,10 +51,11 @@ class AskBatchRunner final : public RemoteAskHandler {
           RemoteCode::internal_error,
           "invalid remote message\n" + Address::parse(remote.sender).error().message()));
     if (batch_.context) message = std::move(*message).with_context(batch_.context);
-    receiver_ = receiver->pid;
+    receiver_ = grain ? Pid() : receiver->pid;
     limit_ = next_limit();
-    node_.runtime.ask(receiver->pid, *std::move(message), node_.sender(remote.sender), limit_,
-                      *this);
+    const Pid sender = node_.sender(remote.sender);
+    if (grain) return node_.runtime.ask(*grain, *std::move(message), sender, limit_, *this);
+    node_.runtime.ask(Pid(receiver_), *std::move(message), sender, limit_, *this);
   }
 
  private:
@@ -90,7 +92,7 @@ class AskBatchRunner final : public RemoteAskHandler {
     // In GoAkt, an actor that fails does not reply, so the sender waits until its timeout.
     const bool has_failed = error.code() == ErrorCode::panic || receiver_.is_suspended();
     if (has_failed && node_.runtime.clock().now() < limit_)
-      return node_.runtime.ask({}, Message(), {}, limit_, *this);
+      return node_.runtime.ask(Pid(), Message(), {}, limit_, *this);
     // If the actor has handled the message without a reply, there is no reason to wait.
     if (has_failed || error.code() == ErrorCode::request_timeout ||
         error.code() == ErrorCode::no_reply)

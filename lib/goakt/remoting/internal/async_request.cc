@@ -49,15 +49,14 @@ class AsyncResponder final : public RemoteAskHandler {
   const std::string correlation_id_;
 };
 
-}  // namespace
-
-bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncRequest request,
-                          ContextRef context) {
+template <class Receiver>
+bool answer_request_to(LocalNode& node, const Receiver& receiver, wire::AsyncRequest request,
+                       ContextRef context) {
   if (request.reply_kind != wire::ReplyKind::actor) return false;
   const Pid requester = node.sender(request.reply_to);
   if (!requester || requester.is_local()) return false;
   auto* const responder = new AsyncResponder(node, requester, std::move(request.correlation_id));
-  if (!receiver) {
+  if (receiver == Receiver()) {
     responder->on_reply(fail(ErrorCode::address_not_found));
     return true;
   }
@@ -66,6 +65,18 @@ bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncReque
       time_after(node.runtime.clock().now(), node.runtime.options().ask_timeout);
   node.runtime.ask(receiver, std::move(request.message), requester, limit, *responder);
   return true;
+}
+
+}  // namespace
+
+bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncRequest request,
+                          ContextRef context) {
+  return answer_request_to(node, receiver, std::move(request), std::move(context));
+}
+
+bool answer_async_request(LocalNode& node, const GrainId& receiver, wire::AsyncRequest request,
+                          ContextRef context) {
+  return answer_request_to(node, receiver, std::move(request), std::move(context));
 }
 
 }  // namespace goakt::remoting

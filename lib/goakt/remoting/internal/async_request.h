@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/message/context.h"
 #include "goakt/wire/sentinel.h"
 
@@ -13,6 +14,8 @@ class LocalNode;
 // `receiver` is empty if it does not exist. Does not block. Returns false, and does nothing, if
 // the reply should not go to an actor on another node.
 bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncRequest request,
+                          ContextRef context);
+bool answer_async_request(LocalNode& node, const GrainId& receiver, wire::AsyncRequest request,
                           ContextRef context);
 
 }  // namespace goakt::remoting

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/local_node.h"
 
+#include "goakt/actor/grain_directory.h"
 #include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
@@ -84,6 +85,13 @@ LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
   if (const Pid starting = runtime.find_starting(name)) return {starting, true};
   const Pid started = find(address);
   return {started ? started : runtime.find_moved(name)};
+}
+
+std::optional<GrainId> LocalNode::absent_grain(std::string_view address) const {
+  if (!address.starts_with(prefix_)) return std::nullopt;
+  auto grain = GrainId::from_path(address.substr(prefix_.size()));
+  if (grain && runtime.ports().grains) runtime.ports().grains->forget(*grain);
+  return grain;
 }
 
 Pid LocalNode::sender(std::string_view address) {

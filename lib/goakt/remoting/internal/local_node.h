@@ -13,6 +13,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -60,6 +61,9 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   };
 
   Receiver find_receiver(std::string_view address) const;
+  // For an address without a receiver: returns the grain that another node expects there, if any.
+  // Its next message asks the store, because two outdated caches could pass it back and forth.
+  std::optional<GrainId> absent_grain(std::string_view address) const;
   // Returns a handle to a sender, local or remote, or an empty Pid if the address is invalid.
   Pid sender(std::string_view address);
 
@@ -96,13 +100,14 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
 // Each registers the handlers of one group of requests.
 void add_message_requests(Handlers& handlers, LocalNode& node);
 void add_actor_requests(Handlers& handlers, LocalNode& node);
+void add_grain_requests(Handlers& handlers, LocalNode& node);
 void add_spawn_requests(Handlers& handlers, LocalNode& node);
 void add_member_requests(Handlers& handlers, LocalNode& node);
 void add_placement_requests(Handlers& handlers, LocalNode& node);
 
 // Returns true while other nodes must not start top-level actors here.
 bool is_cordoned(const LocalNode& node);
-// Requests of cluster, grain and reliable delivery, which this node does not support.
+// Requests of reliable delivery, which this node does not support.
 void add_unsupported_requests(Handlers& handlers, LocalNode& node);
 
 }  // namespace goakt::remoting

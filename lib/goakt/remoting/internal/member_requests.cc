@@ -1,4 +1,5 @@
 #include "goakt/actor/directory.h"
+#include "goakt/actor/grain_access.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"
@@ -35,7 +36,9 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
           return tl::unexpected<wire::RemoteError>(ok.error());
         GetNodeMetricResponse response;
         response.set_node_address(query.node_address());
-        response.set_load(is_cordoned(node) ? kCordonedLoad : node.system.num_actors());
+        response.set_load(is_cordoned(node)
+                              ? kCordonedLoad
+                              : node.system.num_actors() + GrainAccess(node.system).count());
         return response;
       });
   handle<GetKindsRequest>(

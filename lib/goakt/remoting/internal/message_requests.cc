@@ -65,6 +65,7 @@ class TellBatchDelivery {
     if (remote.receiver != receiver_name_) {
       receiver_ = node_.find_receiver(remote.receiver);
       receiver_name_ = remote.receiver;
+      grain_ = receiver_.pid ? std::nullopt : node_.absent_grain(remote.receiver);
       if (!receiver_.pid) note_missing(remote.receiver);
     }
     if (auto* request = message->as<wire::AsyncRequest>())
@@ -83,6 +84,10 @@ class TellBatchDelivery {
       sender_ = node_.sender(remote.sender);
       sender_name_ = remote.sender;
     }
+    if (grain_) {
+      node_.runtime.tell(*grain_, *std::move(message), sender_);
+      return true;
+    }
     if (!receiver_.pid)
       return dead_letter(remote, *std::move(message), Error(ErrorCode::actor_not_found));
     // In GoAkt, an actor that is suspended or restarting gets no messages from other nodes.
@@ -93,8 +98,9 @@ class TellBatchDelivery {
 
   void note_missing(std::string_view receiver) {
     if (!node_.runtime.ports().directory) return;
-    if (const auto address = Address::parse(receiver); address && !address->has_parent())
-      missing_.emplace_back(address->name());
+    if (const auto address = Address::parse(receiver);
+        address && (grain_ || !address->has_parent()))
+      missing_.emplace_back(address->qualified_name());
   }
 
   // Returns true, because the message is done with.
@@ -128,6 +134,7 @@ class TellBatchDelivery {
   std::string_view receiver_name_;
   std::string_view sender_name_;
   LocalNode::Receiver receiver_;
+  std::optional<GrainId> grain_;  // if it has no actor here
   Pid sender_;
 };
 

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/payloads.h"
 
+#include "goakt/actor/grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/base/address.h"
@@ -18,6 +19,7 @@ namespace {
 constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empty\xa0\x06\x01", 32);
 // An empty message with the name of the C++ type, which is how dead letters recognize it.
 constexpr std::string_view kWakeUpPayload("\0\0\0\x15\0\0\0\x0dgoakt::WakeUp", 21);
+constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 
 Result<Message> runtime_message(wire::Sentinel sentinel) {
   if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
@@ -36,6 +38,7 @@ Result<Message> runtime_message(wire::Sentinel sentinel) {
 Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
   if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
   if (message.is<WakeUp>()) return wire::OutgoingPayload::raw_view(kWakeUpPayload);
+  if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
   if (const auto* ended = message.as<Terminated>()) {
     GOAKT_TRY(Address actor, Address::parse(ended->path));
@@ -49,6 +52,7 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
                        wire::UnknownTypes unknown) {
   if (payload == kAckPayload) return Message::make<Ack>();
   if (payload == kWakeUpPayload) return Message::make<WakeUp>();
+  if (payload == kActivatePayload) return Message::make<ActivateGrain>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
   auto incoming = serializers.decode_other(payload);
   if (!incoming) {

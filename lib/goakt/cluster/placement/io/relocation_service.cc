@@ -58,6 +58,9 @@ RelocatorOptions RelocationService::relocator_options() {
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.partitioning = cluster_.partitioning;
   options.singletons = cluster_.singletons;
+  options.activate_grain = [this](const GrainId& id) {
+    RemoteAccess(system_).tell(id, Message::make<ActivateGrain>(), {});
+  };
   options.log = cluster_.log;
   options.on_begun = [this](const std::string& departed, std::size_t actors) {
     publish(system_, RelocationStarted{departed, SystemClock::instance().wall(), actors, 0, false});

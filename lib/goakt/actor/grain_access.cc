@@ -1,0 +1,71 @@
+#include "goakt/actor/grain_access.h"
+
+#include "goakt/actor/internal/grain_lifecycle.h"
+#include "goakt/actor/internal/system.h"
+
+#include <algorithm>
+
+namespace goakt {
+
+using internal::Cell;
+using internal::GrainKind;
+
+GrainAccess::GrainAccess(const ActorSystem& system) : grains_(system.internals().grains) {}
+
+const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
+  const GrainKind* const found = grains_.find_kind(kind);
+  return found == nullptr ? nullptr : &found->recipe.options;
+}
+
+Pid GrainAccess::find(const GrainId& id) const {
+  return grains_.find(id);
+}
+
+GrainAccess::Page GrainAccess::scan(std::uint64_t cursor, std::size_t limit) const {
+  Page page;
+  page.next = grains_.system().names.scan(cursor, limit, [&](const Cell& cell) {
+    if (!cell.has(internal::kGrain)) return false;
+    page.grains.push_back(internal::grain_id_of(cell));
+    return true;
+  });
+  return page;
+}
+
+std::vector<GrainKindMetric> GrainAccess::metrics() const {
+  std::vector<GrainKindMetric> metrics;
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    metrics.push_back({kind->recipe.kind, kind->active, kind->activations, kind->failures});
+  std::ranges::sort(metrics, {}, &GrainKindMetric::kind);
+  return metrics;
+}
+
+std::size_t GrainAccess::count() const {
+  std::size_t count = 0;
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    count += kind->active;
+  return count;
+}
+
+Result<Pid> GrainAccess::activate(const GrainId& id) const {
+  return grains_.activate(id);
+}
+
+void GrainAccess::give_up(const GrainId& id) const {
+  if (const Pid grain = find(id)) internal::request_deactivation(grain, Duration::zero());
+}
+
+void GrainAccess::give_up_all() const {
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    for (const Pid& grain : kind->parent.children())
+      internal::request_deactivation(grain, Duration::zero());
+}
+
+void GrainAccess::evacuate_some(Duration grace) const {
+  // Each deactivation is a write to the store of names, which must remain able to serve claims.
+  constexpr std::size_t kAtOnce = 256;
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
+      internal::request_deactivation(grain, grace, kind->recipe.options.eager);
+}
+
+}  // namespace goakt

@@ -1,0 +1,69 @@
+#pragma once
+
+#include "goakt/actor/grain.h"
+#include "goakt/actor/pid.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt {
+
+class ActorSystem;
+
+namespace internal {
+class Grains;
+}
+
+// The counters of one kind of grain on this node.
+struct GrainKindMetric {
+  std::string kind;
+  std::uint64_t active = 0;
+  // Since the start of the system. Those that have failed count as activations, too.
+  std::uint64_t activations = 0;
+  std::uint64_t failed_activations = 0;
+};
+
+// What the cluster, remoting and the admin API need of the grains of this node. RemoteAccess sends
+// them messages. Thread-safe, and no function blocks.
+class GOAKT_API GrainAccess {
+ public:
+  // A page of grains, as ActorSystem::Page.
+  struct Page {
+    std::vector<GrainId> grains;
+    std::uint64_t next = 0;
+  };
+
+  explicit GrainAccess(const ActorSystem& system);
+
+  // Returns null if this node does not have the kind.
+  const GrainOptions* options_of(std::string_view kind) const;
+  // Returns the grain's actor in any state, or an empty handle.
+  Pid find(const GrainId& id) const;
+  // As ActorSystem::scan_actors.
+  Page scan(std::uint64_t cursor, std::size_t limit) const;
+  // Ordered by kind.
+  std::vector<GrainKindMetric> metrics() const;
+  std::size_t count() const;
+
+  // Begins the activation of a grain whose name this node has just claimed. Errors:
+  // system_shutting_down, mailbox_full (the kind is far above GrainOptions::max_active).
+  [[nodiscard]] Result<Pid> activate(const GrainId& id) const;
+  // Deactivates a grain at once, because another node has its name.
+  void give_up(const GrainId& id) const;
+  // The same for all grains, because this node has lost a split.
+  void give_up_all() const;
+  // Begins to deactivate some grains, for a drain; eager ones are then activated again. Their
+  // running handlers have `grace` to end. Call it until count() is zero.
+  void evacuate_some(Duration grace) const;
+
+ private:
+  internal::Grains& grains_;
+};
+
+}  // namespace goakt

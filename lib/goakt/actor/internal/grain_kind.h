@@ -1,0 +1,29 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/actor/spawn_options.h"
+#include "goakt/actor/system.h"
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+
+namespace goakt::internal {
+
+// A registered kind of grain. Its options are kept here and not in each cell, so that a grain is no
+// larger than a plain actor. Constant but for its atomics; exists as long as its system.
+struct GrainKind {
+  GrainRecipe recipe;  // with the kind in lower case, and with a supervisor
+  // Those of the options that a cell must have itself.
+  SpawnOptions spawn_options = {};
+  // The system actor whose children the grains are.
+  Pid parent = {};
+  std::unique_ptr<GrainKind> next = {};
+
+  mutable std::atomic<std::uint64_t> active{0};
+  mutable std::atomic<std::uint64_t> activations{0};
+  mutable std::atomic<std::uint64_t> failures{0};
+  mutable std::atomic<bool> is_trimming{false};  // see keep_within_limit()
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,134 @@
+#include "goakt/base/grain_id.h"
+
+#include "goakt/base/names.h"
+#include "goakt/base/text.h"
+
+#include <algorithm>
+#include <functional>
+
+namespace goakt {
+
+namespace {
+
+constexpr std::string_view kEscapeMark = "x--";
+// The parent of a kind's grains is an actor, too.
+constexpr std::size_t kMaxGrainKind = names::kMaxLength - GrainId::kPathPrefix.size();
+
+bool is_unescaped(char c) {
+  return is_letter_or_digit(c) || c == '.' || c == '-';
+}
+
+// Removes the first character of a text that is not empty. Returns false if it is not UTF-8, or is
+// a control character.
+bool take_printable(std::string_view& text) {
+  const auto lead = static_cast<unsigned char>(text.front());
+  const std::size_t size = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
+  if ((lead & 0xc0) == 0x80 || lead > 0xf4 || text.size() < size) return false;
+  char32_t code = size == 1 ? lead : lead & (0x7fu >> size);
+  for (const char c : text.substr(1, size - 1)) {
+    if ((c & 0xc0) != 0x80) return false;
+    code = code << 6 | static_cast<char32_t>(c & 0x3f);
+  }
+  text.remove_prefix(size);
+  constexpr char32_t kSmallest[] = {0x20, 0xa0, 0x800, 0x10000};
+  return code >= kSmallest[size - 1] && code != 0x7f && (code < 0xd800 || code > 0xdfff) &&
+         code <= 0x10ffff;
+}
+
+bool is_printable_text(std::string_view text) {
+  while (!text.empty())
+    if (!take_printable(text)) return false;
+  return true;
+}
+
+std::string unescape_grain_name(std::string_view text) {
+  if (!text.starts_with(kEscapeMark)) return std::string(text);
+  std::string name;
+  for (text.remove_prefix(kEscapeMark.size()); !text.empty();) {
+    const auto byte = text.front() == '_' ? hex_decode(text.substr(1, 2)) : std::nullopt;
+    name += byte ? *byte : text.substr(0, 1);
+    text.remove_prefix(byte ? 1 + 2 * byte->size() : 1);
+  }
+  return name;
+}
+
+}  // namespace
+
+GrainId::GrainId(std::string_view kind, std::string_view name) {
+  const auto is_of_kind = [](char c) { return is_unescaped(c) || c == '_'; };
+  if (kind.empty() || kind.size() > kMaxGrainKind || !std::ranges::all_of(kind, is_of_kind)) return;
+  escaped_.assign(kind);
+  for (char& c : escaped_)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  escaped_ += '/';
+  kind_size_ = static_cast<std::uint32_t>(kind.size());
+  fault_ = name.empty()                      ? Fault::empty
+           : name.size() > names::kMaxLength ? Fault::length
+                                             : Fault::none;
+  if (fault_ != Fault::none) return;
+
+  if (names::is_word(name, true) && !names::is_reserved(name) && !name.starts_with(kEscapeMark)) {
+    escaped_ += name;
+  } else if (is_printable_text(name)) {
+    escaped_ += kEscapeMark;
+    for (const char& c : name)
+      escaped_ += is_unescaped(c) ? std::string(1, c) : "_" + hex_encode({&c, 1});
+    if (escaped_name().size() > names::kMaxLength) fault_ = Fault::length;
+  } else {
+    fault_ = Fault::characters;
+  }
+  hash_ = std::hash<std::string>()(escaped_);
+}
+
+GrainId::GrainId(std::string_view id) {
+  if (const auto slash = id.find('/'); slash != std::string_view::npos)
+    *this = GrainId(id.substr(0, slash), id.substr(slash + 1));
+}
+
+GrainId GrainId::from_escaped(std::string_view text) {
+  const auto slash = text.find('/');
+  if (slash == std::string_view::npos) return {};
+  const std::string_view name = text.substr(slash + 1);
+  GrainId id(text.substr(0, slash), unescape_grain_name(name));
+  // Otherwise two records could belong to one grain.
+  if (id.fault_ == Fault::none && id.escaped_name() != name) id.fault_ = Fault::escaping;
+  return id;
+}
+
+std::optional<GrainId> GrainId::from_path(std::string_view path) {
+  if (!path.starts_with(kPathPrefix)) return std::nullopt;
+  GrainId id = from_escaped(path.substr(kPathPrefix.size()));
+  if (id.fault_ != Fault::none) return std::nullopt;
+  return id;
+}
+
+Status GrainId::validate() const {
+  const auto invalid = [](const char* why) {
+    return fail(ErrorCode::invalid_grain_identity, std::string("invalid id of a grain: ") + why);
+  };
+  switch (fault_) {
+    case Fault::none:
+      break;
+    case Fault::kind:
+      return invalid("it must be KIND/NAME, with letters, digits, '.', '-' and '_' in the kind");
+    case Fault::empty:
+      return invalid("the name is empty");
+    case Fault::length:
+      return invalid("the name has more than 255 bytes in its escaped form");
+    case Fault::characters:
+      return invalid("the name must be UTF-8 text without control characters");
+    case Fault::escaping:
+      return invalid("the name is not escaped correctly");
+  }
+  return {};
+}
+
+std::string GrainId::name() const {
+  return unescape_grain_name(escaped_name());
+}
+
+std::string GrainId::to_string() const {
+  return std::string(kind()).append("/").append(name());
+}
+
+}  // namespace goakt

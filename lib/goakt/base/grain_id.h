@@ -1,0 +1,83 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt {
+
+// The identity of a grain, KIND/NAME (GoAkt's GrainIdentity). Plain value.
+//
+// The kind consists of letters, digits, '.', '-' and '_', and its case does not matter. The name is
+// any UTF-8 text without control characters, such as "user@example.com". Records and requests have
+// the name in an escaped form, which GoAkt accepts: a name that is valid there stays as it is, and
+// any other becomes "x--" and its bytes, with "_HH" for all but letters, digits, '.' and '-'. That
+// form has at most 255 bytes.
+//
+// Constructors accept any text. A message to an invalid id fails with the error of validate().
+class GOAKT_API GrainId {
+ public:
+  // The path of each grain in the tree of actors begins with this text, which the kind follows.
+  static constexpr std::string_view kPathPrefix = "GoAktGrain.";
+
+  // An invalid id.
+  GrainId() = default;
+  // The id of the grain of that kind and name.
+  GrainId(std::string_view kind, std::string_view name);
+  // Splits KIND/NAME at the first slash.
+  explicit GrainId(std::string_view id);
+
+  // The inverse of escaped(). The result is invalid if the text is not that of any id.
+  static GrainId from_escaped(std::string_view text);
+  // The inverse of path(). Returns nothing if the path is not that of a grain.
+  static std::optional<GrainId> from_path(std::string_view path);
+
+  // Error: invalid_grain_identity, with the rule that the id breaks.
+  [[nodiscard]] Status validate() const;
+
+  // Returns the kind in lower case.
+  std::string_view kind() const { return std::string_view(escaped_).substr(0, kind_size_); }
+
+  // Returns the name as it was given.
+  std::string name() const;
+  // Returns KIND/NAME with that name.
+  std::string to_string() const;
+
+  // Returns KIND/NAME with the escaped name.
+  const std::string& escaped() const { return escaped_; }
+
+  // Returns the escaped name, which is also the name of the grain's actor.
+  std::string_view escaped_name() const {
+    return std::string_view(escaped_).substr(kind_size_ + 1);
+  }
+
+  // Returns PARENT/NAME of the grain's actor, as in its address.
+  std::string path() const { return std::string(kPathPrefix).append(escaped_); }
+
+  // Returns a hash of the id, which is computed only once.
+  std::size_t hash() const { return hash_; }
+
+  friend bool operator==(const GrainId& a, const GrainId& b) {
+    return a.escaped_ == b.escaped_ && a.fault_ == b.fault_;
+  }
+
+ private:
+  enum class Fault : std::uint8_t { none, kind, empty, length, characters, escaping };
+
+  std::string escaped_ = "/";
+  std::size_t hash_ = 0;
+  std::uint32_t kind_size_ = 0;
+  Fault fault_ = Fault::kind;
+};
+
+}  // namespace goakt
+
+template <>
+struct std::hash<goakt::GrainId> {
+  std::size_t operator()(const goakt::GrainId& id) const noexcept { return id.hash(); }
+};

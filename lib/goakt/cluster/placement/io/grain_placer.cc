@@ -1,0 +1,331 @@
+#include "goakt/cluster/placement/io/grain_placer.h"
+
+#include "goakt/actor/grain_access.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/strand.h"
+#include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/io/remote_peers.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/spawn.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/grain_calls.h"
+#include "goakt/wire/grain_message.h"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+Error grains_not_joined() {
+  return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
+}
+
+// Returns true for the errors of a cluster that is changing. An activation that has failed may wrap
+// any error, so only the outermost counts.
+bool is_transient(const Error& error) {
+  using enum ErrorCode;
+  constexpr std::array kCodes = {actor_already_exists,
+                                 relocation_in_progress,
+                                 no_eligible_node,
+                                 request_timeout,
+                                 unreachable,
+                                 connection_lost,
+                                 remote_send_failure,
+                                 remoting_disabled,
+                                 system_shutting_down,
+                                 cluster_quorum,
+                                 read_quorum,
+                                 write_quorum,
+                                 internal};
+  return std::ranges::count(kCodes, error.code()) != 0;
+}
+
+bool lacks_kind(const Error& error) {
+  return error.code() == ErrorCode::type_not_registered ||
+         error.code() == ErrorCode::grain_not_registered;
+}
+
+}  // namespace
+
+// What exists while the node is a member. The coroutines run on `strand`.
+class GrainPlacer::Protocol {
+ public:
+  explicit Protocol(Cluster given)
+      : cluster(std::move(given)),
+        strand(std::make_shared<coro::Strand>(cluster.client->runtime().clock())),
+        runtime_(cluster.client->runtime()),
+        grains_(runtime_.system()),
+        store_(*strand, *cluster.store),
+        peers_(*cluster.client),
+        go_route_(remoting::make_go_grain_route(cluster.client)) {
+    for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
+      if (member.is_self) self_ = member.host;
+  }
+
+  const Cluster cluster;
+  const std::shared_ptr<coro::Strand> strand;
+
+  // These two are thread-safe.
+  bool is_here(const Address& grain) const {
+    return grain.host_port() == self_.status.remoting.text();
+  }
+
+  Result<RemoteActor> remote_grain(const Address& grain) const {
+    if (wire::is_go_grain(grain)) return RemoteActor{grain, go_route_};
+    return cluster.client->remote_actor(grain);
+  }
+
+  coro::Task<Result<Owner>> locate(GrainId id) {
+    if (id.escaped().size() > Registry::kMaxName)
+      co_return fail(ErrorCode::invalid_grain_identity,
+                     "invalid id of a grain: in a cluster, KIND/NAME has at most " +
+                         std::to_string(Registry::kMaxName) + " bytes in its escaped form");
+    const TimePoint deadline = strand->now() + kGrainWait;
+    for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
+      Result<Owner> owner = co_await find_or_activate(id);
+      if (owner || !is_transient(owner.error())) co_return std::move(owner);
+      if (strand->now() >= deadline) co_return unexpected(explain(std::move(owner).error()));
+      auto pause = strand->sleep(delay, [this](Duration time, std::function<void()> task) {
+        runtime_.at(runtime_.clock().now() + time, std::move(task));
+      });
+      co_await pause;
+    }
+  }
+
+  coro::Task<Result<Pid>> activate_here(GrainId id) {
+    if (const Pid existing = grains_.find(id)) {
+      if (existing.is_stopping()) co_return fail(ErrorCode::relocation_in_progress);
+      co_return existing;
+    }
+    GOAKT_CO_CHECK(check_can_run(id));
+    if (!cluster.membership->has_quorum())
+      co_return fail(ErrorCode::cluster_quorum,
+                     "fewer members are present than cluster.minimum-peers-quorum");
+    auto claim =
+        strand->call<void>(std::bind_front(&Registry::claim, cluster.registry, record_of(id)));
+    GOAKT_CO_CHECK(co_await claim);
+    auto start = strand->call<Pid>([this, id](const Store::Callback<Pid>& done) {
+      // A drain may have begun during the claim.
+      Result<Pid> grain = check_can_run(id).and_then([&] { return grains_.activate(id); });
+      if (!grain) cluster.registry->release(id.path());
+      done(std::move(grain));
+    });
+    co_return co_await start;
+  }
+
+ private:
+  // The results of the members that were asked to activate a grain.
+  struct Attempts {
+    Owner owner = {};
+    // Says more than that the last member lacks the kind.
+    std::optional<Error> refusal = {};
+  };
+
+  coro::Task<Result<Owner>> find_or_activate(const GrainId& id) {
+    auto lookup =
+        strand->call<Address>(std::bind_front(&Registry::resolve, cluster.registry, id.path()));
+    const Result<Address> known = co_await lookup;
+    if (!known && !known.error().is(ErrorCode::actor_not_found))
+      co_return unexpected(known.error().clone());
+    if (known && !is_here(*known))
+      co_return remote_grain(*known).map([](RemoteActor grain) { return Owner(std::move(grain)); });
+
+    // A record that names this node is being released, or a Go node has chosen this one with it.
+    if (grains_.find(id) || (check_can_run(id) && (known || is_first_choice(id)))) {
+      GOAKT_CO_CHECK(co_await activate_here(id));
+      co_return Owner();
+    }
+    if (known) GOAKT_CO_CHECK(co_await remove_go_grain(store_, *known));
+    auto question = strand->call<std::vector<KnownMember>>([this](auto done) {
+      runtime_.run_blocking([membership = cluster.membership, states = cluster.states, done] {
+        done(known_members(*membership, states.get()));
+      });
+    });
+    GOAKT_CO_TRY(std::vector<KnownMember> members, co_await question);
+    const auto of_go = std::stable_partition(
+        members.begin(), members.end(), [](const KnownMember& one) { return one.host.is_goaktd; });
+    std::vector<KnownMember> go_nodes(of_go, members.end());
+    members.erase(of_go, members.end());
+    Result<Owner> owner = co_await place(id, std::move(members));
+    // A Go node is asked only for a kind that no goaktd has, because it gets the record first.
+    if (!owner && lacks_kind(owner.error()) &&
+        std::ranges::count(go_nodes, true, &KnownMember::is_present) != 0)
+      owner = co_await place(id, std::move(go_nodes));
+    if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
+    co_return unexpected(Error(ErrorCode::grain_not_registered)
+                             .with_hint("no active member has the kind " + std::string(id.kind())));
+  }
+
+  coro::Task<Result<Owner>> place(const GrainId& id, std::vector<KnownMember> members) {
+    NewActor grain;
+    grain.name = id.path();
+    grain.kind = id.kind();
+    grain.placement = Strategy::random;
+    if (const GrainOptions* const options = grains_.options_of(id.kind())) {
+      grain.role = options->role;
+      if (options->placement == Placement::round_robin) grain.placement = Strategy::round_robin;
+      if (options->placement == Placement::least_load) grain.placement = Strategy::least_load;
+    }
+    const auto attempts = std::make_shared<Attempts>();
+    SpawnEnvironment environment{
+        .store = cluster.store.get(),
+        .peers = peers_,
+        .random = random_,
+        .members = [&members] { return members; },
+        .rules = std::bind_front(&SharedRules::cached, cluster.rules),
+        .count_here = [this](const std::string&) { return ++own_count_; },
+        .start =
+            [this, id, attempts](const KnownMember& member, Peers::Callback<void> done) {
+              strand->serve<void>(std::move(done),
+                                  [&] { return try_member(id, member, attempts); });
+            },
+        .use_existing = nullptr,
+        .wait = nullptr};
+    Status placed = co_await spawn_actor(*strand, std::move(environment), std::move(grain));
+    if (placed) co_return attempts->owner;
+    if (lacks_kind(placed.error()) && attempts->refusal)
+      co_return unexpected(std::move(*attempts->refusal));
+    co_return unexpected(std::move(placed).error());
+  }
+
+  coro::Task<Status> try_member(GrainId id, KnownMember member,
+                                std::shared_ptr<Attempts> attempts) {
+    const HostPort node = parse_host_port(member.address().text()).value_or(HostPort());
+    const std::string_view system = member.host.is_goaktd ? runtime_.system().name() : "";
+    const Address grain = wire::grain_address(id, system, node.host, node.port);
+    const GoSpawn request = [this, grain](Store::Callback<void> done) {
+      remoting::request_activation(*cluster.client, grain, kRemoteActivationTimeout,
+                                   std::move(done));
+    };
+    Status started;
+    if (member.is_self) {
+      Result<Pid> here = co_await activate_here(id);
+      if (!here) started = unexpected(std::move(here).error());
+    } else if (member.host.is_goaktd) {
+      auto response = strand->call<void>(request);
+      started = co_await response;
+    } else {
+      started = co_await activate_on_go_node(store_, grain, request);
+    }
+    if (started) {
+      if (!member.is_self) {
+        GOAKT_CO_TRY(attempts->owner, remote_grain(grain));
+      }
+      co_return Status();
+    }
+    if (!lacks_kind(started.error())) attempts->refusal = started.error().clone();
+    // With this error, spawn_actor() tries the next member.
+    if (lacks_kind(started.error()) || started.error().code() == ErrorCode::no_eligible_node)
+      co_return fail(ErrorCode::type_not_registered);
+    co_return std::move(started);
+  }
+
+  Status check_can_run(const GrainId& id) const {
+    const GrainOptions* const options = grains_.options_of(id.kind());
+    if (options == nullptr || !has_role(self_.roles, options->role))
+      return fail(ErrorCode::type_not_registered);
+    if (const NodeState state = cluster.states->own().state; state != NodeState::active)
+      return fail(ErrorCode::no_eligible_node, self_.id() + " is " + std::string(to_string(state)));
+    return {};
+  }
+
+  // Requires the kind.
+  bool is_first_choice(const GrainId& id) const {
+    Host self = self_;
+    self.status = cluster.states->own();
+    return grains_.options_of(id.kind())->placement == Placement::local &&
+           self.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind())));
+  }
+
+  ActorRecord record_of(const GrainId& id) {
+    const GrainOptions& options = *grains_.options_of(id.kind());
+    const SystemOptions& node = runtime_.options();
+    ActorRecord record;
+    record.address = wire::grain_address(id, runtime_.system().name(), node.host, node.port)
+                         .with_incarnation(Uuid::random(random_));
+    record.kind = id.kind();
+    if (!options.role.empty()) record.role = options.role;
+    record.is_eager = options.eager;
+    return record;
+  }
+
+  // The result must not look like that of a message which may have arrived.
+  Error explain(Error last) const {
+    if (last.code() == ErrorCode::no_eligible_node) return last;
+    if (!cluster.membership->has_quorum())
+      return Error(ErrorCode::grain_activation_barrier_timeout)
+          .with_hint("fewer members are present than cluster.minimum-peers-quorum");
+    return Error(ErrorCode::cluster_quorum,
+                 "the grain could not be found or activated: " + last.message())
+        .with_hint("goaktctl cluster check shows members and stores that do not respond");
+  }
+
+  const RemoteAccess runtime_;
+  const GrainAccess grains_;
+  StoreClient store_;
+  RemotePeers peers_;
+  const std::shared_ptr<RemoteRoute> go_route_;
+  Host self_;  // constant after the constructor; its state and weight are outdated
+  Rng random_{Rng::local()()};
+  std::uint64_t own_count_ = 0;
+};
+
+GrainPlacer::GrainPlacer() = default;
+GrainPlacer::~GrainPlacer() = default;
+
+void GrainPlacer::open(Cluster cluster) {
+  auto opened = std::make_shared<Protocol>(std::move(cluster));
+  MutexLock lock(mutex_);
+  protocol_ = std::move(opened);
+}
+
+void GrainPlacer::close() {
+  MutexLock lock(mutex_);
+  const std::shared_ptr<Protocol> closed = std::exchange(protocol_, nullptr);
+  lock.unlock();
+  if (closed) closed->strand->close();
+}
+
+std::shared_ptr<GrainPlacer::Protocol> GrainPlacer::protocol() {
+  MutexLock lock(mutex_);
+  return protocol_;
+}
+
+std::optional<RemoteActor> GrainPlacer::cached(const GrainId& id) {
+  const auto open = protocol();
+  const auto address = open ? open->cluster.registry->cached(id.path()) : std::nullopt;
+  if (!address || open->is_here(*address)) return std::nullopt;
+  auto grain = open->remote_grain(*address);
+  return grain ? std::optional(*std::move(grain)) : std::nullopt;
+}
+
+void GrainPlacer::forget(const GrainId& id) {
+  if (const auto open = protocol()) open->cluster.registry->forget_name(id.path());
+}
+
+void GrainPlacer::locate(const GrainId& id, std::function<void(Result<Owner>)> done) {
+  const auto open = protocol();
+  if (!open) return done(unexpected(grains_not_joined()));
+  open->strand->serve<Owner>(std::move(done), [&] { return open->locate(id); });
+}
+
+void GrainPlacer::activate_here(const GrainId& id, std::function<void(Result<Pid>)> done) {
+  const auto open = protocol();
+  if (!open) return done(unexpected(grains_not_joined()));
+  open->strand->serve<Pid>(std::move(done), [&] { return open->activate_here(id); });
+}
+
+void GrainPlacer::release(const GrainId& id) {
+  if (const auto open = protocol()) open->cluster.registry->release(id.path());
+}
+
+}  // namespace goakt::cluster

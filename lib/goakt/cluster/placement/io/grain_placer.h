@@ -1,0 +1,62 @@
+#pragma once
+
+#include "goakt/actor/grain_directory.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::cluster {
+
+class MemberStates;
+class Membership;
+class Registry;
+class SharedRules;
+class Store;
+
+// Finds grains in the Registry, and places those that are not active as spawn_actor() places an
+// actor (docs/design/024-grains.md).
+//
+// It is a port of the actor system, so it exists before the node has joined the cluster. Until
+// open() and after close(), its calls fail with cluster_quorum. Thread-safe.
+class GOAKT_API GrainPlacer final : public GrainDirectory {
+ public:
+  struct Cluster {
+    std::shared_ptr<const Membership> membership;
+    std::shared_ptr<remoting::Client> client;
+    std::shared_ptr<Store> store;
+    std::shared_ptr<Registry> registry;
+    std::shared_ptr<const MemberStates> states;
+    std::shared_ptr<const SharedRules> rules;
+  };
+
+  GrainPlacer();
+  ~GrainPlacer() override;
+
+  // Blocks until the gossip thread responds. The system of the client must exist until close().
+  void open(Cluster cluster);
+  // Lets open calls fail with system_shutting_down.
+  void close();
+
+  std::optional<RemoteActor> cached(const GrainId& id) override;
+  void forget(const GrainId& id) override;
+  void locate(const GrainId& id, std::function<void(Result<Owner>)> done) override;
+  void activate_here(const GrainId& id, std::function<void(Result<Pid>)> done) override;
+  void release(const GrainId& id) override;
+
+ private:
+  class Protocol;
+
+  std::shared_ptr<Protocol> protocol();
+
+  Mutex mutex_;
+  std::shared_ptr<Protocol> protocol_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster

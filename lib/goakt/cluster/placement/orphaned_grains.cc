@@ -1,0 +1,55 @@
+#include "goakt/cluster/placement/orphaned_grains.h"
+
+#include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/keys.h"
+
+#include <algorithm>
+#include <unordered_map>
+#include <utility>
+
+namespace goakt::cluster {
+
+coro::Task<Result<std::size_t>> clear_orphaned_grains(
+    StoreClient store, std::vector<NodeAddress> present, bool has_go_nodes,
+    std::function<void(const GrainId&)> activate) {
+  constexpr std::size_t kRemovalsAtOnce = 256;
+  GOAKT_CO_TRY(const auto grains, co_await store.list(kGrainPrefix));
+  if (grains.empty()) co_return 0;
+  // Afterwards, because an owner's session may have begun during the first list.
+  GOAKT_CO_TRY(const auto entries, co_await store.list(kSessionPrefix));
+  std::unordered_multimap<NodeAddress, NodeSession> sessions;
+  for (const StoreEntry& entry : entries)
+    if (const auto session =
+            NodeSession::parse(std::string_view(entry.key).substr(kSessionPrefix.size())))
+      sessions.emplace(session->node, *session);
+  const auto has_failed = [&](const NodeSession& owner) {
+    const bool is_present = std::ranges::count(present, owner.node) != 0;
+    if (!owner.is_goaktd()) return !is_present && !has_go_nodes;
+    // A member without a session has only lost the store, and will register its grains again.
+    const auto [first, last] = sessions.equal_range(owner.node);
+    if (first == last) return !is_present;
+    return std::none_of(first, last,
+                        [&](const auto& one) { return one.second.is_same_process(owner); });
+  };
+
+  std::vector<DepartedGoNodes::Change> removals;
+  std::vector<GrainId> eager;
+  for (const StoreEntry& entry : grains) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (!record || !record->is_grain() || !has_failed(record->owner)) continue;
+    if (record->is_eager) eager.push_back(*GrainId::from_path(record->name()));
+    // The record of an eager grain remains until its claim replaces it, so that it is not
+    // forgotten.
+    if (!record->is_eager || !record->owner.is_goaktd())
+      removals.push_back({.key = entry.key, .version = entry.version});
+    if (removals.size() < kRemovalsAtOnce) continue;
+    auto removal = write_changes(store, std::exchange(removals, {}));
+    GOAKT_CO_CHECK(co_await removal);
+  }
+  GOAKT_CO_CHECK(co_await write_changes(store, std::move(removals)));
+  store.strand().output([activate, eager] { std::ranges::for_each(eager, activate); });
+  co_return grains.size();
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,29 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
+
+#include <cstdint>
+#include <string_view>
+
+namespace internalpb {
+class Grain;
+}
+
+// GoAkt describes a grain and its node with internalpb.Grain, both in records and in requests. Here
+// that is an Address, whose path is GrainId::path().
+namespace goakt::wire {
+
+// `system` is empty for a node that is reached only through GoAkt's requests for grains.
+GOAKT_API Address grain_address(const GrainId& id, std::string_view system, std::string_view host,
+                                std::int32_t port);
+
+inline bool is_go_grain(const Address& grain) {
+  return grain.system().empty();
+}
+
+// Sets the id, the node, and GoAkt's default options.
+GOAKT_API void write_grain(const Address& grain, internalpb::Grain& to);
+
+}  // namespace goakt::wire

@@ -1,0 +1,1 @@
+goakt_add_plugin(NAME grain_plugin SOURCES plugin.cc PROTOS grains.proto)

@@ -1,0 +1,119 @@
+// Kinds of grains. The environment selects some of them:
+//   GRAINS_DURABLE   adds grains.durable, for which a cluster needs a shared database
+//   GRAINS_NONE      leaves only the actor grains.caller
+// Each activation and deactivation is logged.
+#include "goakt/goakt.h"
+#include "grains.pb.h"
+
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace {
+
+using namespace std::chrono_literals;
+using namespace grains;
+using goakt::ReceiveContext;
+
+Total total_of(std::int32_t value, const ReceiveContext& ctx) {
+  Total total;
+  total.set_value(value);
+  total.set_name(ctx.grain().name());
+  const std::string path = ctx.self().path();
+  const std::size_t host = path.find('@') + 1;
+  total.set_node(path.substr(host, path.find('/', host) - host));
+  return total;
+}
+
+// A name that begins with "broken" cannot be activated.
+class Counter final : public goakt::Actor {
+  goakt::Task<Total> add(const Add& order, ReceiveContext& ctx) {
+    if (order.pause_ms() != 0) {
+      ctx.log().info("grain pauses");
+      if (auto woken = co_await ctx.sleep(order.pause_ms() * 1ms); !woken)
+        throw std::move(woken).error();
+    }
+    // The amounts of a Call must arrive in their order.
+    if (order.amount() > 1 && order.amount() != last_ + 1) value_ = -1'000'000;
+    last_ = order.amount();
+    value_ += order.amount();
+    co_return total_of(value_, ctx);
+  }
+
+  std::int32_t value_ = 0;
+  std::int32_t last_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Counter::add);
+
+  goakt::Status pre_start(goakt::Context& context) override {
+    if (context.grain().name().starts_with("broken"))
+      return goakt::fail("grains.Broken", "it is broken");
+    context.log().info("grain activated", {{"grain", context.grain().to_string()}});
+    return {};
+  }
+
+  goakt::Status post_stop(goakt::Context& context) override {
+    context.log().info("grain deactivated", {{"grain", context.grain().to_string()}});
+    return {};
+  }
+};
+
+class DurableCounter final : public goakt::Durable<Total> {
+  Total add(const Add& order, ReceiveContext& ctx) {
+    if (order.amount() != 0) change().set_value(state().value() + order.amount());
+    return total_of(state().value(), ctx);
+  }
+
+  goakt::Status later(const Later& order) {
+    Add add;
+    add.set_amount(order.amount());
+    if (order.to().empty())
+      remind("later", order.delay_ms() * 1ms, add);
+    else
+      send<DurableCounter>(order.to(), add);
+    return {};
+  }
+
+ public:
+  static constexpr std::string_view kind = "grains.durable";
+  static constexpr auto handles = goakt::handlers(&DurableCounter::add, &DurableCounter::later);
+};
+
+class Caller final : public goakt::Actor {
+  goakt::Task<> call(const Call& order, ReceiveContext& ctx) {
+    const goakt::GrainId grain(order.grain());
+    Add one;
+    for (one.set_amount(1); one.amount() <= order.tells(); one.set_amount(one.amount() + 1))
+      ctx.tell(grain, one);
+    auto reply = co_await ctx.ask<Total>(grain, order.add(), 20s);
+    if (reply)
+      ctx.response(*std::move(reply));
+    else
+      ctx.reject(std::move(reply).error());
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Caller::call);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("grains", plugin) {
+  plugin.actor<Caller>(
+      "grains.caller",
+      {.reentrancy = goakt::Reentrancy{goakt::ReentrancyMode::allow_all}, .relocatable = false});
+  if (std::getenv("GRAINS_NONE") != nullptr) return;
+  plugin.grain<Counter>("grains.counter", {.deactivate_after = 0s});
+  plugin.grain<Counter>("grains.brief", {.deactivate_after = 200ms});
+  plugin.grain<Counter>("grains.spread", {.placement = goakt::Placement::round_robin});
+  plugin.grain<Counter>("grains.random", {.placement = goakt::Placement::random});
+  plugin.grain<Counter>("grains.balanced", {.placement = goakt::Placement::least_load});
+  plugin.grain<Counter>("grains.backend", {.role = "backend"});
+  plugin.grain<Counter>("grains.eager", {.deactivate_after = 0s, .role = "backend", .eager = true});
+  if (std::getenv("GRAINS_DURABLE") != nullptr)
+    plugin.grain<DurableCounter>({.deactivate_after = 200ms});
+}

@@ -1,0 +1,168 @@
+"""Tests grains in clusters of real processes. The kinds are those of grain_plugin/plugin.cc."""
+import concurrent.futures
+import contextlib
+import signal
+import threading
+
+import pytest
+
+from support import build
+from support.admin import create_actor, request
+from support.cluster import CRASH_DETECTION, Cluster, three_nodes, wait_for_members
+from support.etcd import SHORT_LEASE, Etcd
+from support.map_client import MapClient
+from support.waiting import eventually
+
+PLUGIN = f"--plugin={build.plugin('grain_plugin')}"
+BACKEND = "--cluster.roles=backend"
+FLAGS = (PLUGIN, "--remoting.insecure=true")
+
+
+class Caller:
+    """An actor that calls grains from its node."""
+
+    def __init__(self, node):
+        self.node = node
+        self.name = create_actor(node, {"name": f"caller-{node.process.pid}", "kind": "grains.caller", "placement": "local"})["name"]
+
+    def call(self, grain, amount=1, tells=0, pause_ms=0):
+        """Returns the grains.Total, or the problem."""
+        message = {"grain": f"grains.{grain}", "add": {"amount": amount, "pauseMs": pause_ms}, "tells": tells}
+        _, document = request(self.node, "POST", f"/v1/actors/{self.name}/ask",
+                              {"type": "grains.Call", "message": message, "timeoutMs": 30_000})
+        return document.get("message", document)
+
+    def ask(self, grain, amount=1, **more):
+        total = self.call(grain, amount, **more)
+        assert "node" in total, total
+        return total
+
+    def port(self, grain):
+        """Returns the remoting port of the grain's node."""
+        return int(self.ask(grain, 0)["node"].split(":")[1])
+
+    def wait_for_port(self, grain, port):
+        eventually(f"{grain} runs at {port}", lambda: self.call(grain, 0).get("node", "").endswith(f":{port}"), CRASH_DETECTION)
+
+
+def activations(node, grain, what="activated"):
+    return sum(line["grain"] == f"grains.{grain}" for line in node.lines(f"grain {what}"))
+
+
+@contextlib.contextmanager
+def cluster_with(store, folder):
+    """Yields a cluster of three, and a function that tells whether a grain has a record."""
+    if store == "map":
+        cluster = Cluster(folder, 3, *FLAGS)
+
+        def is_in_map(grain):
+            with MapClient(cluster.peers[0]) as client:
+                reply = client.ask("dm.get", "goakt.dmap", f"grains::grains.{grain}")
+                # Another error says nothing, and counts as a record that may still exist.
+                return isinstance(reply, bytes) or not reply.startswith("KEYNOTFOUND")
+        yield cluster, is_in_map
+        return
+    with Etcd(folder) as etcd:
+        yield (Cluster(folder, 3, *FLAGS, *etcd.store_flags, SHORT_LEASE),
+               lambda grain: any(key.endswith(f"grains::grains.{grain}") for key in etcd.keys("")))
+
+
+@pytest.mark.parametrize("store", ["map", "etcd"])
+def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
+    with cluster_with(store, folder) as (cluster, has_record), three_nodes(cluster, [], [], [BACKEND]) as nodes:
+        callers = [Caller(node) for node in nodes]
+        grains = [f"{kind}/{number}" for kind in ("counter", "random", "spread", "balanced") for number in range(8)]
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            for grain in grains:
+                totals = list(pool.map(lambda caller, grain=grain: caller.ask(grain), callers))
+                assert sorted(total["value"] for total in totals) == [1, 2, 3]
+                assert len({total["node"] for total in totals}) == 1
+        eventually("the log has all activations", lambda: sum(len(node.lines("grain activated")) for node in nodes) >= len(grains))
+        assert [sum(activations(node, grain) for node in nodes) for grain in grains] == [1] * len(grains)
+
+        assert [caller.port(f"counter/of-{number}") for number, caller in enumerate(callers)] == cluster.remoting
+        assert {callers[0].port(f"spread/next-{number}") for number in range(3)} == set(cluster.remoting)
+        assert callers[0].port("backend/1") == cluster.remoting[2]
+        for number in range(20):
+            callers[number % 2].ask(f"counter/load-{number}")
+        assert callers[0].port("balanced/last") == cluster.remoting[2]
+
+        # The first tells wait for the activation, and keep their order.
+        assert callers[0].ask("backend/ordered", 0, tells=500)["value"] == 500 * 501 // 2
+        assert callers[1].ask("backend/ann@example.com / ü")["name"] == "ann@example.com / ü"
+        assert callers[0].ask("backend/ann@example.com / ü")["value"] == 2
+
+        assert callers[0].call("backend/broken")["detail"] == "grain activation failed\nit is broken"
+        assert callers[0].call("unknown/1")["code"] == "kind-not-registered"
+        assert callers[0].call("counter/" + "x" * 250)["code"] == "invalid-argument"
+        callers[1].ask("brief/1")
+        eventually("the idle grain is deactivated", lambda: activations(nodes[1], "brief/1", "deactivated"))
+        eventually("the records are removed", lambda: not has_record("brief/1") and not has_record("backend/broken"))
+        assert has_record("counter/1")
+
+
+@pytest.mark.parametrize("store", ["map", "etcd"])
+def test_the_grains_of_a_killed_node_are_activated_again(folder, store):
+    with cluster_with(store, folder) as (cluster, has_record), three_nodes(cluster, [], [BACKEND], [BACKEND]) as nodes:
+        first, doomed = Caller(nodes[0]), Caller(nodes[2])
+        for grain in ("counter/called", "counter/forgotten", "eager/1"):
+            assert doomed.port(grain) == first.port(grain) == cluster.remoting[2]
+        nodes[2].kill()
+        first.wait_for_port("counter/called", cluster.remoting[0])
+        eventually("the eager grain is active without a message", lambda: activations(nodes[1], "eager/1"), CRASH_DETECTION)
+        eventually("the record of the other grain is removed", lambda: not has_record("counter/forgotten"))
+        assert not any(activations(node, "counter/forgotten") for node in nodes[:2])
+
+
+def test_a_frozen_owner_gives_up_its_grain(folder):
+    with cluster_with("etcd", folder) as (cluster, _), three_nodes(cluster) as nodes:
+        first, frozen = Caller(nodes[0]), Caller(nodes[2])
+        assert frozen.port("counter/1") == cluster.remoting[2]
+        nodes[2].send(signal.SIGSTOP)
+        wait_for_members(nodes[0], [cluster.id(0), cluster.id(1)])
+        first.wait_for_port("counter/1", cluster.remoting[0])
+        nodes[2].send(signal.SIGCONT)
+        eventually("the former activation ends", lambda: activations(nodes[2], "counter/1", "deactivated"))
+
+
+def test_a_node_that_stops_fails_no_call(folder):
+    cluster = Cluster(folder, 3, *FLAGS, "--shutdown.actor-grace=1m")
+    with three_nodes(cluster, [], [BACKEND], [BACKEND]) as nodes:
+        first, leaving = Caller(nodes[0]), Caller(nodes[2])
+        grains = [f"counter/{number}" for number in range(6)]
+        for grain in (*grains, "counter/slow", "eager/1"):
+            assert leaving.port(grain) == cluster.remoting[2]
+        has_stopped = threading.Event()
+
+        def keep_calling():
+            while not has_stopped.is_set():
+                for grain in grains:
+                    first.ask(grain)
+
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            calls = [pool.submit(first.ask, "counter/slow", pause_ms=1000), pool.submit(keep_calling), pool.submit(keep_calling)]
+            try:
+                nodes[2].said("grain pauses")
+                nodes[2].stop()
+            finally:
+                has_stopped.set()
+            for call in calls:
+                call.result()
+        assert all(first.port(grain) != cluster.remoting[2] for grain in grains)
+        eventually("the eager grain is active without a message", lambda: activations(nodes[1], "eager/1"))
+
+
+def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_quorum(folder):
+    cluster = Cluster(folder, 2, *FLAGS, "--cluster.minimum-peers-quorum=2")
+    with cluster.start(0) as owner, cluster.start(1, environment={"GRAINS_NONE": "1"}) as gateway:
+        for node in (owner, gateway):
+            wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+        here, there = Caller(owner), Caller(gateway)
+        assert there.ask("counter/1", 0, tells=10)["value"] == 55
+        assert "backend" in here.call("backend/1")["detail"]
+        gateway.stop()
+        wait_for_members(owner, [cluster.id(0)])
+        assert here.call("counter/2")["detail"] == "grain activation barrier timeout"
+        with cluster.start(1) as again:
+            again.said("goaktd ready", 2)
+            here.wait_for_port("counter/2", cluster.remoting[0])

@@ -1,0 +1,438 @@
+#include "goakt/actor/grain_access.h"
+#include "goakt/actor/grain_directory.h"
+#include "goakt/actor/messages.h"
+#include "seeded_system.h"
+
+#include <doctest/doctest.h>
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace grains_test {
+
+using namespace goakt;
+using namespace goakt::testing;
+using namespace std::chrono_literals;
+
+struct Say {
+  std::string text;
+};
+
+struct Run {
+  std::function<void(ReceiveContext&)> code;
+};
+
+struct Doze {};
+
+struct AskOther {
+  std::string name;
+};
+
+// Writes "+NAME" when it starts, "-NAME" when it stops, and what it is told.
+class Speaker : public Actor {
+  Say say(const Say& m, ReceiveContext& ctx) {
+    journal_->write(m.text);
+    if (m.text == "throw") throw std::runtime_error("thrown");
+    if (m.text == "stop") ctx.shutdown();
+    return {ctx.grain().name() + ":" + std::to_string(++said_)};
+  }
+
+  void run(const Run& m, ReceiveContext& ctx) { m.code(ctx); }
+
+  Task<> doze(const Doze&, ReceiveContext& ctx) {
+    const Status woken = co_await ctx.sleep(1s);
+    journal_->write(woken ? "woken" : "canceled");
+  }
+
+  Task<Result<Say>> ask_other(const AskOther& m, ReceiveContext& ctx);
+
+  Journal* journal_;
+  int said_ = 0;
+
+ public:
+  explicit Speaker(Journal* journal) : journal_(journal) {}
+
+  Status pre_start(Context& context) override {
+    const std::string name = context.grain().name();
+    if (name == "broken") return fail("test.Broken", "broken");
+    journal_->write("+" + name);
+    return {};
+  }
+
+  Status post_stop(Context& context) override {
+    journal_->write("-" + context.grain().name());
+    return {};
+  }
+
+  static constexpr std::string_view kind = "speaker";
+  static constexpr auto handles =
+      handlers(&Speaker::say, &Speaker::run, &Speaker::doze, &Speaker::ask_other);
+};
+
+using SpeakerId = GrainOf<Speaker>;
+
+Task<Result<Say>> Speaker::ask_other(const AskOther& m, ReceiveContext& ctx) {
+  const Say hello{"hello"};
+  co_return co_await ctx.ask(SpeakerId(m.name), hello, 1s);
+}
+
+struct Stage {
+  explicit Stage(GrainOptions options = {}, SystemOptions of_system = {}, ClusterPorts ports = {})
+      : system(std::move(of_system), std::move(ports)) {
+    REQUIRE(system->register_grain<Speaker>(std::move(options), &journal));
+  }
+
+  void tell(const std::string& name, const std::string& text) {
+    REQUIRE(system->tell(SpeakerId(name), Say{text}));
+  }
+
+  std::string ask(const std::string& name, const std::string& text = "?") {
+    const auto reply = system->ask(SpeakerId(name), Say{text}, 1min);
+    return reply ? reply->text : std::string(error_name(reply.error().code()));
+  }
+
+  void run_in(const std::string& name, std::function<void(ReceiveContext&)> code) {
+    REQUIRE(system->tell(SpeakerId(name), Run{std::move(code)}));
+    system.run();
+  }
+
+  // Lets the time pass in steps, so that timers that set others take effect.
+  void pass(std::chrono::milliseconds time) {
+    for (; time > 0ms; time -= 100ms) system.advance(100ms);
+  }
+
+  GrainAccess grains() { return GrainAccess(*system); }
+
+  Journal journal;
+  SeededSystem system;
+};
+
+TEST_CASE("the first message activates a grain, and later ones find it") {
+  Stage stage;
+  CHECK(stage.ask("ann@example.com") == "ann@example.com:1");
+  CHECK(stage.ask("ann@example.com") == "ann@example.com:2");
+  CHECK(stage.ask("bob") == "bob:1");
+  CHECK(stage.journal.read() == "+ann@example.com ? ? +bob ?");
+  CHECK(stage.grains().count() == 2);
+  CHECK(stage.grains().scan(0, 10).grains.size() == 2);
+  // Grains have no names among the actors.
+  CHECK(stage.system->num_actors() == 0);
+  CHECK(stage.system->actors().empty());
+  CHECK_FALSE(stage.system->actor_of("bob"));
+  CHECK(stage.grains().find(SpeakerId("bob")).path().ends_with("/GoAktGrain.speaker/bob"));
+}
+
+TEST_CASE("a grain asks another one, and an ask to itself is a cycle") {
+  Stage stage;
+  CHECK(stage.system->ask(SpeakerId("a"), AskOther{"b"}, 1min).value().text == "b:1");
+  CHECK(stage.system->ask(SpeakerId("a"), AskOther{"a"}, 1min).error().is(ErrorCode::ask_cycle));
+  CHECK(stage.system->ask(SpeakerId("a"), AskOther{""}, 1min)
+            .error()
+            .is(ErrorCode::invalid_grain_identity));
+}
+
+TEST_CASE("unknown kinds, invalid ids and invalid registrations of grains are refused") {
+  Stage stage;
+  CHECK(stage.system->tell(GrainId("other/1"), Say{}).error().is(ErrorCode::grain_not_registered));
+  CHECK(
+      stage.system->ask(GrainId("other/1"), Say{}, 1s).error().is(ErrorCode::grain_not_registered));
+  CHECK(stage.ask("") == "invalid_grain_identity");
+  CHECK(stage.ask(std::string(1'000'000, 'x')) == "invalid_grain_identity");
+  Journal* const journal = &stage.journal;
+  CHECK(stage.system->register_grain<Speaker>("SPEAKER", {}, journal)
+            .error()
+            .is(ErrorCode::grain_kind_conflict));
+  CHECK_FALSE(stage.system->register_grain<Speaker>("a/b", {}, journal));
+  CHECK_FALSE(stage.system->register_grain<Speaker>("none", {.max_active = 0}, journal));
+}
+
+TEST_CASE("an idle grain is deactivated after its time, and never if that is zero") {
+  Stage stage({.deactivate_after = 10s});
+  REQUIRE(
+      stage.system->register_grain<Speaker>("lasting", {.deactivate_after = 0s}, &stage.journal));
+  REQUIRE(stage.system->ask(GrainId("lasting/b"), ActivateGrain(), 1s).value().is<Ack>());
+  stage.ask("a");
+  stage.pass(9s);
+  CHECK(stage.ask("a") == "a:2");
+  stage.pass(9s);
+  CHECK(stage.journal.read() == "+b +a ? ?");
+  stage.pass(2s);
+  CHECK(stage.journal.read() == "-a");
+  CHECK(stage.ask("a") == "a:1");
+  stage.system.advance(1h);
+  CHECK(stage.journal.read() == "+a ? -a");
+}
+
+TEST_CASE("messages that arrive during a deactivation reach the next activation in their order") {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    CAPTURE(seed);
+    Stage stage({}, {.seed = seed});
+    stage.tell("a", "stop");
+    for (const char* text : {"1", "2", "3", "4", "5"}) {
+      stage.tell("a", text);
+      stage.system->run_until_idle(seed % 3);
+    }
+    stage.system.run();
+    CHECK(stage.journal.read() == "+a stop -a +a 1 2 3 4 5");
+    CHECK(stage.system.dead_letters().empty());
+  }
+}
+
+TEST_CASE("a deactivation on request waits for the running handler, and messages wait for it") {
+  Stage stage;
+  REQUIRE(stage.system->tell(SpeakerId("a"), Doze()));
+  stage.system.run();
+  REQUIRE(stage.system->tell(GrainId("speaker/a"), PoisonPill()));
+  stage.system.run();
+  stage.tell("a", "later");
+  stage.pass(2s);
+  CHECK(stage.journal.read() == "+a woken -a +a later");
+}
+
+TEST_CASE("a grain restarts after a failure, and one that would be suspended is deactivated") {
+  Stage stage;
+  CHECK(stage.ask("a", "throw") == "panic");
+  CHECK(stage.ask("a") == "a:1");
+  CHECK(stage.grains().metrics().at(0).activations == 1);
+
+  Stage unsupervised({.supervisor = std::make_shared<Supervisor>()});
+  unsupervised.run_in("a", [](ReceiveContext& ctx) { ctx.err(Error::user("test.Odd", "odd")); });
+  CHECK(unsupervised.ask("a") == "a:1");
+  CHECK(unsupervised.journal.read() == "+a -a +a ?");
+}
+
+struct Hanging final : Speaker {
+  using Speaker::Speaker;
+
+  Task<Status> pre_start_async(ReceiveContext& ctx) override { co_return co_await ctx.sleep(24h); }
+};
+
+struct Quitter final : Actor {
+  void start(const PostStart&, ReceiveContext& ctx) { ctx.shutdown(); }
+
+  static constexpr auto handles = handlers(&Quitter::start);
+};
+
+TEST_CASE("an activation that fails, hangs or ends at once fails its messages and leaves nothing") {
+  Stage stage;
+  REQUIRE(
+      stage.system->register_grain<Hanging>("hanging", {.activation_timeout = 3s}, &stage.journal));
+  REQUIRE(stage.system->register_grain<Quitter>("quitter", {}));
+  stage.tell("broken", "lost");
+  const auto broken = stage.system->ask(SpeakerId("broken"), Say{}, 1min);
+  CHECK(broken.error().message() == "grain activation failed\nbroken");
+  CHECK(stage.system.dead_letters().size() == 2);
+  CHECK(stage.system->ask(GrainId("hanging/a"), Say{}, 1min)
+            .error()
+            .is(ErrorCode::grain_activation_failure));
+  CHECK(stage.system->ask(GrainId("quitter/a"), Say{}, 1min).error().is(ErrorCode::dead));
+  stage.system.run();
+  CHECK(stage.grains().count() == 0);
+  CHECK(stage.grains().metrics().at(0).failed_activations == 1);
+}
+
+TEST_CASE("above the limit, the grains that have been idle for the longest are deactivated") {
+  Stage stage({.max_active = 3});
+  for (const char* name : {"a", "b", "c", "a", "d"}) {
+    stage.ask(name);
+    stage.pass(1s);
+  }
+  CHECK_FALSE(stage.grains().find(SpeakerId("b")));
+  CHECK(stage.grains().count() == 3);
+  stage.journal.read();
+  for (int i = 0; i < 1'000; ++i) stage.tell(std::to_string(i), "x");
+  stage.pass(1s);
+  CHECK(stage.grains().count() == 3);
+  CHECK(std::ranges::count(stage.journal.read(), 'x') == 1'000);
+}
+
+TEST_CASE("the timers of a grain can be replaced and cancelled, and end with its deactivation") {
+  Stage stage({.deactivate_after = 4500ms});
+  stage.run_in("a", [](ReceiveContext& ctx) {
+    ctx.schedule_once(Say{"replaced"}, 100ms, "once");
+    ctx.schedule_once(Say{"once"}, 500ms, "once");
+    ctx.schedule_once(Say{"cancelled"}, 200ms, "other");
+    ctx.cancel_schedule("other");
+    ctx.schedule(Say{"tick"}, 2s, "interval");
+  });
+  stage.pass(1min);
+  CHECK(stage.journal.read() == "+a once tick tick -a");
+
+  stage.run_in("b", [](ReceiveContext& ctx) {
+    REQUIRE(ctx.schedule_cron(Say{"cron"}, "* * * * * *", "cron"));
+  });
+  stage.pass(1min);
+  CHECK(stage.journal.read().starts_with("+b cron cron cron cron"));
+  CHECK(stage.grains().count() == 0);
+}
+
+TEST_CASE("timers keep a grain alive if its kind says so") {
+  Stage stage({.deactivate_after = 1s, .timers_keep_alive = true});
+  stage.run_in("a", [](ReceiveContext& ctx) { ctx.schedule(Say{"tick"}, 3s, "interval"); });
+  stage.pass(10s);
+  CHECK(stage.journal.read() == "+a tick tick tick");
+}
+
+TEST_CASE(
+    "grains of the same name, and an actor of that name, can have children of the same name") {
+  Stage stage;
+  REQUIRE(stage.system->register_grain<Speaker>("second", {}, &stage.journal));
+  const Pid actor = stage.system->spawn<Speaker>("a", {}, &stage.journal).value();
+  std::vector<std::string> paths;
+  const Run adopt{[&](ReceiveContext& ctx) {
+    const std::string path = ctx.spawn<Speaker>("child", {}, &stage.journal).value().path();
+    paths.push_back(path.substr(path.find(":0/") + 3));
+  }};
+  for (const char* id : {"speaker/a", "second/a"}) {
+    REQUIRE(stage.system->tell(GrainId(id), adopt));
+    stage.system.run();
+  }
+  REQUIRE(actor.tell(adopt));
+  stage.system.run();
+  CHECK(paths == std::vector<std::string>{"GoAktGrain.speaker/a/child", "GoAktGrain.second/a/child",
+                                          "a/child"});
+  for (const std::string& path : paths)
+    CHECK(stage.system->actor_of(path).value().path().ends_with(":0/" + path));
+}
+
+// Has the grains on another node as soon as the test says so.
+struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_this<FakeCluster> {
+  std::optional<RemoteActor> cached(const GrainId&) override {
+    return is_cached ? elsewhere() : std::nullopt;
+  }
+
+  void forget(const GrainId&) override {}
+
+  void locate(const GrainId&, std::function<void(Result<Owner>)> done) override {
+    lookups.push_back(std::move(done));
+  }
+
+  void activate_here(const GrainId&, std::function<void(Result<Pid>)> done) override {
+    done(fail(ErrorCode::internal));
+  }
+
+  void release(const GrainId& id) override { seen.write("released:" + id.name()); }
+
+  Status deliver(const Address&, Envelope* envelope) override {
+    const Message message(envelope);
+    seen.write(message.is<Say>() ? message.as<Say>()->text : std::string(message.type_name()));
+    return {};
+  }
+
+  void watch(const Address&, const Pid&, std::function<void(Status)>) override {}
+
+  void unwatch(const Address&, const Pid&) override {}
+
+  void command(const Address&, RemoteCommand, Duration, std::function<void(Status)>) override {}
+
+  Owner elsewhere() {
+    return RemoteActor{Address::parse("goakt://test@10.0.0.1:1/a").value(), shared_from_this()};
+  }
+
+  void answer(Result<Owner> owner) {
+    REQUIRE(lookups.size() == 1);
+    std::exchange(lookups, {}).front()(std::move(owner));
+  }
+
+  bool is_cached = false;
+  std::vector<std::function<void(Result<Owner>)>> lookups;
+  Journal seen;
+};
+
+TEST_CASE("messages do not overtake those that wait for the lookup of their grain") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  stage.tell("a", "1");
+  stage.system.run();
+  SUBCASE("that finds it on another node") {
+    cluster->is_cached = true;
+    stage.tell("a", "2");
+    cluster->answer(cluster->elsewhere());
+    stage.tell("a", "3");
+    CHECK(cluster->seen.read() == "1 2 3");
+  }
+  SUBCASE("while another node has it activated here") {
+    REQUIRE(stage.grains().activate(SpeakerId("a")));
+    stage.tell("a", "2");
+    cluster->answer(GrainDirectory::Owner());
+    stage.system.run();
+    CHECK(stage.journal.read() == "+a 1 2");
+  }
+  SUBCASE("that fails") {
+    cluster->answer(fail(ErrorCode::cluster_quorum));
+    CHECK(stage.system.dead_letters().size() == 1);
+  }
+  CHECK(cluster->lookups.empty());
+}
+
+TEST_CASE("a drain releases the name of a grain, and passes on its mailbox and its eagerness") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({.eager = true}, {}, {.grains = cluster});
+  REQUIRE(stage.grains().activate(SpeakerId("a")));
+  REQUIRE(stage.system->tell(SpeakerId("a"), Doze()));
+  stage.tell("a", "1");
+  stage.system.run();
+  stage.grains().evacuate_some(300ms);
+  stage.system.run();
+  stage.tell("a", "2");
+  stage.pass(500ms);
+  CHECK(stage.journal.read() == "+a canceled -a");
+  cluster->answer(cluster->elsewhere());
+  CHECK(cluster->seen.read() == "released:a 1 goakt::ActivateGrain 2");
+}
+
+struct Numbered {
+  std::size_t sender;
+  int number;
+};
+
+// What all activations of one grain have received.
+struct Tally {
+  std::atomic<int> alive{0};
+  std::atomic<int> faults{0};
+  std::array<std::atomic<int>, 2> last{};
+};
+
+// Deactivates itself all the time.
+struct Restless final : Actor {
+  explicit Restless(Tally* shared) : tally(shared) { tally->faults += tally->alive++; }
+
+  ~Restless() override { --tally->alive; }
+
+  Ack take(const Numbered& m, ReceiveContext& ctx) {
+    if (tally->last[m.sender].exchange(m.number) != m.number - 1) ++tally->faults;
+    if (m.number % 97 == 0) ctx.shutdown();
+    return {};
+  }
+
+  Tally* tally;
+  static constexpr auto handles = handlers(&Restless::take);
+};
+
+TEST_CASE("with threads, a grain that is deactivated again and again loses and reorders nothing") {
+  constexpr int kMessages = 10'000;
+  Tally tally;
+  const auto system = threaded_system({.workers = 2});
+  REQUIRE(system->register_grain<Restless>("restless", {}, &tally));
+  const GrainId id("restless/a");
+  const auto send = [&](std::size_t sender) {
+    for (int number = 1; number <= kMessages; ++number) {
+      const Numbered message{sender, number};
+      const bool asks = number % 50 == 0;
+      if (asks ? !system->ask(id, message, 1min) : !system->tell(id, message)) ++tally.faults;
+    }
+  };
+  std::thread other(send, 1);
+  send(0);
+  other.join();
+  CHECK(tally.last[0] + tally.last[1] == 2 * kMessages);
+  CHECK(tally.faults == 0);
+  CHECK(system->dead_letters_count() == 0);
+}
+
+}  // namespace grains_test

@@ -1,0 +1,82 @@
+#include "goakt/actor/grain_access.h"
+#include "goakt/actor/state_access.h"
+#include "goakt/testkit/testkit.h"
+
+#include <doctest/doctest.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <chrono>
+#include <string>
+
+namespace durable_grains_test {
+
+using namespace std::chrono_literals;
+using namespace goakt;
+using google::protobuf::Int64Value;
+
+Int64Value amount_of(std::int64_t value) {
+  Int64Value amount;
+  amount.set_value(value);
+  return amount;
+}
+
+struct Give {
+  std::string to;
+};
+
+struct Postpone {};
+
+class Purse final : public Durable<Int64Value> {
+  Int64Value add(const Int64Value& amount) {
+    if (amount.value() != 0) change().set_value(state().value() + amount.value());
+    added += amount.value();
+    return state();
+  }
+
+  Status give(const Give& m) {
+    send<Purse>(m.to, state());
+    erase();
+    return {};
+  }
+
+  Status postpone(const Postpone&) {
+    remind("later", 1min, amount_of(7));
+    return {};
+  }
+
+ public:
+  static inline std::int64_t added = 0;
+  static constexpr std::string_view kind = "Purse";
+  static constexpr auto handles = handlers(&Purse::add, &Purse::give, &Purse::postpone);
+};
+
+TEST_CASE("a durable grain keeps its state, and durable messages and reminders activate it") {
+  with_seeds(20, [](TestKit& kit) {
+    ActorSystem& system = kit.system();
+    REQUIRE(system.register_grain<Purse>({.deactivate_after = 10s}));
+    const GrainOf<Purse> ann("ann@example.com"), bob("bob / home");
+    Purse::added = 0;
+    CHECK(system.ask(ann, amount_of(5), 1s).value().value() == 5);
+    kit.advance(20s);
+    CHECK(GrainAccess(system).count() == 0);
+
+    REQUIRE(system.ask(ann, Give{bob.name()}, 1s));
+    kit.run();  // without a poll
+    CHECK(Purse::added == 10);
+    REQUIRE(system.ask(bob, Postpone(), 1s));
+    kit.advance(59s);
+    CHECK(GrainAccess(system).count() == 0);
+    kit.advance(2s);
+    CHECK(Purse::added == 17);
+    CHECK(system.ask(bob, amount_of(0), 1s).value().value() == 12);
+  });
+}
+
+TEST_CASE("a durable class that is a grain cannot be spawned, or have another kind") {
+  TestKit kit;
+  CHECK_FALSE(kit.system().register_grain<Purse>("wallet", {}));
+  REQUIRE(kit.system().register_grain<Purse>());
+  CHECK_FALSE(kit.system().spawn<Purse>("ann"));
+}
+
+}  // namespace durable_grains_test
