@@ -8,7 +8,8 @@ import pytest
 from support import build
 
 DOCUMENTS = sorted(str(path.relative_to(build.SOURCE)) for pattern in (
-    "README.md", "docs/*.md", "docs/actors/*.md", "docs/recipes/*.md", "docs/kubernetes/*.md", "docs/operations/*.md")
+    "README.md", "docs/*.md", "docs/actors/*.md", "docs/applications/*.md", "docs/recipes/*.md",
+    "docs/kubernetes/*.md", "docs/operations/*.md")
     for path in build.SOURCE.glob(pattern))
 SLOW = ("docs/goaktctl.md", "docs/operations/rolling-update.md")
 

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/worker_pool.h"
+#include "goakt/base/handler_error.h"
 
 #include <utility>
 
@@ -41,7 +42,7 @@ bool HeldMessage::is_open() const {
 
 bool HeldMessage::reject(Error error) {
   const std::uint64_t ask = ask_of(message_);
-  return ask != 0 && internal::complete_with_error(ask, std::move(error));
+  return ask != 0 && internal::complete_with_error(ask, mark_handler_error(std::move(error)));
 }
 
 bool HeldMessage::send_reply(Message reply) {

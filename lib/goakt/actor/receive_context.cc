@@ -20,6 +20,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/handler_error.h"
 
 #include <algorithm>
 
@@ -71,6 +72,7 @@ void reject(ReceiveContext& ctx, Error error) {
   Envelope* message = Access::envelope(ctx);
   Access::outcome(ctx) |= Access::kAnswered;
   if (message == nullptr) return;
+  error = mark_handler_error(std::move(error));
   if (origin_kind(message->origin) == OriginKind::slot) {
     Access::answered(ctx) = sender_of(message->origin);
     if (this_thread.gate == nullptr) {

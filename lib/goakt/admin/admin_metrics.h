@@ -1,17 +1,12 @@
 #pragma once
 
-#include "goakt/base/clock.h"
-#include "goakt/base/mutex.h"
+#include "goakt/admin/request_metrics.h"
 
-#include <array>
 #include <atomic>
-#include <cstdint>
-#include <map>
+#include <cstddef>
+#include <functional>
 #include <memory>
-#include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 namespace goakt::net {
 class TlsContext;
@@ -23,23 +18,12 @@ namespace goakt::admin {
 // requests. Thread-safe.
 class AdminMetrics {
  public:
-  // Upper bounds of the buckets of request durations, in seconds. The last bucket is unbounded.
-  static constexpr std::array<double, 7> kBuckets{0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10};
-
-  // The requests of one route with one status.
-  struct Series {
-    std::string route;
-    int status = 0;
-    std::uint64_t count = 0;
-    double seconds = 0;                                    // sum
-    std::array<std::uint64_t, kBuckets.size()> buckets{};  // cumulative
-  };
-
   AdminMetrics(std::size_t max_streams, std::size_t max_waits)
       : max_streams_(max_streams), max_waits_(max_waits) {}
 
-  void count(std::string_view route, int status, Duration took);
-  std::vector<Series> series() const;
+  RequestMetrics requests;
+  // Writes the metrics of the layers above the admin API. Set it before the first request.
+  std::function<void(observe::Exposition&)> write_others;
 
   // A permit to occupy a server thread for long. Released when the last copy is destroyed. Null if
   // the limit is reached.
@@ -68,8 +52,6 @@ class AdminMetrics {
   std::shared_ptr<const net::TlsContext> tls_;
   std::atomic<std::size_t> streams_{0};
   std::atomic<std::size_t> waits_{0};
-  mutable Mutex mutex_;
-  std::map<std::pair<std::string, int>, Series, std::less<>> series_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::admin

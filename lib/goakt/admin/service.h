@@ -5,8 +5,10 @@
 #include "goakt/admin/router.h"
 #include "goakt/base/result.h"
 
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace goakt::config {
@@ -39,6 +41,12 @@ class Service {
   // served, and all other requests get the problem `starting` with what the node waits for.
   [[nodiscard]] static Result<std::unique_ptr<Service>> listen(const config::Settings& settings,
                                                                node::Node& node);
+
+  // Adds to /metrics what `write` writes. Call it before open().
+  void add_metrics(std::function<void(observe::Exposition&)> write) {
+    admin_metrics_.write_others = std::move(write);
+  }
+
   // Serves all routes from now on. Thread-safe.
   void open();
   // Closes the listeners and cancels running operations.

@@ -30,7 +30,10 @@ class Checks {
     const bool has_tls = check_tls();
     check_audit_file();
     check_socket();
-    check_listen(has_tls, has_tokens || !settings_.text("admin.tls.client-ca").empty());
+    const bool is_secure =
+        has_tls && (has_tokens || !settings_.text("admin.tls.client-ca").empty());
+    check_listen("admin.listen", is_secure, ", or the unix socket through ssh");
+    check_listen("api.listen", is_secure, "");
     return std::move(findings_);
   }
 
@@ -85,17 +88,17 @@ class Checks {
     if (!usable) report("admin.socket", usable.error().message());
   }
 
-  void check_listen(bool has_tls, bool has_credentials) {
-    const std::string& listen = settings_.text("admin.listen");
+  void check_listen(std::string_view key, bool is_secure, const char* alternative) {
+    const std::string& listen = settings_.text(key);
     if (listen.empty()) return;
     const auto at = parse_listen_address(listen);
-    if (!at) return report("admin.listen", at.error().message());
-    if (is_loopback(at->ip()) || (has_tls && has_credentials)) return;
-    report("admin.listen", at->ip() +
-                               " is reachable from other machines, which requires admin.tls.cert "
-                               "and admin.tls.key, and admin.token-file with a token or "
-                               "admin.tls.client-ca; otherwise use 127.0.0.1, or the unix socket "
-                               "through ssh");
+    if (!at) return report(key, at.error().message());
+    if (is_loopback(at->ip()) || is_secure) return;
+    report(key, at->ip() +
+                    " is reachable from other machines, which requires admin.tls.cert "
+                    "and admin.tls.key, and admin.token-file with a token or "
+                    "admin.tls.client-ca; otherwise use 127.0.0.1" +
+                    alternative);
   }
 
   const config::Settings& settings_;

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-// Checks of the keys admin.* that involve several values or the contents of files. `goaktd config
-// check`, the start and a reload use the same function and therefore agree.
+// Checks of the keys admin.* and api.* that involve several values or the contents of files.
+// `goaktd config check`, the start and a reload use the same function and therefore agree.
 namespace goakt::admin {
 
 enum class CheckPhase : std::uint8_t {

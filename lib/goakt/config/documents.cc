@@ -145,6 +145,9 @@ std::string section_doc(std::string_view section) {
            std::pair{"state", "The database of durable actors."},
            std::pair{"tls", "TLS between nodes."},
            std::pair{"admin", "Admin API, which goaktctl uses."},
+           std::pair{
+               "api",
+               "HTTP API for applications, with the tokens and certificates of the admin API."},
            std::pair{"log", "Log output."},
            std::pair{"data", "Persistent data."},
            std::pair{"plugins", "Plugins with actors and message types."},

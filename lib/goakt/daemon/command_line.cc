@@ -170,14 +170,16 @@ void add_commands(CLI::App& app, CommandLine& line) {
     if (command == "config check" || command == "config convert" || command == "docs")
       at->add_option("WHAT", line.arguments, "file or document");
     if (command == "token new") {
-      at->add_option("--role", line.role, "viewer, operator or admin")->type_name("ROLE");
+      at->add_option("--role", line.role,
+                     "viewer, operator or admin; for applications, caller or caller=KIND+KIND")
+          ->type_name("ROLE");
       at->add_option("--name", line.name, "name of the token")->type_name("NAME");
     }
     if (command == "token revoke") at->add_option("NAME", line.arguments, "name of the token");
     if (command == "docs") at->group("");
   }
   app.get_subcommand("config")->description("check and print the configuration");
-  app.get_subcommand("token")->description("manage the tokens of the admin API");
+  app.get_subcommand("token")->description("manage the tokens of operators and applications");
 }
 
 // Returns the arguments in reverse order, as CLI11 expects them. Splits "--admin.listen=" into
@@ -216,7 +218,7 @@ const Grammar& grammar() {
           {"config defaults", "print a configuration file with all settings"},
           {"config schema", "print the JSON Schema of configuration files"},
           {"config convert", "convert a JSON or TOML file to TOML"},
-          {"token new", "create a token for the admin API: --role ROLE --name NAME"},
+          {"token new", "create a token for an operator or application: --role ROLE --name NAME"},
           {"token list", "list the tokens in admin.token-file, without their secrets"},
           {"token revoke", "remove a token from admin.token-file"},
           {"kinds", "list the kinds that the node would provide"},

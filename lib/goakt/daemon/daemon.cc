@@ -2,6 +2,7 @@
 
 #include "goakt/admin/service.h"
 #include "goakt/admin/settings_check.h"
+#include "goakt/api/service.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/settings.h"
@@ -32,6 +33,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -82,6 +84,7 @@ struct Running {
   const NodeLog& log;
   const ServiceManager& manager;
   node::Node& node;
+  api::Service* api;  // null if api.listen is empty
 };
 
 bool ends_node(int signal) {
@@ -155,6 +158,8 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
   std::optional<Status> outcome;
   std::atomic<bool> done = false;
   std::thread stopper([&] {
+    // First, so that the calls in flight end while all actors can still be reached.
+    if (running.api != nullptr) running.api->stop();
     outcome.emplace(running.node.stop());
     done.store(true, std::memory_order_release);
     running.signals.wake();
@@ -247,13 +252,14 @@ std::optional<int> start_actors(const Running& running,
 }
 
 // Reports that the node is ready: on a terminal as text with suggestions, otherwise as a log line.
-void announce(const node::Node& node, const admin::Service& admin, const std::string& name,
-              const Logger& log, Clock::time_point begin) {
+void announce(const node::Node& node, const admin::Service& admin, const api::Service* api,
+              const std::string& name, const Logger& log, Clock::time_point begin) {
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begin);
   std::string endpoints;
   for (const std::string& url : admin.urls()) endpoints += (endpoints.empty() ? "" : ", ") + url;
   const std::string data = data_directory(node.settings());
   if (!on_terminal()) {
+    if (api != nullptr) log.info("serving applications", {{"api", api->url()}});
     log.info("goaktd ready", {{"version", GOAKT_VERSION},
                               {"system", name},
                               {"node", node.id()},
@@ -273,6 +279,7 @@ void announce(const node::Node& node, const admin::Service& admin, const std::st
                GOAKT_VERSION, name.c_str(), node.id().c_str(), endpoints.c_str());
   if (admin.moved())
     std::fprintf(stderr, "          the default address is in use by another node\n");
+  if (api != nullptr) std::fprintf(stderr, "  api     %s\n", api->url().c_str());
   std::fprintf(stderr, "  data    %s\n", data.c_str());
   std::fprintf(stderr, "  ready in %lld ms; try in another terminal:\n",
                static_cast<long long>(took.count()));
@@ -316,6 +323,9 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   (*node)->register_log("node", log->output);
   auto admin = admin::Service::listen(settings, **node);
   if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
+  const auto api = api::Service::listen(settings, **node);
+  if (!api) return report_error(start_exit(api.error()), api.error(), &settings);
+  if (*api) (*admin)->add_metrics(std::bind_front(&api::Service::write_metrics, api->get()));
   if (const Status started = (*node)->start(); !started) {
     if (!started.error().is(ErrorCode::system_shutting_down))
       return report_error(start_exit(started.error()), started.error(), &settings);
@@ -324,10 +334,11 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   }
   const CrashCounter crashes(**node, log->logger);
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
-  const Running running{signals, *log, manager, **node};
+  const Running running{signals, *log, manager, **node, api->get()};
   if (const auto exit = start_actors(running, actors)) return *exit;
   (*admin)->open();
-  announce(**node, **admin, settings.text("system.name"), log->logger, begin);
+  if (*api) (*api)->open();
+  announce(**node, **admin, api->get(), settings.text("system.name"), log->logger, begin);
   manager.ready("running");
 
   const StopCause cause = serve(running, **admin);

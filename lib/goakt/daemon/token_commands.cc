@@ -26,12 +26,12 @@ int usage_error(const char* text) {
 
 // Prints only the secret on standard output, so that it can be redirected to a file.
 int make(const CommandLine& line, const config::Settings& settings, TokenFile& file) {
-  admin::Role role{};
   if (line.role.empty() || line.name.empty())
-    return usage_error("token new requires --role viewer|operator|admin and --name NAME");
-  if (!admin::parse_role(line.role, role) || role == admin::Role::none)
-    return usage_error("--role must be one of viewer|operator|admin");
-  const auto secret = file.add(role, line.name);
+    return usage_error("token new requires --role viewer|operator|admin|caller and --name NAME");
+  const auto grant = admin::Grant::parse(line.role);
+  if (!grant || grant->role == admin::Role::none)
+    return usage_error("--role must be one of viewer|operator|admin|caller|caller=KIND+KIND");
+  const auto secret = file.add(*grant, line.name);
   if (!secret) return report(secret.error(), settings);
   std::fprintf(
       stderr,
@@ -44,8 +44,8 @@ int list(const config::Settings& settings, const TokenFile& file) {
   const auto tokens = file.list();
   if (!tokens) return report(tokens.error(), settings);
   for (const admin::Token& token : *tokens) {
-    std::printf("%-8s  %s  sha256:%s\n", std::string(admin::role_name(token.role)).c_str(),
-                token.name.c_str(), hex_encode(token.sha256).substr(0, 12).c_str());
+    std::printf("%-8s  %s  sha256:%s\n", token.grant.text().c_str(), token.name.c_str(),
+                hex_encode(token.sha256).substr(0, 12).c_str());
   }
   return std::fflush(stdout) == 0 ? kOk : kIo;
 }

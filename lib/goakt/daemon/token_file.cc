@@ -52,7 +52,7 @@ Result<std::vector<admin::Token>> TokenFile::list() const {
   return admin::read_tokens(path_);
 }
 
-Result<std::string> TokenFile::add(admin::Role role, const std::string& name) {
+Result<std::string> TokenFile::add(const admin::Grant& grant, const std::string& name) {
   if (!is_valid_name(name)) {
     return fail(ErrorCode::invalid_id, "\"" + name + "\" is not a valid token name: use 1 to " +
                                            std::to_string(kMaxNameLength) +
@@ -69,7 +69,7 @@ Result<std::string> TokenFile::add(admin::Role role, const std::string& name) {
   GOAKT_TRY(std::string secret, make_secret());
   GOAKT_TRY(std::string content, content_of(path_));
   if (!content.empty() && !content.ends_with('\n')) content += '\n';
-  content += admin::token_line({role, name, admin::sha256(secret)}) + "\n";
+  content += admin::token_line({grant, name, admin::sha256(secret)}) + "\n";
   GOAKT_CHECK(replace_file(path_, content));
   return secret;
 }

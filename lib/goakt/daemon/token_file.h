@@ -19,7 +19,7 @@ class TokenFile {
   [[nodiscard]] Result<std::vector<admin::Token>> list() const;
   // Creates a token, adds its digest to the file and returns its secret, which is not stored.
   // Creates the file if it does not exist. Error: invalid_id if the name is invalid or taken.
-  [[nodiscard]] Result<std::string> add(admin::Role role, const std::string& name);
+  [[nodiscard]] Result<std::string> add(const admin::Grant& grant, const std::string& name);
   // Error: invalid_id if there is no token of that name.
   [[nodiscard]] Status revoke(const std::string& name);
 

@@ -78,23 +78,30 @@ Error unknown_type(const MessageTypes& types, std::string_view type) {
 }
 
 // Returns nothing if the message has no JSON form, for example an Any of an unknown type.
-std::optional<std::string> print(const MessageTypes& types, const ProtobufMessage& message) {
+std::optional<std::string> print(const MessageTypes& types, const ProtobufMessage& message,
+                                 Defaults defaults) {
+  google::protobuf::util::JsonPrintOptions options;
+  options.always_print_primitive_fields = defaults == Defaults::printed;
   std::string json;
-  const auto status = google::protobuf::util::BinaryToJsonString(
-      &types.resolver(), kPrefix + message.GetTypeName(), message.SerializeAsString(), &json);
+  const auto status =
+      google::protobuf::util::BinaryToJsonString(&types.resolver(), kPrefix + message.GetTypeName(),
+                                                 message.SerializeAsString(), &json, options);
   return status.ok() ? std::optional(std::move(json)) : std::nullopt;
 }
 
-std::optional<std::string> try_print(const MessageTypes& types, const Message& message) {
+std::optional<std::string> try_print(const MessageTypes& types, const Message& message,
+                                     Defaults defaults) {
   if (const auto* unknown = message.as<UnknownMessage>()) {
     // Parsed first, because the parser rejects invalid bytes that the JSON printer accepts.
     const auto known = types.make(unknown->type_name);
-    return known && known->ParseFromString(unknown->bytes) ? print(types, *known) : std::nullopt;
+    return known && known->ParseFromString(unknown->bytes) ? print(types, *known, defaults)
+                                                           : std::nullopt;
   }
   const MessageType& type = message.type();
   if (type.codec == nullptr || type.codec->as_protobuf == nullptr) return std::nullopt;
   return print(types,
-               *static_cast<const ProtobufMessage*>(type.codec->as_protobuf(message.value())));
+               *static_cast<const ProtobufMessage*>(type.codec->as_protobuf(message.value())),
+               defaults);
 }
 
 // For names of types, which rarely contain more than identifiers.
@@ -141,10 +148,11 @@ Result<Message> message_from_bytes(std::string_view type, std::string_view bytes
   return Message::parse(type, bytes);
 }
 
-std::string json_from_message(const MessageTypes& types, const Message& message) {
+std::string json_from_message(const MessageTypes& types, const Message& message,
+                              Defaults defaults) {
   if (!message) return "null";
   if (message.is<Ack>()) return "{}";
-  if (const auto json = try_print(types, message)) return *json;
+  if (const auto json = try_print(types, message, defaults)) return *json;
   const auto* unknown = message.as<UnknownMessage>();
   const auto bytes = unknown ? Result<std::string>(unknown->bytes) : message.serialize();
   const std::string name = json_string(unknown ? unknown->type_name : message.type().name);

@@ -5,6 +5,7 @@
 #include "goakt/message/envelope.h"
 #include "goakt/node/message_types.h"
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -26,10 +27,14 @@ namespace goakt::node {
 [[nodiscard]] GOAKT_API Result<Message> message_from_bytes(std::string_view type,
                                                            std::string_view bytes);
 
+// Whether JSON has the scalar, repeated and map fields whose values are the defaults.
+enum class Defaults : std::uint8_t { omitted, printed };
+
 // Converts a message to JSON. A message that has no JSON form, because its type or one that it
 // contains is unknown, becomes {"@type": name, "@raw": base64}; a C++ type without a wire format
 // becomes {"@type": name}.
 [[nodiscard]] GOAKT_API std::string json_from_message(const MessageTypes& types,
-                                                      const Message& message);
+                                                      const Message& message,
+                                                      Defaults defaults = Defaults::omitted);
 
 }  // namespace goakt::node

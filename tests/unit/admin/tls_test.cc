@@ -208,7 +208,7 @@ TEST_CASE("a dry run of a reload leaves the certificates between nodes as they a
 TEST_CASE("a reload that one part of the node refuses changes nothing in the others") {
   const Files files;
   const std::string tokens = files.folder / "tokens";
-  std::ofstream(tokens) << token_line({Role::viewer, "old", sha256("old-secret")}) << "\n";
+  std::ofstream(tokens) << token_line({{Role::viewer}, "old", sha256("old-secret")}) << "\n";
   Running running({{"admin.token-file", tokens},
                    {"remoting.enabled", "true"},
                    {"remoting.bind", "127.0.0.1"},
@@ -219,7 +219,7 @@ TEST_CASE("a reload that one part of the node refuses changes nothing in the oth
   auto socket = running.by_socket();
   auto port = running.by_port();
   const auto with_new_token = with_header(get("/v1/actors"), "Authorization", "Bearer new-secret");
-  std::ofstream(tokens) << token_line({Role::viewer, "new", sha256("new-secret")}) << "\n";
+  std::ofstream(tokens) << token_line({{Role::viewer}, "new", sha256("new-secret")}) << "\n";
   std::filesystem::rename(files.folder / "node.key", files.folder / "away.key");
   CHECK(status_of(socket, post("/v1/nodes/self/reload", "")) == 422);
   CHECK(status_of(port, with_new_token) == 401);

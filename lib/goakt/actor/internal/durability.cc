@@ -14,6 +14,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/handler_error.h"
 #include "goakt/state/message_body.h"
 
 #include <chrono>
@@ -418,8 +419,10 @@ void Durability::end_message(ReceiveContext& ctx) {
   if (forwards && !is_rolled_back) {
     gate_.hold(Access::forward_to(ctx), message.release(), !is_ask && !handling.due_message);
   } else if (is_ask) {
-    if (refusal != nullptr)
-      gate_.hold(OutputGate::Reply{origin, unexpected(refusal->clone())});
+    if (failure)
+      gate_.hold(OutputGate::Reply{origin, unexpected(mark_handler_error(failure->clone()))});
+    else if (rejection)
+      gate_.hold(OutputGate::Reply{origin, unexpected(rejection->clone())});
     else if ((Access::outcome(ctx) & Access::kAnswered) == 0)
       gate_.hold(OutputGate::Reply{origin, fail(ErrorCode::no_reply)});
   } else if (!handling.due_message) {

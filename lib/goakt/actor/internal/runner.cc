@@ -16,6 +16,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/state_access.h"
+#include "goakt/base/handler_error.h"
 
 #include <algorithm>
 
@@ -522,7 +523,7 @@ void conclude(Cell& cell, ReceiveContext& ctx) {
     // First, so that the actor is suspended when the asker learns of the failure.
     actor_failed(cell, error->clone(), message);
     if (message != nullptr && (Access::outcome(ctx) & Access::kAnswered) == 0)
-      fail_ask(*message, std::move(*error));
+      fail_ask(*message, mark_handler_error(std::move(*error)));
   }
   if (GOAKT_UNLIKELY((Access::outcome(ctx) & Access::kForward) != 0)) {
     const Pid to = std::exchange(Access::forward_to(ctx), Pid());

@@ -49,11 +49,11 @@ std::vector<Access::CertificateRule> Access::parse_rules(const config::Settings&
   std::vector<CertificateRule> rules;
   for (const std::string& rule : settings.list("admin.tls.roles")) {
     const auto colon = rule.rfind(':');
-    CertificateRule parsed{rule.substr(0, colon), Role::none};
-    if (colon == std::string::npos || !parse_role(rule.substr(colon + 1), parsed.role))
+    const auto grant = Grant::parse(rule.substr(colon + 1));
+    if (colon == std::string::npos || !grant)
       problems.push_back("\"" + rule + "\" is not a rule such as CN=ops-*:operator");
     else
-      rules.push_back(std::move(parsed));
+      rules.push_back({rule.substr(0, colon), *grant});
   }
   return rules;
 }
@@ -117,27 +117,47 @@ bool Access::identify(Request& request) const {
     request.role = std::max(request.role, role);
     request.caller = std::move(name);
   };
-  for (const CertificateRule& rule : rules->certificates) {
-    if (request.certificate.empty() || !matches_wildcard(rule.pattern, request.certificate))
-      continue;
-    raise(rule.role, "cert:" + common_name(request.certificate));
-    break;  // the first match counts
-  }
+  const CertificateRule* const rule = rules->find_rule(request.certificate);
+  if (rule != nullptr && rule->grant.role != Role::caller)
+    raise(rule->grant.role, "cert:" + common_name(request.certificate));
   const std::string_view given = request.header("authorization");
   if (given.empty()) return true;
+  const Token* const token = rules->find_token(given);
+  if (token != nullptr) raise(token->grant.role, "token:" + token->name);
+  if (token != nullptr && token->grant.role != Role::caller) return true;
+  request.role = Role::none;
+  return false;
+}
+
+std::optional<Grant> Access::grant_of(std::string_view authorization,
+                                      std::string_view certificate) const {
+  if (authorization.empty() && certificate.empty()) return std::nullopt;
+  const auto rules = this->rules();
+  if (!authorization.empty()) {
+    const Token* const token = rules->find_token(authorization);
+    return token != nullptr ? token->grant : Grant();
+  }
+  const CertificateRule* const rule = rules->find_rule(certificate);
+  return rule != nullptr ? std::optional(rule->grant) : std::nullopt;
+}
+
+const Token* Access::Rules::find_token(std::string_view authorization) const {
   constexpr std::string_view kScheme = "Bearer ";
   const std::string digest =
-      sha256(given.starts_with(kScheme) ? given.substr(kScheme.size()) : std::string_view());
+      sha256(authorization.starts_with(kScheme) ? authorization.substr(kScheme.size())
+                                                : std::string_view());
   // All tokens are compared, so that the duration reveals nothing about them.
   const Token* found = nullptr;
-  for (const Token& token : rules->tokens)
+  for (const Token& token : tokens)
     if (CRYPTO_memcmp(token.sha256.data(), digest.data(), digest.size()) == 0) found = &token;
-  if (found == nullptr) {
-    request.role = Role::none;
-    return false;
-  }
-  raise(found->role, "token:" + found->name);
-  return true;
+  return found;
+}
+
+// The first match counts.
+const Access::CertificateRule* Access::Rules::find_rule(std::string_view certificate) const {
+  for (const CertificateRule& rule : certificates)
+    if (!certificate.empty() && matches_wildcard(rule.pattern, certificate)) return &rule;
+  return nullptr;
 }
 
 }  // namespace goakt::admin

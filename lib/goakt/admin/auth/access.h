@@ -7,7 +7,9 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::config {
@@ -32,19 +34,27 @@ class Access {
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
   // Sets the request's caller and role. Returns false, and sets the role to none, if the request
-  // has an unknown token.
+  // has an unknown token or that of an application.
   bool identify(Request& request) const;
+
+  // For the API for applications. Returns what the header Authorization grants, which is the role
+  // none if it is invalid; without it, what the subject of the certificate grants, if anything.
+  std::optional<Grant> grant_of(std::string_view authorization, std::string_view certificate) const;
 
  private:
   struct CertificateRule {
     std::string pattern;  // '*' matches any text
-    Role role;
+    Grant grant;
   };
 
   struct Rules {
     Role loopback = Role::viewer;
     std::vector<Token> tokens;
     std::vector<CertificateRule> certificates;
+
+    // Both return null if there is none.
+    const Token* find_token(std::string_view authorization) const;
+    const CertificateRule* find_rule(std::string_view certificate) const;
   };
 
   static std::vector<CertificateRule> parse_rules(const config::Settings& settings,

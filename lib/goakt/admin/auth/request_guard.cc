@@ -25,25 +25,30 @@ bool is_json(std::string_view type) {
 
 }  // namespace
 
+std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
+                                         const std::vector<std::string>& names) {
+  const std::string_view full_host = request.header("host");
+  const std::string_view host = without_port(full_host);
+  if (!full_host.empty() && !is_literal(host) &&
+      std::find(names.begin(), names.end(), host) == names.end()) {
+    return ProblemDetails(Problem::forbidden,
+                          "Host \"" + std::string(full_host) + "\" is not a name of this node")
+        .with_hint("add the name to admin.names");
+  }
+  const std::string_view origin = request.header("origin");
+  if (!origin.empty() && origin != std::string(is_tls ? "https://" : "http://").append(full_host))
+    return ProblemDetails(Problem::forbidden,
+                          "requests from web pages of other sites are not accepted");
+  return std::nullopt;
+}
+
 std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
                                          const std::vector<std::string>& names) {
   const std::size_t hosts = request.count("host");
   if (hosts > 1 || (hosts == 0 && !request.is_http_1_0))
     return ProblemDetails(Problem::invalid_argument, "a request needs one Host header");
-  if (!is_unix) {
-    const std::string_view full_host = request.header("host");
-    const std::string_view host = without_port(full_host);
-    if (!full_host.empty() && !is_literal(host) &&
-        std::find(names.begin(), names.end(), host) == names.end()) {
-      return ProblemDetails(Problem::forbidden,
-                            "Host \"" + std::string(full_host) + "\" is not a name of this node")
-          .with_hint("add the name to admin.names");
-    }
-    const std::string_view origin = request.header("origin");
-    if (!origin.empty() && origin != std::string(is_tls ? "https://" : "http://").append(full_host))
-      return ProblemDetails(Problem::forbidden,
-                            "requests from web pages of other sites are not accepted");
-  }
+  if (!is_unix)
+    if (auto refusal = check_site(request, is_tls, names)) return refusal;
   if (request.body.empty()) return std::nullopt;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
     return ProblemDetails(Problem::invalid_argument, request.method + " must not have a body");

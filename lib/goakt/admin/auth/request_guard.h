@@ -17,5 +17,8 @@ namespace goakt::admin {
 // only after asking that site.
 std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
                                          const std::vector<std::string>& names);
+// The checks of Host and Origin alone.
+std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
+                                         const std::vector<std::string>& names);
 
 }  // namespace goakt::admin

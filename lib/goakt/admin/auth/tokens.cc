@@ -19,16 +19,17 @@ std::optional<Token> parse_token(std::string_view line) {
   const auto last = line.rfind(':');
   if (first == std::string_view::npos || last == first) return std::nullopt;
   const auto digest = hex_decode(line.substr(last + 1));
+  const auto grant = Grant::parse(line.substr(0, first));
+  if (!grant || !digest || digest->size() != 32) return std::nullopt;
   Token token;
-  if (!parse_role(line.substr(0, first), token.role) || !digest || digest->size() != 32)
-    return std::nullopt;
+  token.grant = *grant;
   token.sha256 = *digest;
   token.name = line.substr(first + 1, last - first - 1);
   return token;
 }
 
 std::string token_line(const Token& token) {
-  return std::string(role_name(token.role)) + ":" + token.name + ":" + hex_encode(token.sha256);
+  return token.grant.text() + ":" + token.name + ":" + hex_encode(token.sha256);
 }
 
 std::vector<Token> scan_tokens(const std::string& file, std::vector<std::string>& problems) {

@@ -12,7 +12,7 @@ namespace goakt::admin {
 
 // A bearer token as nodes store it: the hash instead of the secret.
 struct Token {
-  Role role = Role::none;
+  Grant grant;
   std::string name;
   std::string sha256;  // 32 bytes, not hexadecimal
 };

@@ -120,7 +120,8 @@ Response RequestPipeline::process(Request& request) {
 }
 
 void RequestPipeline::record(const Request& request, const Response& response, Duration took) {
-  admin_metrics_.count(request.route.empty() ? "none" : request.route, response.status, took);
+  admin_metrics_.requests.count(request.route.empty() ? "none" : request.route, response.status,
+                                took);
   if (request.is_safe() && response.status != 401 && response.status != 403) return;
   node_.audit_log().log().info(
       "request",

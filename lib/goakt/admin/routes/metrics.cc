@@ -404,24 +404,8 @@ void administration(Exposition& out, node::Node& node, const AdminMetrics& admin
     out.sample({{"log", lost.log}, {"reason", "write"}}, static_cast<double>(lost.failed));
   }
   out.gauge("goakt_admin_streams", "Open streams.", static_cast<double>(admin_metrics.streams()));
-  const auto series = admin_metrics.series();
-  out.family("goakt_admin_requests_total", Type::counter, "Requests to the admin API.");
-  for (const auto& s : series)
-    out.sample({{"route", s.route}, {"code", std::to_string(s.status)}},
-               static_cast<double>(s.count));
-  out.family("goakt_admin_request_seconds", Type::histogram,
-             "Duration of requests to the admin API.");
-  for (const auto& s : series) {
-    const std::string code = std::to_string(s.status);
-    for (std::size_t i = 0; i < AdminMetrics::kBuckets.size(); ++i)
-      out.sample(
-          {{"route", s.route}, {"code", code}, {"le", format_general(AdminMetrics::kBuckets[i])}},
-          static_cast<double>(s.buckets[i]), "_bucket");
-    out.sample({{"route", s.route}, {"code", code}, {"le", "+Inf"}}, static_cast<double>(s.count),
-               "_bucket");
-    out.sample({{"route", s.route}, {"code", code}}, s.seconds, "_sum");
-    out.sample({{"route", s.route}, {"code", code}}, static_cast<double>(s.count), "_count");
-  }
+  admin_metrics.requests.write(out, "goakt_admin", "the admin API");
+  if (admin_metrics.write_others) admin_metrics.write_others(out);
 }
 
 void certificates(Exposition& out, node::Node& node, const AdminMetrics& admin_metrics) {

@@ -1,0 +1,120 @@
+#!/usr/bin/env python3
+"""Measures calls through api.listen with wrk, beside nginx returning a constant.
+
+    bench/http_api.py [BUILD_FOLDER] [--seconds N] [--rounds N]
+
+Needs wrk, nginx, and the targets goaktd, goaktctl and api_plugin. Each server has one thread for HTTP, and shares the machine with
+wrk. Prints the median of the rounds, and exits with 1 if a call fails.
+"""
+import argparse
+import contextlib
+import itertools
+import json
+import pathlib
+import re
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
+
+from support import build
+from support.api import Api
+from support.cluster import Cluster, wait_for_members
+from support.ports import free_ports, listens
+from support.waiting import eventually
+
+GRAINS = 64
+NGINX = """daemon off; worker_processes 1; pid nginx.pid; error_log stderr;
+events {{}}
+http {{
+  access_log off; keepalive_requests 1000000000;
+  client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+  server {{ listen 127.0.0.1:{port}; location / {{ default_type application/json; return 200 '{{"value":1}}'; }} }}
+}}
+"""
+# Requests without a key are formatted once, so that wrk takes little time from the server.
+SCRIPT = """
+local requests, sent = {{}}, 0
+local function format(number, key)
+  return wrk.format("POST", "/v1/grains/{kind}/" .. number % {grains} .. "/ask",
+                    {{["Content-Type"] = "{content_type}", ["Idempotency-Key"] = key}}, "{body}")
+end
+function init() for number = 0, {grains} - 1 do requests[number] = format(number) end end
+function request()
+  sent = sent + 1
+  return {has_keys} and format(sent, "{run}-" .. sent) or requests[sent % {grains}]
+end
+"""
+BODIES = {"protobuf": ("application/x-protobuf; type=api.Add", b"\x08\x01"),
+          "JSON": ("application/json", json.dumps({"type": "api.Add", "message": {"amount": 1}}).encode())}
+RUNS = itertools.count()
+
+
+def rate(folder, seconds, port, kind, body, has_keys=False):
+    content_type, content = BODIES[body]
+    (folder / "calls.lua").write_text(SCRIPT.format(
+        kind=kind, grains=GRAINS, content_type=content_type, body="".join(f"\\{byte:03}" for byte in content),
+        has_keys=str(has_keys).lower(), run=next(RUNS)), encoding="utf-8")
+    output = subprocess.run(["wrk", "-t1", f"-c{GRAINS}", f"-d{seconds}s", "--timeout=30s", "-s", folder / "calls.lua",
+                             f"http://127.0.0.1:{port}"], capture_output=True, text=True, check=True).stdout
+    if "Non-2xx" in output or "Socket errors" in output:
+        sys.exit(output)
+    return float(re.search(r"Requests/sec:\s+(\S+)", output).group(1))
+
+
+def start_servers(folder, stack):
+    """Returns the ports of nginx, of the node that has the grains, and of another one."""
+    ports = free_ports(3)
+    (folder / "nginx.conf").write_text(NGINX.format(port=ports[0]), encoding="utf-8")
+    nginx = stack.enter_context(subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-p", folder, "-c", "nginx.conf"]))
+    stack.callback(nginx.terminate)
+    eventually("nginx listens", lambda: listens(ports[0]))
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db")
+    cluster.seeds = cluster.gossip[:1]
+    nodes = [stack.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number + 1]}")).ready() for number in (0, 1)]
+    for node in nodes:
+        wait_for_members(node, [cluster.id(0), cluster.id(1)])
+    return ports
+
+
+def activate(port, kind):
+    for number in range(GRAINS):
+        eventually("the grain is active", lambda: Api(port).ask(f"{kind}/{number}", "api.Add").status == 200)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", nargs="?", default="build/release")
+    parser.add_argument("--seconds", type=int, default=5)
+    parser.add_argument("--rounds", type=int, default=3)
+    options = parser.parse_args()
+    build.folder = pathlib.Path(options.build).resolve()
+    # Not in /tmp, which may be in memory: commits must reach a disk.
+    with tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp") as name, contextlib.ExitStack() as stack:
+        folder = pathlib.Path(name)
+        nginx, owner, other = start_servers(folder, stack)
+        # What is measured, the arguments of rate(), and the row of which it should reach a share.
+        rows = [("nginx, a constant", (nginx, "tally", "JSON"), 0, None),
+                ("plain grain, protobuf", (owner, "tally", "protobuf"), 0, 1 / 3),
+                ("plain grain, JSON", (owner, "tally", "JSON"), 0, 1 / 5),
+                ("through another node, protobuf", (other, "tally", "protobuf"), 1, 1 / 2),
+                ("through another node, JSON", (other, "tally", "JSON"), 2, 1 / 2),
+                ("durable grain on SQLite, JSON", (owner, "ledger", "JSON"), 0, None),
+                ("durable grain on SQLite, JSON, keys", (owner, "ledger", "JSON", True), 5, None)]
+        samples = [[] for _ in rows]
+        for _ in range(options.rounds):
+            for (_, arguments, _, _), rates in zip(rows, samples):
+                activate(owner, arguments[1])
+                rates.append(rate(folder, options.seconds, *arguments))
+    medians = [statistics.median(rates) for rates in samples]
+    for (what, _, base, goal), median in zip(rows, medians):
+        share = median / medians[base]
+        verdict = "" if goal is None else f"; goal {goal:.0%}: {'met' if share >= goal else 'missed'}"
+        print(f"{what:<38}{median:>9,.0f} /s  {share:>4.0%} of \"{rows[base][0]}\"{verdict}")
+
+
+if __name__ == "__main__":
+    main()

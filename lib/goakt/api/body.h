@@ -1,0 +1,34 @@
+#pragma once
+
+#include "goakt/api/exchange.h"
+#include "goakt/message/envelope.h"
+#include "goakt/node/message_types.h"
+
+#include <cstdint>
+#include <string_view>
+
+// Messages and replies as the bodies of requests and responses.
+namespace goakt::api {
+
+// A response has the format of its request.
+enum class Format : std::uint8_t {
+  wrapped_json,  // {"type": TYPE, "message": MESSAGE}
+  bare_json,     // MESSAGE, whose type is in the path
+  protobuf,      // the type is in the path, or is a parameter of Content-Type
+};
+
+struct Body {
+  Format format;
+  Message message;
+};
+
+// `type` is that of the path, or empty. Problems: unsupported_media, invalid_argument,
+// invalid_message.
+OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
+                          const node::MessageTypes& types);
+
+// Problem: actor_error if the reply is no protobuf message.
+OrProblem<httpd::Response> write_reply(const Message& reply, Format format,
+                                       const node::MessageTypes& types);
+
+}  // namespace goakt::api

@@ -1,0 +1,179 @@
+#include "goakt/api/feed.h"
+
+#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/query_values.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/node/message_json.h"
+#include "goakt/node/node.h"
+#include "goakt/state/client.h"
+#include "goakt/state/feed.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::api {
+
+using admin::problem;
+using admin::ProblemDetails;
+
+namespace {
+
+constexpr std::int64_t kMaxEventsPerPage = 1'000;
+constexpr std::size_t kEventsPerPoll = 256;
+// A page or a write ends with the event that exceeds this size.
+constexpr std::size_t kMaxEventBytes = 1 << 20;
+constexpr std::chrono::seconds kHeartbeatInterval{15};
+// Between the polls for a follower that is behind.
+constexpr std::chrono::milliseconds kCatchUpInterval{2};
+
+}  // namespace
+
+OrProblem<Feed::Query> Feed::parse_query(std::string_view text) {
+  Query query;
+  while (!text.empty()) {
+    const std::string_view pair = text.substr(0, text.find('&'));
+    text.remove_prefix(std::min(pair.size() + 1, text.size()));
+    const std::string_view name = pair.substr(0, pair.find('='));
+    const std::string_view value = pair.substr(std::min(name.size() + 1, pair.size()));
+    const std::int64_t number = admin::parse_integer(value).value_or(-1);
+    if (name == "after" && number >= 0)
+      query.after = number;
+    else if (name == "limit" && number >= 1 && number <= kMaxEventsPerPage)
+      query.limit = static_cast<std::size_t>(number);
+    else if (name == "follow" && (value.empty() || value == "true" || value == "false"))
+      query.follows = value != "false";
+    else
+      return problem(
+          Problem::invalid_argument,
+          "\"" + std::string(pair) + "\" is none of after=POSITION, limit=1 to 1000, and follow");
+  }
+  return query;
+}
+
+void Feed::serve(Exchange exchange, admin::Grant grant) {
+  const auto query = parse_query(exchange.request.query());
+  if (!query) return exchange.fail(query.error());
+  thread_.post(
+      [this, exchange = std::move(exchange), grant = std::move(grant), query = *query]() mutable {
+        answer(std::move(exchange), std::move(grant), query);
+      });
+}
+
+void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
+  if (query.follows && followers_.size() == kMaxFollowers)
+    return exchange.fail({Problem::too_many_streams,
+                          "this node has " + std::to_string(kMaxFollowers) + " followers already"});
+  const auto events = read(query.after, query.follows ? 1 : query.limit, true);
+  if (!events) return exchange.fail(events.error());
+  if (query.follows) {
+    if (followers_.empty()) next_poll_.start({}, [this] { poll(); });
+    ++exchange.counters().followers;
+    httpd::Stream stream = exchange.stream(admin::kLinesType);
+    followers_.push_back({std::move(exchange), std::move(stream), std::move(grant), query.after,
+                          SystemClock::instance().now()});
+    return;
+  }
+  std::string items;
+  std::int64_t next = query.after.value_or(0);
+  for (const Event& event : *events) {
+    if (items.size() > kMaxEventBytes) break;
+    if (grant.allows(event.kind)) items.append(items.empty() ? "" : ",").append(event.json);
+    next = event.position;
+  }
+  exchange.respond(response_with(
+      admin::kJsonType, R"({"items":[)" + items + R"(],"next":)" + std::to_string(next) + "}\n"));
+}
+
+OrProblem<std::vector<Feed::Event>> Feed::read(Position after, std::size_t limit, bool is_first) {
+  if (!store_) {
+    auto opened = admin::StateStore::of(node_);
+    if (!opened) return problem(std::move(opened).error());
+    store_.emplace(*std::move(opened));
+  }
+  const auto page =
+      (is_first ? state::read_feed : state::continue_feed)(*store_->database, after, limit);
+  if (!page) {
+    store_.reset();
+    return problem(Problem::state_unavailable, page.error().message());
+  }
+  if (page->nearest) {
+    const std::string nearest = std::to_string(*page->nearest);
+    return problem(ProblemDetails(Problem::page_expired,
+                                  *page->nearest > after.value_or(0)
+                                      ? "the events up to position " + nearest + " have expired"
+                                      : "the feed ends at position " + nearest +
+                                            "; the store may have been restored")
+                       .with_hint("to continue nevertheless, use after=" + nearest));
+  }
+  std::vector<Event> events;
+  for (const state::EventRow& row : page->events) events.push_back(describe(row));
+  return events;
+}
+
+Feed::Event Feed::describe(const state::EventRow& row) const {
+  std::string kind = row.id.substr(0, row.id.find('/'));
+  // The store has the escaped names of grains.
+  const Kind* const known = node_.kinds().find(kind);
+  const GrainId grain = GrainId::from_escaped(row.id);
+  const bool is_grain = (known == nullptr || known->grain) && grain.validate();
+  Json head;
+  head.set("position", row.position).set("time", admin::time_text(row.at));
+  head.set("actor", is_grain ? grain.to_string() : row.id).set("messageType", row.event.type);
+  std::string json = head.dump();
+  json.back() = ',';
+  json.append(R"("message":)")
+      .append(node::json_from_message(
+          *node_.types(), Message::make<UnknownMessage>(row.event.type, row.event.bytes),
+          node::Defaults::printed))
+      .append("}");
+  return {row.position, std::move(kind), std::move(json)};
+}
+
+void Feed::poll() {
+  followers_.sort([](const Follower& a, const Follower& b) { return a.after < b.after; });
+  std::optional<OrProblem<std::vector<Event>>> events;
+  Position events_after;
+  bool is_behind = false;
+  for (auto follower = followers_.begin(); follower != followers_.end();) {
+    // After an error of the database, the others do not wait for theirs one by one.
+    bool ends = !store_ || follower->stream.is_canceled();
+    if (!ends && *follower->is_ready) {
+      if (!events || events_after != follower->after) {
+        events_after = follower->after;
+        events = read(events_after, kEventsPerPoll, false);
+      }
+      ends = !events->has_value();
+      if (!ends) is_behind = send(*follower, **events) || is_behind;
+    }
+    if (ends) {
+      // The client reconnects with its last position, and gets any problem as the response.
+      --follower->exchange.counters().followers;
+      follower->stream.end();
+      follower = followers_.erase(follower);
+    } else {
+      ++follower;
+    }
+  }
+  if (followers_.empty()) return;
+  next_poll_.start(is_behind ? kCatchUpInterval : state::Client::kPollInterval, [this] { poll(); });
+}
+
+bool Feed::send(Follower& follower, const std::vector<Event>& events) {
+  std::string lines;
+  for (const Event& event : events) {
+    if (lines.size() > kMaxEventBytes) break;
+    if (follower.grant.allows(event.kind)) lines.append(event.json).append("\n");
+    follower.after = event.position;
+  }
+  const bool is_behind = events.size() == kEventsPerPoll || lines.size() > kMaxEventBytes;
+  const TimePoint now = SystemClock::instance().now();
+  if (lines.empty() && now - follower.last_write < kHeartbeatInterval) return is_behind;
+  if (lines.empty()) lines = "{\"type\":\"heartbeat\"}\n";
+  follower.last_write = now;
+  *follower.is_ready = false;
+  follower.stream.write(std::move(lines), [is_ready = follower.is_ready] { *is_ready = true; });
+  return is_behind;
+}
+
+}  // namespace goakt::api

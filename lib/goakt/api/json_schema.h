@@ -1,0 +1,38 @@
+#pragma once
+
+#include "goakt/base/json.h"
+
+#include <functional>
+#include <map>
+#include <string>
+
+namespace google::protobuf {
+class Descriptor;
+class EnumDescriptor;
+class FieldDescriptor;
+}  // namespace google::protobuf
+
+namespace goakt::api {
+
+// Describes the JSON form of protobuf messages as the schemas of an OpenAPI document.
+class JsonSchemas {
+ public:
+  // Returns a reference to the schema of the type, and adds that and all which it refers to. For a
+  // well-known type with a special form, such as Timestamp, returns the schema itself.
+  Json of(const google::protobuf::Descriptor& type);
+
+  // The schemas that belong in #/components/schemas, by name.
+  const std::map<std::string, Json, std::less<>>& components() const { return components_; }
+
+ private:
+  Json of_enum(const google::protobuf::EnumDescriptor& type);
+  Json of_field(const google::protobuf::FieldDescriptor& field);
+  Json of_value(const google::protobuf::FieldDescriptor& field);
+
+  std::map<std::string, Json, std::less<>> components_;
+};
+
+// Parses JSON that is part of the program.
+Json json_constant(std::string_view text);
+
+}  // namespace goakt::api

@@ -1,0 +1,205 @@
+#include "goakt/api/openapi.h"
+
+#include "goakt/api/json_schema.h"
+
+#include <google/protobuf/message.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::api {
+
+namespace {
+
+// The parts that do not depend on the kinds. Names of schemas with a dot are left to protobuf.
+constexpr std::string_view kDocument = R"json({
+"openapi": "3.1.0",
+"info": {
+  "title": "goaktd",
+  "description": "Calls grains and actors through any node. Each call also accepts a protobuf body, with Content-Type: application/x-protobuf; type=TYPE, and then has a protobuf response."},
+"security": [{"token": []}, {}],
+"paths": {
+  "/livez": {"get": {"operationId": "live", "tags": ["health"], "security": [],
+    "summary": "Succeeds unless the node must be restarted.",
+    "responses": {"200": {"$ref": "#/components/responses/Healthy"}, "503": {"$ref": "#/components/responses/503"}}}},
+  "/readyz": {"get": {"operationId": "ready", "tags": ["health"], "security": [],
+    "summary": "Succeeds if the node should get calls.",
+    "responses": {"200": {"$ref": "#/components/responses/Healthy"}, "503": {"$ref": "#/components/responses/503"}}}},
+  "/v1/state/events": {"get": {"operationId": "read_events", "tags": ["feed"],
+    "summary": "Reads the events that durable actors have recorded, in the order of their positions.",
+    "parameters": [
+      {"name": "after", "in": "query", "description": "The last position that the reader has. Without it, the oldest events are returned.", "schema": {"type": "integer", "format": "int64", "minimum": 0}},
+      {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000, "default": 100}},
+      {"name": "follow", "in": "query", "description": "Sends all events, and those recorded later, as lines of application/x-ndjson.", "schema": {"type": "boolean"}}],
+    "responses": {
+      "200": {"description": "A page of events, or a stream.", "content": {
+        "application/json": {"schema": {"$ref": "#/components/schemas/EventPage"}}, "application/x-ndjson": {}}},
+      "400": {"$ref": "#/components/responses/400"}, "401": {"$ref": "#/components/responses/401"},
+      "403": {"$ref": "#/components/responses/403"}, "410": {"$ref": "#/components/responses/410"},
+      "429": {"$ref": "#/components/responses/429"}, "501": {"$ref": "#/components/responses/501"},
+      "503": {"$ref": "#/components/responses/503"}}}}},
+"components": {
+  "securitySchemes": {"token": {"type": "http", "scheme": "bearer"}},
+  "parameters": {
+    "Kind": {"name": "kind", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[A-Za-z0-9._-]+$"}},
+    "Name": {"name": "name", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1, "maxLength": 255}},
+    "Key": {"name": "Idempotency-Key", "in": "header", "description": "A durable receiver applies calls with the same key at most once.", "schema": {"type": "string", "maxLength": 128}},
+    "Age": {"name": "Idempotency-Age", "in": "header", "description": "Milliseconds since the first attempt whose outcome is unknown. The call is refused if the receiver does not keep keys for that long.", "schema": {"type": "integer", "minimum": 0, "maximum": 4294967295}},
+    "Timeout": {"name": "Request-Timeout", "in": "header", "description": "Milliseconds after which the call ends with status 504.", "schema": {"type": "integer", "minimum": 1, "maximum": 60000}}},
+  "responses": {
+    "Healthy": {"description": "The check has succeeded.", "content": {"text/plain": {"schema": {"type": "string"}}}}},
+  "schemas": {
+    "TypedMessage": {"type": "object", "required": ["type"], "additionalProperties": false, "properties": {
+      "type": {"type": "string", "description": "The full name of a protobuf message."},
+      "message": {"description": "The message in protobuf's JSON form."}}},
+    "Event": {"type": "object", "required": ["position", "time", "actor", "messageType", "message"], "properties": {
+      "position": {"type": "integer", "format": "int64"}, "time": {"type": "string", "format": "date-time"},
+      "actor": {"type": "string", "description": "KIND/NAME"}, "messageType": {"type": "string"}, "message": {}}},
+    "EventPage": {"type": "object", "required": ["items", "next"], "properties": {
+      "items": {"type": "array", "items": {"$ref": "#/components/schemas/Event"}},
+      "next": {"type": "integer", "format": "int64", "description": "The value of after for the next page."}}},
+    "Problem": {"type": "object", "required": ["status", "code", "detail", "retryable"], "properties": {
+      "type": {"type": "string"}, "title": {"type": "string"}, "status": {"type": "integer"},
+      "detail": {"type": "string"}, "instance": {"type": "string"}, "code": {"type": "string"},
+      "requestId": {"type": "string"}, "retryable": {"type": "boolean"}, "hint": {"type": "string"},
+      "errorType": {"type": "string", "description": "The type of the error with which a handler has rejected the message."}}}}}
+})json";
+
+struct ProblemStatus {
+  std::string_view status;
+  bool of_calls;
+  std::string_view description;
+};
+
+constexpr ProblemStatus kProblemStatuses[] = {
+    {"400", true, "The request is invalid."},
+    {"401", true, "Credentials are missing or invalid."},
+    {"403", true, "The caller may not do this."},
+    {"404", true, "There is no such kind or actor."},
+    {"409", true, "The actor is suspended or quarantined."},
+    {"410", false, "The events after this position have expired, or the feed ends before it."},
+    {"413", true, "The body is too large."},
+    {"414", true, "The path is too long."},
+    {"415", true, "The body is neither JSON nor protobuf."},
+    {"422", true, "The key was used for another message, or the repetition is too old."},
+    {"424", true, "The receiver has rejected the message, or has failed."},
+    {"429", true, "Not applied, because of overload. Repeat the request later."},
+    {"431", true, "The headers are too long."},
+    {"501", false, "This node has no database."},
+    {"503", true, "Not applied. Repeat the request, at any node."},
+    {"504", true, "The outcome is unknown. Repeat the call only with the same Idempotency-Key."},
+};
+
+Json component(std::string_view section, std::string_view name) {
+  return Json().set("$ref", std::string("#/components/").append(section).append("/").append(name));
+}
+
+Json content_of(std::string_view media_type, Json schema) {
+  return Json().set(media_type, Json().set("schema", std::move(schema)));
+}
+
+// A route for calls.
+struct CallOperation {
+  std::string id;
+  std::string tag;
+  std::string summary;
+  Json message;               // the schema
+  std::optional<Json> reply;  // the same, if there can be one
+  bool may_lack_reply;
+};
+
+void add_call(Json& paths, const std::string& path, CallOperation call) {
+  Json parameters;
+  if (path.find("{kind}") != std::string::npos)
+    parameters.push_back(component("parameters", "Kind"));
+  for (const char* name : {"Name", "Key", "Age", "Timeout"})
+    parameters.push_back(component("parameters", name));
+  Json responses;
+  if (call.reply)
+    responses["200"]
+        .set("description", "The reply.")
+        .set("content", content_of("application/json", *std::move(call.reply)));
+  if (call.may_lack_reply) responses["204"].set("description", "The message was handled.");
+  for (const ProblemStatus& problem : kProblemStatuses)
+    if (problem.of_calls) responses.set(problem.status, component("responses", problem.status));
+  Json& operation = paths[path]["post"];
+  operation.set("operationId", std::move(call.id)).set("summary", std::move(call.summary));
+  operation["tags"].push_back(std::move(call.tag));
+  operation.set("parameters", std::move(parameters));
+  operation["requestBody"]
+      .set("required", true)
+      .set("content", content_of("application/json", std::move(call.message)));
+  operation.set("responses", std::move(responses));
+}
+
+void add_untyped_calls(Json& paths, const std::string& receiver, const std::string& path) {
+  const Json message = component("schemas", "TypedMessage");
+  add_call(paths, path + "/ask",
+           {"ask_" + receiver, receiver + "s", "Sends a message, and returns its reply.", message,
+            message, true});
+  add_call(paths, path + "/messages",
+           {"send_to_" + receiver, receiver + "s",
+            "Sends a message, and responds when it is handled and committed.", message,
+            std::nullopt, true});
+}
+
+// Returns nothing unless the type is a protobuf message.
+std::optional<Json> schema_of(const MessageType* type, const node::MessageTypes& types,
+                              JsonSchemas& schemas) {
+  const auto example = type != nullptr ? types.make(type->name) : nullptr;
+  return example ? std::optional(schemas.of(*example->GetDescriptor())) : std::nullopt;
+}
+
+std::string without_package(const MessageType& type) {
+  return type.name.substr(type.name.rfind('.') + 1);
+}
+
+void add_typed_calls(Json& paths, const Kind& kind, const node::MessageTypes& types,
+                     JsonSchemas& schemas) {
+  const auto& handlers = kind.grain->make().behaviour->entries;
+  for (const Behaviour::Entry& handler : handlers) {
+    auto message = schema_of(handler.type, types, schemas);
+    if (!message) continue;
+    const std::string& type = handler.type->name;
+    const std::string name = without_package(*handler.type);
+    const bool is_unique = std::ranges::count_if(handlers, [&](const Behaviour::Entry& other) {
+                             return without_package(*other.type) == name;
+                           }) == 1;
+    auto reply = schema_of(handler.reply, types, schemas);
+    // A handler that declares no reply can still send any through its context.
+    const bool is_declared = reply.has_value();
+    add_call(paths, "/v1/grains/" + kind.name + "/{name}/ask/" + type,
+             {kind.name + "_" + (is_unique ? name : type), kind.name,
+              "Sends " + type + " to a grain of the kind " + kind.name + ".", *std::move(message),
+              is_declared ? *std::move(reply) : Json::object(), !is_declared});
+  }
+}
+
+}  // namespace
+
+Json openapi_document(const Kinds& kinds, const node::MessageTypes& types,
+                      const admin::Grant& grant) {
+  Json document = json_constant(kDocument);
+  document["info"].set("version", GOAKT_VERSION);
+  Json& paths = document["paths"];
+  add_untyped_calls(paths, "grain", "/v1/grains/{kind}/{name}");
+  if (grant.kinds.empty()) add_untyped_calls(paths, "actor", "/v1/actors/{name}");
+  JsonSchemas schemas;
+  for (const Kind* kind : kinds.all()) {
+    if (!grant.allows(kind->name)) continue;
+    if (kind->grain) add_typed_calls(paths, *kind, types, schemas);
+    for (const MessageType* type : kind->accepts) schema_of(type, types, schemas);
+  }
+  Json& components = document["components"];
+  for (const auto& [name, schema] : schemas.components()) components["schemas"].set(name, schema);
+  for (const ProblemStatus& problem : kProblemStatuses)
+    components["responses"][problem.status]
+        .set("description", problem.description)
+        .set("content", content_of("application/problem+json", component("schemas", "Problem")));
+  return document;
+}
+
+}  // namespace goakt::api

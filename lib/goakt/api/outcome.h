@@ -1,0 +1,18 @@
+#pragma once
+
+#include "goakt/admin/problem_details.h"
+#include "goakt/base/error.h"
+
+namespace goakt::api {
+
+// Returns the problem for the error of an ask. Its status says what has become of the message:
+//
+//   424       the receiver has rejected it, or has failed
+//   504       unknown
+//   others    no handler has applied it
+//
+// The admin API's table of problems does not make that promise, so any error that is not known to
+// occur before a handler runs counts as unknown.
+admin::ProblemDetails problem_of_ask(const Error& error);
+
+}  // namespace goakt::api

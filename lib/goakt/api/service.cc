@@ -1,0 +1,218 @@
+#include "goakt/api/service.h"
+
+#include "goakt/admin/api/readiness.h"
+#include "goakt/admin/auth/request_guard.h"
+#include "goakt/admin/http/listen_address.h"
+#include "goakt/admin/http/tls.h"
+#include "goakt/admin/router.h"
+#include "goakt/api/openapi.h"
+#include "goakt/base/host_port.h"
+#include "goakt/net/tls.h"
+#include "goakt/node/node.h"
+#include "goakt/observe/exposition.h"
+
+#include <algorithm>
+#include <chrono>
+#include <sys/resource.h>
+#include <utility>
+
+namespace goakt::api {
+
+using admin::problem;
+using admin::ProblemDetails;
+using admin::Role;
+
+namespace {
+
+// Clients must not use up the descriptors that the cluster and the database need.
+std::size_t connection_limit(const config::Settings& settings) {
+  const auto configured = static_cast<rlim_t>(settings.number("api.max-connections"));
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return configured;
+  return std::min(configured, files.rlim_cur / 2);
+}
+
+httpd::ServerOptions server_options(const config::Settings& settings) {
+  httpd::ServerOptions options{.name = "goakt-api",
+                               .loops = static_cast<std::size_t>(settings.number("api.threads"))};
+  options.limits.connections = connection_limit(settings);
+  options.limits.body = static_cast<std::size_t>(settings.number("api.max-body"));
+  options.limits.unfinished =
+      std::max(options.limits.unfinished, 2 * options.limits.body * options.loops);
+  options.limits.stop = Calls::kMaxTimeout + options.limits.write;
+  options.reject = [body = options.limits.body](const httpd::InvalidRequest& invalid) {
+    httpd::Response response = problem_response(
+        invalid.status == 413
+            ? ProblemDetails(Problem::body_too_large,
+                             "the body is larger than " + std::to_string(body) + " bytes")
+                  .with_hint("api.max-body sets the limit")
+            : ProblemDetails(Problem::invalid_argument, "invalid HTTP request: " + invalid.reason),
+        {});
+    response.status = invalid.status;
+    return response;
+  };
+  return options;
+}
+
+bool trusts_loopback(const config::Settings& settings) {
+  return settings.text("api.loopback-role") == "caller";
+}
+
+void refuse_method(Exchange& exchange, const std::string& allowed) {
+  httpd::Response response = problem_response(
+      {Problem::method_not_allowed, std::string(exchange.route) + " supports " + allowed},
+      exchange.request);
+  response.add_header("Allow", allowed);
+  exchange.respond(std::move(response));
+}
+
+}  // namespace
+
+Service::Service(const config::Settings& settings, node::Node& node)
+    : node_(node),
+      names_(settings.list("admin.names")),
+      trusts_loopback_(trusts_loopback(settings)),
+      calls_(node, static_cast<std::size_t>(settings.number("api.max-calls"))),
+      feed_(node) {}
+
+Service::~Service() {
+  node_.set_reload_hook("api", nullptr);
+  stop();
+}
+
+Result<std::unique_ptr<Service>> Service::listen(const config::Settings& settings,
+                                                 node::Node& node) {
+  if (settings.text("api.listen").empty()) return nullptr;
+  std::unique_ptr<Service> service(new Service(settings, node));
+  GOAKT_TRY(service->access_, admin::Access::open(settings));
+  if (!settings.text("admin.tls.cert").empty()) {
+    GOAKT_TRY(service->tls_, admin::open_tls(settings));
+  }
+  GOAKT_TRY(const net::Endpoint at, admin::parse_listen_address(settings.text("api.listen")));
+  service->is_loopback_ = is_loopback(at.ip());
+  auto socket = net::ServerSocket::tcp(at);
+  if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
+  httpd::ServerOptions options = server_options(settings);
+  options.tls = service->tls_;
+  Service* const self = service.get();
+  const auto handler = [self](httpd::Request&& request, httpd::Responder responder) {
+    self->handle(Exchange(std::move(request), std::move(responder), self->counters_));
+  };
+  GOAKT_TRY(service->server_,
+            httpd::Server::start(*std::move(socket), std::move(options), handler));
+  node.set_reload_hook(
+      "api", [self](const config::Settings& fresh) { return self->prepare_reload(fresh); });
+  return service;
+}
+
+void Service::stop() {
+  phase_ = Phase::stopping;
+  if (server_) server_->stop();
+}
+
+Result<node::PreparedReload> Service::prepare_reload(const config::Settings& fresh) {
+  // The admin API reports that TLS cannot be turned on or off without a restart.
+  std::shared_ptr<net::TlsContext> certificates;
+  if (tls_ && !fresh.text("admin.tls.cert").empty()) {
+    GOAKT_TRY(certificates, admin::open_tls(fresh));
+  }
+  GOAKT_TRY(auto apply_access, access_->prepare_reload(fresh));
+  return node::PreparedReload{{},
+                              [this, certificates, apply_access, trusts = trusts_loopback(fresh)] {
+                                if (certificates) tls_->replace(*certificates);
+                                apply_access();
+                                trusts_loopback_ = trusts;
+                              }};
+}
+
+void Service::handle(Exchange exchange) {
+  using enum Route::Resource;
+  const httpd::Request& request = exchange.request;
+  const auto route = find_route(request.path());
+  if (route) exchange.route = route->pattern;
+  const bool is_public = route && (route->resource == liveness || route->resource == readiness);
+  auto grant = is_public ? OrProblem<admin::Grant>() : authorize(request);
+  if (!grant) return exchange.fail(grant.error());
+  if (!route)
+    return exchange.fail(
+        ProblemDetails(Problem::not_found, "no resource " + std::string(request.path()))
+            .with_hint("GET /v1/openapi.json lists the resources of this port"));
+  if (route->resource == call && request.method != "POST") return refuse_method(exchange, "POST");
+  if (route->resource != call && request.method != "GET" && request.method != "HEAD")
+    return refuse_method(exchange, "GET, HEAD");
+  if (const Phase phase = phase_; phase != Phase::open && route->resource != liveness)
+    return exchange.fail(phase == Phase::starting
+                             ? ProblemDetails(Problem::starting, "the node is starting")
+                             : ProblemDetails(Problem::stopping, "the node is stopping"));
+  serve(std::move(exchange), *route, *std::move(grant));
+}
+
+// Credentials decide if there are any, so that a limited token is limited on loopback, too.
+OrProblem<admin::Grant> Service::authorize(const httpd::Request& request) const {
+  const std::string_view authorization = request.header("authorization");
+  auto grant = access_->grant_of(authorization, request.certificate);
+  if (!grant && is_loopback_ && trusts_loopback_) grant = admin::Grant{Role::caller};
+  if (!grant || grant->role == Role::none)
+    return problem(ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
+                       .with_hint("send Authorization: Bearer TOKEN, with a token of the role "
+                                  "caller; see goaktd token new"));
+  if (grant->role == Role::viewer)
+    return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
+  // A web page can use the address and the certificate of a browser, but it has no token.
+  if (authorization.empty())
+    if (auto refusal = admin::check_site(request, tls_ != nullptr, names_))
+      return problem(*std::move(refusal));
+  return *std::move(grant);
+}
+
+void Service::serve(Exchange exchange, const Route& route, admin::Grant grant) {
+  switch (route.resource) {
+    case Route::Resource::call:
+      if (route.target.grain ? grant.allows(route.target.grain->kind()) : grant.kinds.empty())
+        return calls_.start(std::move(exchange), route.target);
+      return exchange.fail({Problem::forbidden, "the role " + grant.text() +
+                                                    " may call only the grains of these kinds"});
+    case Route::Resource::events:
+      return feed_.serve(std::move(exchange), std::move(grant));
+    case Route::Resource::openapi:
+      return answer_later(std::move(exchange), [this, grant = std::move(grant)] {
+        return response_with(admin::kJsonType,
+                             openapi_document(node_.kinds(), *node_.types(), grant).dump(2) + "\n");
+      });
+    case Route::Resource::readiness:
+      return answer_later(std::move(exchange), [this] { return check_readiness(); });
+    case Route::Resource::liveness:
+      if (node_.has_failed())
+        return exchange.fail({Problem::stopping, "the actor system has failed"});
+      return exchange.respond(response_with(admin::kTextType, "ok\n"));
+  }
+}
+
+void Service::answer_later(Exchange exchange, std::function<OrProblem<httpd::Response>()> make) {
+  helper_.post([exchange = std::move(exchange), make = std::move(make)]() mutable {
+    if (auto response = make())
+      exchange.respond(*std::move(response));
+    else
+      exchange.fail(response.error());
+  });
+}
+
+// The details are left to the admin API, because anybody can ask.
+OrProblem<httpd::Response> Service::check_readiness() const {
+  for (const admin::Check& check : admin::check_readiness(node_))
+    if (!check.ok)
+      return problem(check.problem, "the check \"" + std::string(check.name) + "\" fails");
+  return response_with(admin::kTextType, "ok\n");
+}
+
+void Service::write_metrics(observe::Exposition& out) const {
+  out.gauge("goakt_api_calls_in_flight", "Calls of applications that have no response yet.",
+            static_cast<double>(counters_->calls));
+  out.gauge("goakt_api_connections", "Open connections of applications.",
+            static_cast<double>(server_->connections()));
+  out.gauge("goakt_api_followers", "Applications that follow the feed of events.",
+            static_cast<double>(counters_->followers));
+  counters_->requests.write(out, "goakt_api", "the API for applications");
+}
+
+}  // namespace goakt::api

@@ -1,0 +1,17 @@
+#pragma once
+
+#include "goakt/base/error.h"
+#include "goakt/base/export.h"
+
+// A handler can end with any error, for example the mailbox_full of an ask of its own. A caller who
+// took that for the error of its message would send it again, and it would be applied twice. So the
+// runtime marks such errors. The mark is the end of the hint, which other nodes and stored replies
+// preserve.
+namespace goakt {
+
+// Errors that only handlers cause (user, panic, unhandled) stay as they are.
+GOAKT_API Error mark_handler_error(Error error);
+// Returns true if the error has the mark.
+GOAKT_API bool is_handler_error(const Error& error);
+
+}  // namespace goakt

@@ -1,0 +1,1 @@
+goakt_add_plugin(NAME api_plugin SOURCES plugin.cc PROTOS api.proto)

@@ -1,0 +1,87 @@
+// A plain and a durable kind of grain, for the API for applications.
+#include "api.pb.h"
+#include "goakt/goakt.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <stdexcept>
+#include <string_view>
+#include <unistd.h>
+
+namespace {
+
+using namespace api;
+
+// Wraps around, because fuzzers choose the amounts.
+Count plus(const Count& count, std::int32_t amount) {
+  Count sum;
+  sum.set_value(static_cast<std::int32_t>(std::int64_t{count.value()} + amount));
+  return sum;
+}
+
+goakt::Status fail_as(const Fail& order) {
+  if (order.error() == "throw") throw std::runtime_error("thrown as ordered");
+  if (order.error() == "throw mailbox_full") throw goakt::Error(goakt::ErrorCode::mailbox_full);
+  for (std::size_t i = 0; i < goakt::kErrorCodes; ++i)
+    if (const auto code = static_cast<goakt::ErrorCode>(i);
+        goakt::error_name(code) == order.error())
+      return goakt::fail(code);
+  return goakt::fail("api.Refused", "refused as ordered");
+}
+
+class Tally final : public goakt::Actor {
+  Count add(const Add& order) { return count_ = plus(count_, order.amount()); }
+
+  void bump(const Bump&) { count_ = plus(count_, 1); }
+
+  goakt::Status fail(const Fail& order) {
+    count_ = plus(count_, 1);
+    return fail_as(order);
+  }
+
+  goakt::Task<goakt::Result<Count>> wait(const Wait& order, goakt::ReceiveContext& ctx) {
+    while (order.file().starts_with("/") && ::access(order.file().c_str(), F_OK) != 0) {
+      const goakt::Status slept = co_await ctx.sleep(std::chrono::milliseconds(10));
+      if (!slept) co_return goakt::unexpected(slept.error().clone());
+    }
+    co_return count_;
+  }
+
+  Sample echo(const Sample& sample) { return sample; }
+
+  Count count_;
+
+ public:
+  static constexpr std::string_view kind = "tally";
+  static constexpr auto handles =
+      goakt::handlers(&Tally::add, &Tally::bump, &Tally::fail, &Tally::wait, &Tally::echo);
+};
+
+class Ledger final : public goakt::Durable<Count> {
+  Count add(const Add& order) {
+    if (order.amount() != 0) change() = plus(state(), order.amount());
+    return state();
+  }
+
+  void bump(const Bump& order) {
+    change() = plus(state(), 1);
+    record(order);
+  }
+
+  goakt::Status fail(const Fail& order) {
+    change() = plus(state(), 1);
+    return fail_as(order);
+  }
+
+ public:
+  static constexpr std::string_view kind = "ledger";
+  static constexpr auto handles = goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("api", plugin) {
+  plugin.grain<Tally>();
+  plugin.grain<Ledger>();
+}

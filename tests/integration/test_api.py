@@ -1,0 +1,336 @@
+"""Tests the HTTP API for applications, api.listen, with real processes."""
+import concurrent.futures
+import contextlib
+import http.client
+import itertools
+import json
+import re
+import signal
+import socket
+import sqlite3
+import ssl
+import threading
+
+from support import build
+from support.admin import create_actor, metric
+from support.api import Api, grain_path, response_on
+from support.certificates import issue_certificate, make_authority, make_loopback_certificate
+from support.cluster import Cluster, wait_for_members
+from support.node import Node, run_goaktd
+from support.ports import free_ports, listens
+from support.waiting import DEADLINE, eventually
+
+PLUGIN = f"--plugin={build.plugin('api_plugin')}"
+PROTOBUF = "application/x-protobuf"
+
+
+@contextlib.contextmanager
+def serving(folder, *flags):
+    (port,) = free_ports(1)
+    with Node(folder, PLUGIN, f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db", *flags) as node:
+        yield node.ready(), Api(port)
+
+
+@contextlib.contextmanager
+def two_nodes(folder):
+    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true")
+    cluster.seeds = cluster.gossip[:1]
+    ports = free_ports(2)
+    with cluster.start(0, f"--api.listen=127.0.0.1:{ports[0]}") as first:
+        first.ready()
+        with cluster.start(1, f"--api.listen=127.0.0.1:{ports[1]}") as second:
+            for node in (first, second):
+                wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+            yield (first, second), [Api(port) for port in ports]
+
+
+def settled(call):
+    """Repeats a call while it is not applied, as it may be while the store of names is slow."""
+    return eventually("a status other than 503", lambda: (response := call()).status != 503 and response)
+
+
+def add(api, grain, amount=0, headers=None):
+    response = settled(lambda: api.ask(grain, "api.Add", headers, amount=amount))
+    assert response.status == 200, response.body
+    return response.json()["message"]["value"]
+
+
+def start_waiting(node, api, grain, file, calls=1):
+    connection = api.send("POST", f"{grain_path(grain)}/ask/api.Wait", {"file": str(file)})
+    eventually("the call is in flight", lambda: metric(node, "goakt_api_calls_in_flight") == calls)
+    return connection
+
+
+def new_token(folder, role):
+    made = run_goaktd(f"--admin.token-file={folder}/tokens", "token", "new", "--role", role, "--name", re.sub(r"\W", "-", role))
+    assert made.returncode == 0, made.stderr
+    return made.stdout.strip()
+
+
+def test_bodies_and_replies(folder):
+    with serving(folder) as (node, api):
+        assert [api.get(path).body for path in ("/livez", "/readyz")] == [b"ok\n"] * 2
+        assert api.ask("tally/a", "api.Add").json() == {"type": "api.Count", "message": {"value": 0}}
+        assert api.post("/v1/grains/tally/a/ask/api.Add", {"amount": 2}).json() == {"value": 2}
+        as_curl = {"Content-Type": "application/x-www-form-urlencoded"}
+        reordered = b' {\n"message" : {"amount": 1}, "type": "api.Add"}\n'
+        assert api.post("/v1/grains/TALLY/a/ask", reordered, as_curl).json()["message"] == {"value": 3}
+        binary = api.post("/v1/grains/tally/a/ask", b"\x08\x01", {"Content-Type": f"{PROTOBUF}; type=api.Add"})
+        assert (binary.headers["Content-Type"], binary.body) == (f"{PROTOBUF}; type=api.Count", b"\x08\x04")
+        assert api.post("/v1/grains/tally/a/ask/api.Add", b"", {"Content-Type": PROTOBUF}).body == b"\x08\x04"
+        for path, message in (("ask", "api.Bump"), ("messages", "api.Bump"), ("messages", "api.Add")):
+            assert api.post(f"/v1/grains/tally/a/{path}", {"type": message}).status == 204
+        assert add(api, "tally/a") == 6
+        assert [add(api, f"tally/{name}", 1) for name in ("ü@example.com/1 ?", "ü@example.com/1 ?", "ü")] == [1, 2, 1]
+        awkward = '"}],:{\\'
+        assert api.ask("tally/a", "api.Sample", firstName=awkward).json()["message"]["firstName"] == awkward
+
+        node.ctl("spawn", "sum", "--kind", "demo.counter")
+        assert api.post("/v1/actors/sum/messages", {"type": "google.protobuf.Int64Value", "message": 5}).status == 204
+        assert api.post("/v1/actors/sum/ask/google.protobuf.Empty", {}).json() == "5"
+        assert metric(node, 'goakt_api_requests_total{route="/v1/grains/{kind}/{name}/messages",code="204"}') == 2
+        assert "/v1/grains" not in node.log()
+        node.stop()
+
+
+def test_bad_input(folder):
+    with serving(folder, "--api.max-body=4KiB") as (node, api):
+        good = {"type": "api.Add", "message": {"amount": 1}}
+        for path, expected in {
+            "/v1/grains/nothing/a/ask": (404, "kind-not-found"),
+            "/v1/grains/demo.echo/a/ask": (404, "kind-not-found"),
+            "/v1/grains/tally//ask": (400, "invalid-argument"),
+            "/v1/grains//a/ask": (400, "invalid-argument"),
+            "/v1/grains/tally/%00/ask": (400, "invalid-argument"),
+            "/v1/grains/tally/%ff/ask": (400, "invalid-argument"),
+            f"/v1/grains/tally/{'a' * 256}/ask": (400, "invalid-argument"),
+            f"/v1/grains/tally/{'a' * 10_000}/ask": (414, "invalid-argument"),
+            "/v1/grains/tally/a": (404, "not-found"),
+            "/v1/actors/nobody/ask": (404, "actor-not-found"),
+            "/v1/actors/GoAktUserGuardian/ask": (400, "invalid-argument"),
+            "/v1/actors": (404, "not-found"),
+            "/readyz": (405, "method-not-allowed"),
+        }.items():
+            assert api.post(path, good).problem() == expected, path
+        path = "/v1/grains/tally/a/ask"
+        text = json.dumps(good).encode()
+        for body in (*(text[:size] for size in range(len(text))), text + b"x", b"[]", b"{}", b'{"type": 1}', b"\xff" * 9,
+                     b'{"type": "api.Add", "type": "api.Add"}', b'{"type": "api.Add", "other": 1}',
+                     b'{"type": "api.Add", "message":}', b'{"type": "api.Nothing"}', b'{"type": "goakt::PoisonPill"}',
+                     b'{"type": "api.Add", "message": {"amount": "x"}}', b'{"type": "api.Add", "message": [}}',
+                     b'{"type": "api.Sample", "message": ' + b'{"parts":[' * 300 + b"]}" * 300 + b"}"):
+            assert api.post(path, body).problem()[0] == 400, body
+        for headers, body, expected in (
+            ({}, b" " * 5_000, (413, "body-too-large")),
+            ({"Content-Type": "text/xml"}, text, (415, "unsupported-media")),
+            ({"Content-Type": PROTOBUF}, b"", (400, "invalid-message")),
+            ({"Content-Type": f"{PROTOBUF}; type=api.Add"}, b"\x08", (400, "invalid-message")),
+            ({"Content-Type": f"{PROTOBUF}; type=goakt::WakeUp"}, b"", (400, "invalid-message")),
+            ({"Content-Type": f"{PROTOBUF}; type=api.Nothing"}, b"", (424, "unhandled-message")),
+            ({"Idempotency-Key": "k" * 129}, text, (400, "invalid-argument")),
+            ({"Request-Timeout": "60001"}, text, (400, "invalid-argument")),
+            ({"Origin": "http://evil.example"}, text, (403, "forbidden")),
+            ({"Host": "evil.example"}, text, (403, "forbidden")),
+        ):
+            assert api.post(path, body, headers).problem() == expected, headers
+        assert api.get(path).headers["Allow"] == "POST"
+        assert add(api, "tally/a") == 0
+        node.stop()
+
+
+def test_limits_and_timeouts(folder):
+    with serving(folder, "--api.max-calls=2", "--api.max-connections=8") as (node, api), contextlib.ExitStack() as stack:
+        release = folder / "release"
+        late = api.ask("tally/late", "api.Wait", {"Request-Timeout": "1"}, file=str(release))
+        assert late.problem() == (504, "ask-timeout")
+        waiting = [start_waiting(node, api, f"tally/{number}", release, number) for number in (1, 2)]
+        # Clients that never finish their requests displace only each other.
+        slow = [stack.enter_context(socket.create_connection(("127.0.0.1", api.port), DEADLINE)) for _ in range(20)]
+        for client in slow:
+            with contextlib.suppress(ConnectionError):
+                client.sendall(b"POST /v1/grains/tally/a/ask HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99\r\n\r\n{")
+        refused = api.ask("tally/a", "api.Add", amount=1)
+        assert (refused.problem(), refused.headers["Retry-After"]) == ((429, "rate-limited"), "1")
+        assert metric(node, "goakt_api_connections") <= 8
+        release.touch()
+        assert [response_on(connection).status for connection in waiting] == [200, 200]
+        assert add(api, "tally/a") == 0
+
+
+def test_statuses_and_keys_are_the_same_on_any_node(folder):
+    with two_nodes(folder) as (nodes, (owner, other)):
+        assert (add(owner, "tally/a"), add(owner, "ledger/a")) == (0, 0)
+        # These handlers have had an effect, so their errors must not invite a repetition or pass for a success.
+        errors = ("reject", "mailbox_full", "cluster_quorum", "state_unavailable", "actor_not_found", "no_reply", "request_timeout")
+        for api, error in itertools.product((owner, other), errors):
+            response = settled(lambda: api.post("/v1/grains/tally/a/messages", {"type": "api.Fail", "message": {"error": error}}))
+            assert (response.problem(), response.json()["retryable"]) == ((424, "actor-error"), False), error
+        assert add(other, "tally/a") == 2 * len(errors)
+        assert other.ask("tally/a", "api.Fail").json()["errorType"] == "api.Refused"
+        for kind, error in itertools.product(("tally", "ledger"), ("throw", "throw mailbox_full")):
+            assert add(owner, f"{kind}/{error}") == 0
+            assert settled(lambda: other.ask(f"{kind}/{error}", "api.Fail", error=error)).problem() == (424, "actor-error")
+
+        key = {"Idempotency-Key": "first"}
+        assert [add(api, "ledger/a", 5, key) for api in (other, owner, other)] == [5, 5, 5]
+        assert add(other, "ledger/a", 5, {**key, "Idempotency-Age": "3600000"}) == 5
+        for grain, amount, headers in (("ledger/a", 6, key), ("ledger/a", 5, {**key, "Idempotency-Age": "3600001"}),
+                                       ("ledger/a", 5, {"Idempotency-Age": "1"}), ("tally/a", 5, {**key, "Idempotency-Age": "1"})):
+            assert other.ask(grain, "api.Add", headers, amount=amount).problem() == (422, "idempotency-mismatch")
+        for api in (other, owner):
+            assert api.post("/v1/grains/ledger/a/messages", {"type": "api.Bump"}, {"Idempotency-Key": "second"}).status == 204
+            assert api.ask("ledger/a", "api.Fail", {"Idempotency-Key": "third"}, error="actor_not_found").status == 424
+        assert add(other, "ledger/a") == 6
+        assert [add(other, "tally/plain", 1, key) for _ in range(2)] == [1, 2]
+
+        create_actor(nodes[0], {"name": "sum", "kind": "demo.counter"})
+        assert settled(lambda: other.post("/v1/actors/sum/ask/google.protobuf.Int64Value", 5)).json() == "5"
+        assert settled(lambda: other.post("/v1/actors/nobody/ask", {"type": "api.Add"})).problem() == (404, "actor-not-found")
+        assert settled(lambda: other.ask("nothing/a", "api.Add")).problem() == (404, "kind-not-found")
+
+
+def test_a_node_that_stops_leaves_no_outcome_unknown(folder):
+    with two_nodes(folder) as ((staying, leaving), apis), concurrent.futures.ThreadPoolExecutor(2) as pool:
+        grains = [f"ledger/{number}" for number in range(2)]
+        assert [add(apis[1], grain) for grain in (*grains, "tally/slow")] == [0, 0, 0]
+        has_stopped = threading.Event()
+
+        def count_up(grain):
+            """Calls a grain of the node that leaves through the other one, without keys."""
+            for expected in itertools.count(1):
+                is_last = has_stopped.wait(0.01)
+                assert add(apis[0], grain, 1) == expected
+                if is_last:
+                    return
+
+        callers = [pool.submit(count_up, grain) for grain in grains]
+        try:
+            waiting = start_waiting(leaving, apis[1], "tally/slow", folder / "release")
+            idle = apis[1].connect()
+            idle.request("GET", "/readyz")
+            assert idle.getresponse().read() == b"ok\n"
+            leaving.send(signal.SIGTERM)
+            eventually("connections are refused", lambda: not listens(apis[1].port))
+            with contextlib.closing(idle), contextlib.suppress(ConnectionError):
+                idle.request("POST", "/v1/grains/ledger/refused/ask/api.Bump")
+                assert response_on(idle).problem() == (503, "stopping")
+            (folder / "release").touch()
+            response = response_on(waiting)
+            assert (response.status, response.headers["Connection"]) == (200, "close")
+            leaving.ends(0)
+        finally:
+            has_stopped.set()
+        for caller in callers:
+            caller.result()
+        assert add(apis[0], "ledger/refused") == 0
+        staying.stop()
+
+
+def test_a_node_refuses_calls_until_it_has_started(folder):
+    (port,) = free_ports(1)
+    cluster = Cluster(folder, 2, "--cluster.minimum-peers-quorum=2", f"--api.listen=127.0.0.1:{port}")
+    with cluster.start(0):
+        eventually("the port is open", lambda: listens(port))
+        assert Api(port).get("/livez").status == 200
+        assert Api(port).get("/readyz").problem() == Api(port).ask("tally/a", "api.Add").problem() == (503, "starting")
+
+
+def test_feed(folder):
+    token = new_token(folder, "caller=tally")
+    with serving(folder, f"--admin.token-file={folder}/tokens") as (node, api):
+        def events_of(stream):
+            return (event for event in map(json.loads, stream) if "position" in event)
+
+        connections = [api.send("GET", "/v1/state/events?after=0&follow") for _ in range(3)]
+        followers = [events_of(connection.getresponse()) for connection in connections]
+        for position, name in enumerate(("a", "user@example.com", "a"), 1):
+            assert api.ask(f"ledger/{name}", "api.Bump").status == 204
+            for event in map(next, followers):
+                assert event.pop("time")
+                assert event == {"position": position, "actor": f"ledger/{name}", "messageType": "api.Bump", "message": {}}
+        page = api.get("/v1/state/events?after=1&limit=1").json()
+        assert ([event["position"] for event in page["items"]], page["next"]) == ([2], 2)
+        assert api.get("/v1/state/events?after=3").json() == {"items": [], "next": 3}
+        assert Api(api.port, token).get("/v1/state/events").json() == {"items": [], "next": 3}
+        for query in ("after=-1", "after=x", "limit=0", "folow"):
+            assert api.get(f"/v1/state/events?{query}").problem() == (400, "invalid-argument")
+        with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE, isolation_level=None)) as database:
+            database.execute("DELETE FROM events WHERE rowid = 1")
+        for query in ("after=0", "after=0&follow", "after=4"):
+            assert api.get(f"/v1/state/events?{query}").problem() == (410, "page-expired")
+        followers.pop().close()
+        connections.pop().close()
+        eventually("a follower has gone", lambda: metric(node, "goakt_api_followers") == 2)
+        node.stop()
+        assert [list(follower) for follower in followers] == [[], []]
+
+
+def test_roles_and_tls(folder):
+    refused = run_goaktd("--api.listen=0.0.0.0:4259", "config", "check")
+    assert refused.returncode == 78 and "api.listen: 0.0.0.0 is reachable from other machines" in refused.stderr
+    for role in ("caller=", "caller=a+", "viewer=tally"):
+        assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "new", "--role", role, "--name", "x").returncode == 64
+    tokens = {role: new_token(folder, role) for role in ("caller", "caller=ledger+cart", "viewer", "operator")}
+    certificate, key = make_loopback_certificate(folder, "node")
+    make_authority(folder)
+    issue_certificate(folder, "shop")
+    tls, with_certificate = (ssl.create_default_context(cafile=certificate) for _ in range(2))
+    with_certificate.load_cert_chain(folder / "shop.pem", folder / "shop.key")
+    (admin_port,) = free_ports(1)
+    (folder / "node.toml").write_text("", encoding="utf-8")
+    with serving(folder, f"--admin.token-file={folder}/tokens", f"--admin.tls.cert={certificate}", f"--admin.tls.key={key}",
+                 f"--admin.tls.client-ca={folder}/ca.pem", "--admin.tls.roles=CN=shop:caller=tally", "--admin.loopback-role=none",
+                 f"--admin.listen=127.0.0.1:{admin_port}", f"--config={folder}/node.toml") as (node, plain):
+        def statuses(token="", context=tls):
+            """Of a call to each kind and to an actor that does not exist, and of the admin API."""
+            api = Api(plain.port, token, context)
+            return (api.ask("tally/a", "api.Add").status, api.ask("ledger/a", "api.Add").status,
+                    api.post("/v1/actors/a/ask", {"type": "api.Add"}).status, Api(admin_port, token, context).get("/v1/actors").status)
+
+        assert statuses() == statuses(tokens["caller"]) == (200, 200, 404, 401)
+        assert statuses(tokens["caller=ledger+cart"]) == (403, 200, 403, 401)
+        assert statuses(context=with_certificate) == (200, 403, 403, 401)
+        assert statuses(tokens["viewer"]) == (403, 403, 403, 200)
+        assert statuses(tokens["operator"]) == (200, 200, 404, 200)
+        assert statuses("wrong") == (401,) * 4
+        limited = Api(plain.port, tokens["caller=ledger+cart"], tls)
+        assert b"tally" not in limited.get("/v1/openapi.json").body
+        assert limited.ask("ledger/a", "api.Add", {"Host": "balancer.example"}).status == 200
+        with contextlib.suppress(ConnectionError, http.client.HTTPException):
+            assert plain.get("/livez").status != 200
+
+        assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "revoke", "caller").returncode == 0
+        (folder / "node.toml").write_text('[api]\nloopback-role = "none"\n', encoding="utf-8")
+        node.ctl("reload")
+        assert statuses() == statuses(tokens["caller"]) == (401,) * 4
+        assert Api(plain.port, tls=tls).get("/readyz").status == 200
+        assert Api(plain.port, tls=tls).get("/v1/openapi.json").status == 401
+
+
+def test_openapi_describes_the_kinds(folder):
+    with serving(folder) as (_, api):
+        text = api.get("/v1/openapi.json").body.decode()
+        document = json.loads(text)
+        for section, name in re.findall(r'"#/components/(\w+)/([^"]+)"', text):
+            assert name in document["components"][section]
+        operations = [(path, method, operation) for path, item in document["paths"].items() for method, operation in item.items()]
+        assert len({operation["operationId"] for _, _, operation in operations}) == len(operations)
+        for path, method, operation in operations:
+            body = {"type": "api.Add"} if "/ask/" not in path else {}
+            response = api.request(method.upper(), path.format(kind="tally", name="a"), body if method == "post" else None)
+            assert str(response.status) in operation["responses"] and b'"not-found"' not in response.body, path
+
+        typed = document["paths"]["/v1/grains/ledger/{name}/ask/api.Add"]["post"]
+        assert [part["content"]["application/json"]["schema"]["$ref"] for part in (typed["requestBody"], typed["responses"]["200"])] == [
+            "#/components/schemas/api.Add", "#/components/schemas/api.Count"]
+        sample = {"firstName": "a", "big": "-5", "small": 1, "real": 0.5, "flag": True, "data": "AA==", "colour": "GREEN", "parts": [],
+                  "counts": {"a": {"value": 1}}, "text": "b", "at": "2020-01-01T00:00:00Z", "took": "1s", "extra": {"a": [1]},
+                  "maybe": False, "any": {"@type": "type.googleapis.com/api.Count", "value": 1}}
+        assert api.post("/v1/grains/tally/a/ask/api.Sample", sample).json() == sample
+        schemas = document["components"]["schemas"]
+        fields = schemas["api.Sample"]["properties"]
+        assert set(fields) == {*sample, "count"}
+        types = {str: "string", int: "integer", float: "number", bool: "boolean", list: "array", dict: "object"}
+        for name, value in sample.items():
+            schema = schemas[fields[name]["$ref"].split("/")[-1]] if "$ref" in fields[name] else fields[name]
+            assert types[type(value)] in schema["type"], name
