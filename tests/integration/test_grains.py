@@ -46,7 +46,8 @@ class Caller:
 
 
 def activations(node, grain, what="activated"):
-    return sum(line["grain"] == f"grains.{grain}" for line in node.lines(f"grain {what}"))
+    path = node.folder / "activations"
+    return path.exists() and path.read_text(encoding="utf-8").splitlines().count(f"{what} grains.{grain}")
 
 
 @contextlib.contextmanager
@@ -77,7 +78,6 @@ def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
                 totals = list(pool.map(lambda caller, grain=grain: caller.ask(grain), callers))
                 assert sorted(total["value"] for total in totals) == [1, 2, 3]
                 assert len({total["node"] for total in totals}) == 1
-        eventually("the log has all activations", lambda: sum(len(node.lines("grain activated")) for node in nodes) >= len(grains))
         assert [sum(activations(node, grain) for node in nodes) for grain in grains] == [1] * len(grains)
 
         assert [caller.port(f"counter/of-{number}") for number, caller in enumerate(callers)] == cluster.remoting

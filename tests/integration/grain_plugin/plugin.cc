@@ -1,13 +1,14 @@
 // Kinds of grains. The environment selects some of them:
 //   GRAINS_DURABLE   adds grains.durable, for which a cluster needs a shared database
 //   GRAINS_NONE      leaves only the actor grains.caller
-// Each activation and deactivation is logged.
+// Each activation and deactivation is a line of the file `activations` in the working directory.
 #include "goakt/goakt.h"
 #include "grains.pb.h"
 
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
+#include <fstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +27,11 @@ Total total_of(std::int32_t value, const ReceiveContext& ctx) {
   const std::size_t host = path.find('@') + 1;
   total.set_node(path.substr(host, path.find('/', host) - host));
   return total;
+}
+
+// The log would suppress frequent lines.
+void note(const char* what, const goakt::Context& context) {
+  std::ofstream("activations", std::ios::app) << what << ' ' << context.grain().to_string() << '\n';
 }
 
 // A name that begins with "broken" cannot be activated.
@@ -52,12 +58,12 @@ class Counter final : public goakt::Actor {
   goakt::Status pre_start(goakt::Context& context) override {
     if (context.grain().name().starts_with("broken"))
       return goakt::fail("grains.Broken", "it is broken");
-    context.log().info("grain activated", {{"grain", context.grain().to_string()}});
+    note("activated", context);
     return {};
   }
 
   goakt::Status post_stop(goakt::Context& context) override {
-    context.log().info("grain deactivated", {{"grain", context.grain().to_string()}});
+    note("deactivated", context);
     return {};
   }
 };

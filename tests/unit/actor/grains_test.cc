@@ -19,6 +19,12 @@ using namespace goakt;
 using namespace goakt::testing;
 using namespace std::chrono_literals;
 
+template <class T>
+T must(Result<T> result) {
+  if (!result) FAIL(result.error().message());
+  return *std::move(result);
+}
+
 struct Say {
   std::string text;
 };
@@ -129,7 +135,7 @@ TEST_CASE("the first message activates a grain, and later ones find it") {
 
 TEST_CASE("a grain asks another one, and an ask to itself is a cycle") {
   Stage stage;
-  CHECK(stage.system->ask(SpeakerId("a"), AskOther{"b"}, 1min).value().text == "b:1");
+  CHECK(must(stage.system->ask(SpeakerId("a"), AskOther{"b"}, 1min)).text == "b:1");
   CHECK(stage.system->ask(SpeakerId("a"), AskOther{"a"}, 1min).error().is(ErrorCode::ask_cycle));
   CHECK(stage.system->ask(SpeakerId("a"), AskOther{""}, 1min)
             .error()
@@ -155,7 +161,7 @@ TEST_CASE("an idle grain is deactivated after its time, and never if that is zer
   Stage stage({.deactivate_after = 10s});
   REQUIRE(
       stage.system->register_grain<Speaker>("lasting", {.deactivate_after = 0s}, &stage.journal));
-  REQUIRE(stage.system->ask(GrainId("lasting/b"), ActivateGrain(), 1s).value().is<Ack>());
+  REQUIRE(must(stage.system->ask(GrainId("lasting/b"), ActivateGrain(), 1s)).is<Ack>());
   stage.ask("a");
   stage.pass(9s);
   CHECK(stage.ask("a") == "a:2");
@@ -282,10 +288,10 @@ TEST_CASE(
     "grains of the same name, and an actor of that name, can have children of the same name") {
   Stage stage;
   REQUIRE(stage.system->register_grain<Speaker>("second", {}, &stage.journal));
-  const Pid actor = stage.system->spawn<Speaker>("a", {}, &stage.journal).value();
+  const Pid actor = must(stage.system->spawn<Speaker>("a", {}, &stage.journal));
   std::vector<std::string> paths;
   const Run adopt{[&](ReceiveContext& ctx) {
-    const std::string path = ctx.spawn<Speaker>("child", {}, &stage.journal).value().path();
+    const std::string path = must(ctx.spawn<Speaker>("child", {}, &stage.journal)).path();
     paths.push_back(path.substr(path.find(":0/") + 3));
   }};
   for (const char* id : {"speaker/a", "second/a"}) {
@@ -297,7 +303,7 @@ TEST_CASE(
   CHECK(paths == std::vector<std::string>{"GoAktGrain.speaker/a/child", "GoAktGrain.second/a/child",
                                           "a/child"});
   for (const std::string& path : paths)
-    CHECK(stage.system->actor_of(path).value().path().ends_with(":0/" + path));
+    CHECK(must(stage.system->actor_of(path)).path().ends_with(":0/" + path));
 }
 
 // Has the grains on another node as soon as the test says so.
@@ -331,7 +337,7 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
   void command(const Address&, RemoteCommand, Duration, std::function<void(Status)>) override {}
 
   Owner elsewhere() {
-    return RemoteActor{Address::parse("goakt://test@10.0.0.1:1/a").value(), shared_from_this()};
+    return RemoteActor{must(Address::parse("goakt://test@10.0.0.1:1/a")), shared_from_this()};
   }
 
   void answer(Result<Owner> owner) {

@@ -20,6 +20,12 @@ Int64Value amount_of(std::int64_t value) {
   return amount;
 }
 
+template <class T>
+T must(Result<T> result) {
+  if (!result) FAIL(result.error().message());
+  return *std::move(result);
+}
+
 struct Give {
   std::string to;
 };
@@ -56,7 +62,7 @@ TEST_CASE("a durable grain keeps its state, and durable messages and reminders a
     REQUIRE(system.register_grain<Purse>({.deactivate_after = 10s}));
     const GrainOf<Purse> ann("ann@example.com"), bob("bob / home");
     Purse::added = 0;
-    CHECK(system.ask(ann, amount_of(5), 1s).value().value() == 5);
+    CHECK(must(system.ask(ann, amount_of(5), 1s)).value() == 5);
     kit.advance(20s);
     CHECK(GrainAccess(system).count() == 0);
 
@@ -68,7 +74,7 @@ TEST_CASE("a durable grain keeps its state, and durable messages and reminders a
     CHECK(GrainAccess(system).count() == 0);
     kit.advance(2s);
     CHECK(Purse::added == 17);
-    CHECK(system.ask(bob, amount_of(0), 1s).value().value() == 12);
+    CHECK(must(system.ask(bob, amount_of(0), 1s)).value() == 12);
   });
 }
 

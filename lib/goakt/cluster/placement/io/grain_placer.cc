@@ -49,6 +49,11 @@ bool is_transient(const Error& error) {
   return std::ranges::count(kCodes, error.code()) != 0;
 }
 
+Result<Pid> unless_ending(const Pid& grain) {
+  if (grain.is_stopping()) return fail(ErrorCode::relocation_in_progress);
+  return grain;
+}
+
 bool lacks_kind(const Error& error) {
   return error.code() == ErrorCode::type_not_registered ||
          error.code() == ErrorCode::grain_not_registered;
@@ -102,10 +107,7 @@ class GrainPlacer::Protocol {
   }
 
   coro::Task<Result<Pid>> activate_here(GrainId id) {
-    if (const Pid existing = grains_.find(id)) {
-      if (existing.is_stopping()) co_return fail(ErrorCode::relocation_in_progress);
-      co_return existing;
-    }
+    if (const Pid existing = grains_.find(id)) co_return unless_ending(existing);
     GOAKT_CO_CHECK(check_can_run(id));
     if (!cluster.membership->has_quorum())
       co_return fail(ErrorCode::cluster_quorum,
@@ -114,8 +116,11 @@ class GrainPlacer::Protocol {
         strand->call<void>(std::bind_front(&Registry::claim, cluster.registry, record_of(id)));
     GOAKT_CO_CHECK(co_await claim);
     auto start = strand->call<Pid>([this, id](const Store::Callback<Pid>& done) {
-      // A drain may have begun during the claim.
-      Result<Pid> grain = check_can_run(id).and_then([&] { return grains_.activate(id); });
+      // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
+      const Pid existing = grains_.find(id);
+      Result<Pid> grain = existing
+                              ? unless_ending(existing)
+                              : check_can_run(id).and_then([&] { return grains_.activate(id); });
       if (!grain) cluster.registry->release(id.path());
       done(std::move(grain));
     });
