@@ -26,6 +26,10 @@ _goaktctl() {
   # Bash replaces only what follows the last of its separators.
   local kept=${current%"${current##*[$COMP_WORDBREAKS]}"}
   COMPREPLY=("${candidates[@]#"$kept"}")
+  # The names of grains are free text, which the shell must not interpret.
+  for i in "${!COMPREPLY[@]}"; do
+    [[ ${COMPREPLY[i]} == *[[:space:]\'\"\`\$\;\&\|\(\)\<\>\\\!\*\?\[\{]* ]] && printf -v "COMPREPLY[i]" %q "${COMPREPLY[i]}"
+  done
   [[ $directive == :nospace ]] && compopt -o nospace
   return 0
 }

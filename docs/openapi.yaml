@@ -34,6 +34,7 @@ tags:
   - {name: meta}
   - {name: node}
   - {name: actor}
+  - {name: grain}
   - {name: message}
   - {name: schedule}
   - {name: state, description: "durable actors; 501 feature-disabled on a node without a durable kind"}
@@ -149,6 +150,36 @@ paths:
       parameters: [{$ref: "#/components/parameters/dryRun"}, {name: firstLine, in: query, schema: {type: integer, minimum: 1}, description: number of the first line in the response}]
       requestBody: {required: true, content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/MessageLine"}}}}
       responses: {"200": {description: results, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/LineAnswer"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/grains:
+    get:
+      tags: [grain]
+      operationId: listGrains
+      x-role: viewer
+      summary: "The active grains of a node, in pages; those of a GoAkt (Go) member are read from their records"
+      parameters:
+        - {name: prefix, in: query, schema: {type: string}, description: a prefix of KIND/NAME}
+        - {name: kind, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/page"}
+        - {$ref: "#/components/parameters/nodeQuery"}
+        - {$ref: "#/components/parameters/watch"}
+        - {$ref: "#/components/parameters/fields"}
+      responses: {"200": {description: a page, content: {application/json: {schema: {$ref: "#/components/schemas/GrainList"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/grains/{kind}/{name}:
+    parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
+    get: {tags: [grain], operationId: getGrain, x-role: viewer, summary: "A grain on any member; 404 if it is not active", responses: {"200": {description: grain, content: {application/json: {schema: {$ref: "#/components/schemas/Grain"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/grains/{kind}/{name}/activate:
+    parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
+    post: {tags: [grain], operationId: activateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Activates a grain unless it is active, responses: {"200": {$ref: "#/components/responses/GrainOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/grains/{kind}/{name}/deactivate:
+    parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
+    post: {tags: [grain], operationId: deactivateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deactivates a grain and waits for that; 404 if it is not active", responses: {"200": {$ref: "#/components/responses/GrainOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/grains/{kind}/{name}/messages:
+    parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
+    post: {tags: [grain], operationId: tellGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: "Waits until the grain is active, and sends a message (tell)", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: the message is sent, content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/grains/{kind}/{name}/ask:
+    parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
+    post: {tags: [grain], operationId: askGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: Sends a message to a grain and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: the reply, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/tree:
     get:
       tags: [actor]
@@ -173,7 +204,7 @@ paths:
         - {name: windowMs, in: query, schema: {type: integer, minimum: 10, maximum: 10000, default: 1000}}
         - {name: system, in: query, schema: {type: boolean}}
       responses: {"200": {description: rows, content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/kinds: {get: {tags: [actor], operationId: listKinds, x-role: viewer, summary: Registered kinds of actors, responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/KindList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/kinds: {get: {tags: [actor], operationId: listKinds, x-role: viewer, summary: Registered kinds of actors and grains, parameters: [{name: type, in: query, schema: {enum: [actor, grain]}}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/KindList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/kinds/{kind}: {parameters: [{$ref: "#/components/parameters/kind"}], get: {tags: [actor], operationId: getKind, x-role: viewer, summary: One kind, responses: {"200": {description: kind, content: {application/json: {schema: {$ref: "#/components/schemas/Kind"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/types: {get: {tags: [message], operationId: listTypes, x-role: viewer, summary: Known message types, parameters: [{name: prefix, in: query, schema: {type: string}}, {$ref: "#/components/parameters/limit"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/TypeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/types/{name}: {parameters: [{$ref: "#/components/parameters/name"}], get: {tags: [message], operationId: getType, x-role: viewer, summary: "The fields of a message type, and a template", responses: {"200": {description: type, content: {application/json: {schema: {$ref: "#/components/schemas/Type"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -320,7 +351,7 @@ paths:
         - {name: maxDeadLettersRate, in: query, schema: {type: number, minimum: 0}, description: "dead letters per second on this node, averaged over the last minute"}
       responses: {"200": {description: "the findings, also if the cluster is unhealthy", content: {application/json: {schema: {$ref: "#/components/schemas/ClusterCheck"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/cluster/findings: {get: {tags: [cluster], operationId: listFindings, x-role: viewer, summary: "Runs the checks of this member, which takes up to four seconds", responses: {"200": {description: findings, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Finding"}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/cluster/names: {get: {tags: [cluster], operationId: listRunningNames, x-role: viewer, summary: "The names of the top-level actors on this node, except those that are paused, moving or stopping", parameters: [{name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page"}], responses: {"200": {description: names, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: string}}, next: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/cluster/names: {get: {tags: [cluster], operationId: listRunningNames, x-role: viewer, summary: "The names of the top-level actors and the paths of the grains on this node, except those that are paused, moving or stopping", parameters: [{name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page"}], responses: {"200": {description: names, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: string}}, next: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/down-unreachable:
     post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Marks the unreachable members as down, so that this side of a split continues; they must not be running", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -392,6 +423,7 @@ components:
     verbose: {name: verbose, in: query, schema: {type: boolean}, description: return all checks as JSON}
     name: {name: name, in: path, required: true, schema: {type: string}, description: "NAME of a top-level actor, PARENT%2FNAME of a child, or an address. GET also finds a child by NAME if no other actor has that name; 409 ambiguous-name if several have it"}
     kind: {name: kind, in: path, required: true, schema: {type: string}}
+    grainName: {name: name, in: path, required: true, schema: {type: string}, description: "any UTF-8 text without control characters, percent-encoded"}
     ref: {name: ref, in: path, required: true, schema: {type: string}}
     id: {name: id, in: path, required: true, schema: {type: string}}
     stateId: {name: id, in: path, required: true, schema: {type: string}, description: KIND%2FNAME of a durable actor}
@@ -414,6 +446,7 @@ components:
     Health: {description: all checks succeed, content: {text/plain: {schema: {type: string}}, application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     Unhealthy: {description: a check fails, content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}, application/json: {schema: {$ref: "#/components/schemas/Health"}}}}
     ActorOrPlan: {description: "the changed actor, or with dryRun the plan", content: {application/json: {schema: {$ref: "#/components/schemas/Actor"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}
+    GrainOrPlan: {description: "the grain, or with dryRun the plan", content: {application/json: {schema: {$ref: "#/components/schemas/Grain"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}
     ScheduleOrPlan: {description: "the changed schedule, or with dryRun the plan", content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}
     Plan: {description: "with dryRun, the plan", content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}
     Schedule: {description: schedule, content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}}
@@ -494,6 +527,7 @@ components:
         system: {type: string}
         uptimeSeconds: {type: number, minimum: 0}
         actors: {type: integer, minimum: 0}
+        grains: {type: integer, minimum: 0, description: "the active ones, which `actors` does not count"}
         mailbox: {type: integer, minimum: 0, description: messages in all mailboxes}
         load: {type: number, minimum: 0, description: share of the worker threads that are running actors}
         weight: {type: integer, minimum: 0, maximum: 1000}
@@ -743,6 +777,24 @@ components:
         metrics: {$ref: "#/components/schemas/ActorMetrics"}
         partition: {type: integer}
         source: {enum: [live, registry]}
+    Grain:
+      type: object
+      required: [kind, id, grainKind, name, state]
+      properties:
+        kind: {const: Grain}
+        id: {type: string, description: KIND/NAME}
+        grainKind: {type: string}
+        name: {type: string}
+        state: {type: string, examples: [activating, active, paused, deactivating, deactivated, inactive]}
+        node: {type: string}
+        impl: {type: string}
+        address: {type: string, description: "of its actor, as in events and dead letters; the name is escaped"}
+        metrics: {$ref: "#/components/schemas/ActorMetrics"}
+        eager: {type: boolean}
+        role: {type: string}
+        deactivateAfterMs: {type: integer, minimum: 1, description: absent if the grain stays active while it is idle}
+        source: {enum: [live, registry], description: a record has no address and no metrics}
+    GrainList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Grain"}}, next: {type: string}, approxTotal: {type: integer, minimum: 0}}}
     Supervisor:
       type: object
       properties:
@@ -787,6 +839,7 @@ components:
         node: {type: string}
         windowMs: {type: integer, minimum: 0}
         actors: {type: integer, minimum: 0}
+        grains: {type: integer, minimum: 0}
     BenchRequest:
       type: object
       additionalProperties: false
@@ -901,7 +954,7 @@ components:
       properties:
         kind: {const: Kind}
         name: {type: string}
-        type: {enum: [actor]}
+        type: {enum: [actor, grain]}
         from: {type: string}
         accepts: {type: array, items: {type: string}, description: the handled message types; empty if the kind accepts any}
         nodes: {type: array, items: {type: string}, description: "the nodes that have registered the kind; in lists, only the node that responds"}
@@ -1099,5 +1152,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted"}
+        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, `grains` is their number"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

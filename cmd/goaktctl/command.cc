@@ -5,14 +5,14 @@ namespace goaktctl {
 std::vector<Command> all_commands() {
   std::vector<Command> all;
   for (const auto& list :
-       {actor_commands,      tree_commands,       top_commands,        message_commands,
-        kind_commands,       schedule_commands,   deadletter_commands, event_commands,
-        log_commands,        metric_commands,     trace_commands,      node_commands,
-        health_commands,     version_commands,    config_commands,     operation_commands,
-        bench_commands,      wait_commands,       cluster_commands,    placement_commands,
-        topic_commands,      context_commands,    api_commands,        schema_commands,
-        debug_commands,      completion_commands, help_commands,       discovery_commands,
-        datacenter_commands, quarantine_commands, state_commands}) {
+       {actor_commands,     tree_commands,       top_commands,        message_commands,
+        grain_commands,     kind_commands,       schedule_commands,   deadletter_commands,
+        event_commands,     log_commands,        metric_commands,     trace_commands,
+        node_commands,      health_commands,     version_commands,    config_commands,
+        operation_commands, bench_commands,      wait_commands,       cluster_commands,
+        placement_commands, topic_commands,      context_commands,    api_commands,
+        schema_commands,    debug_commands,      completion_commands, help_commands,
+        discovery_commands, datacenter_commands, quarantine_commands, state_commands}) {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;
@@ -39,7 +39,8 @@ std::string_view about_noun(std::string_view noun) {
       {"debug", "Collect diagnostic information"},
       {"discovery", "Inspect how members find each other"},
       {"event", "Show actor and cluster events"},
-      {"kind", "Inspect registered actor kinds"},
+      {"grain", "Inspect and call grains"},
+      {"kind", "Inspect registered kinds of actors and grains"},
       {"log", "Show node logs"},
       {"node", "Manage nodes"},
       {"op", "Manage long-running operations"},

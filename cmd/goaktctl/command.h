@@ -62,6 +62,7 @@ std::vector<Command> debug_commands();
 std::vector<Command> datacenter_commands();
 std::vector<Command> discovery_commands();
 std::vector<Command> event_commands();
+std::vector<Command> grain_commands();
 std::vector<Command> health_commands();
 std::vector<Command> help_commands();
 std::vector<Command> kind_commands();

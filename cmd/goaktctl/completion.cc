@@ -46,6 +46,7 @@ struct Source {
 
 constexpr Source kSources[] = {
     {"@actor", "/v1/actors?limit=50&fields=name,parent,actorKind", "actorKind"},
+    {"@grain", "/v1/grains?limit=50&fields=id,state", "state"},
     {"@kind", "/v1/kinds", "from"},
     {"@type", "/v1/types?limit=200", "from"},
     {"@node", "/v1/nodes", "state"},
@@ -57,6 +58,8 @@ constexpr Source kSources[] = {
     {"@state", "/v1/state/actors?limit=50", "type"},
     {"@message", "/v1/state/messages?limit=50&fields=id,messageType", "messageType"},
 };
+
+constexpr Source kGrainKinds{"@kind", "/v1/kinds?type=grain", "from"};
 
 // Fetches candidates from the node. Errors result in an empty list and are not printed, because
 // they would disturb the command line that the user is editing.
@@ -72,7 +75,8 @@ class CandidateFetcher {
     if (!ready_) return {};
     Query query(session_.with_node(source.target));
     const std::string_view name = source.name;
-    if (name == "@actor" || name == "@type" || name == "@state") query.add("prefix", prefix);
+    if (name == "@actor" || name == "@grain" || name == "@type" || name == "@state")
+      query.add("prefix", prefix);
     const fs::path cache = cache_file(query.target());
     if (auto cached = read_cache(cache)) return *cached;
     auto client = session_.new_client(kNodeTimeout);
@@ -306,6 +310,14 @@ class Completer {
     CandidateFetcher fetcher(given_);
     if (what == "@context") {
       for (const Context& context : fetcher.contexts().contexts) add(context.name);
+      return;
+    }
+    // An id begins with a kind, whether or not that has active grains.
+    const bool begins_id = what == "@grain" && begun.find('/') == std::string::npos;
+    if (begins_id || what == "@grain-kind") {
+      for (const Candidate& kind : fetcher.fetch(kGrainKinds, begun))
+        add(kind.value + (begins_id ? "/" : ""), kind.description);
+      out_.no_space = begins_id;
       return;
     }
     for (const Source& source : kSources)

@@ -46,6 +46,7 @@ NEEDS = {
     r"account/4711": "goaktctl spawn 4711 --kind durable.counter -q; "
         "goaktctl ask 4711 --type durable.Add --json '{}' -q",
     r"4711/17|interest": "goaktctl ask 4711 --type durable.Remind --json '{\"name\":\"interest\",\"delayMs\":3600000}' -q",
+    r"grain (get|deactivate) ": "goaktctl grain activate grains.counter/4711 -q",
     r"op-3f2a": "goaktctl bench tell --for 5s --detach -q",
 }
 # Names in examples that differ on this node.
@@ -57,10 +58,11 @@ NAMES = {
     r"/var/lib/goaktd/": "$PWD/",
     r"account/4711/17": "durable.counter/4711/1",
     r"account/4711": "durable.counter/4711",
+    r"\bcart\b": "grains.counter",
     r'"balance": 100': '"value": 100',
 }
 # Commands that document 13 but succeed on this node.
-HERE = {"node ping", "debug stacks", "actor spawn", "actor top", "actor get", "actor ask"}
+HERE = {"node ping", "debug stacks", "actor spawn", "actor top", "actor get", "actor ask", "grain deactivate"}
 # Examples that wait for other nodes: exit code, and a shorter timeout.
 ENDS = {
     "goaktctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s": (8, "60s", "100ms"),
@@ -113,7 +115,7 @@ def test_example(folder, command, example, as_json):
         line += " -o json"
 
     shell = Shell(folder, GOAKTCTL_YES="1")
-    plugin = build.plugin("durable_plugin" if is_durable else "bank")
+    plugin = build.plugin("durable_plugin" if is_durable else "grain_plugin" if command.path.startswith("grain ") else "bank")
     with shell.node("--admin.rate=0", "--demo.kinds=true", f"--plugins.load={plugin}"):
         for need, preparation in NEEDS.items():
             if re.search(need, example):

@@ -30,8 +30,9 @@ Command deadletter_list_command() {
       .examples = {"goaktctl dead-letters", "goaktctl dead-letters --to order-7 -o json",
                    "goaktctl dead-letters --node self", "goaktctl dead-letters -w"},
       .flags = with_list_flags(
-          {{"--to", &o->to, "only messages sent to this actor", false, "@actor"},
-           {"--from", &o->from, "only messages sent by this actor", false, "@actor"},
+          {{"--to", &o->to, "only messages sent to this actor or grain/KIND/NAME", false, "@actor"},
+           {"--from", &o->from, "only messages sent by this actor or grain/KIND/NAME", false,
+            "@actor"},
            {"--type", &o->type, "only messages of this type", false, "@type"},
            {"--reason", &o->reason, "only dead letters with this reason"},
            {"--since", &o->since,
@@ -40,7 +41,7 @@ Command deadletter_list_command() {
           o->paging),
       .run = [o](Session& session) -> int {
         Query query("/v1/deadletters");
-        query.add("to", plain_name(o->to)).add("from", plain_name(o->from));
+        query.add("to", actor_or_grain(o->to)).add("from", actor_or_grain(o->from));
         query.add("type", o->type).add("reason", o->reason);
         if (const auto exit = add_since(session, query, o->since)) return *exit;
         return print_cluster_pages(session, schema_of("deadletter"), query, o->paging);

@@ -28,7 +28,7 @@ Query event_query(const EventOptions& o) {
   std::string types;
   for (const std::string& type : o.types) types += (types.empty() ? "" : ",") + type;
   Query query("/v1/events");
-  return query.add("type", types).add("actor", plain_name(o.actor));
+  return query.add("type", types).add("actor", actor_or_grain(o.actor));
 }
 
 int watch_events(Session& session, EventOptions& o) {
@@ -79,8 +79,10 @@ std::vector<Command> event_commands() {
           .examples = {"goaktctl events", "goaktctl events -f -o ndjson",
                        "goaktctl events --since 10m --type actor.suspended",
                        "goaktctl events --node self"},
-          .flags = with_watch_flags(
-              {{"--actor", &events->actor, "only events of this actor", false, "@actor"}}, *events),
+          .flags =
+              with_watch_flags({{"--actor", &events->actor,
+                                 "only events of this actor or grain/KIND/NAME", false, "@actor"}},
+                               *events),
           .run = [events](Session& session) -> int { return watch_events(session, *events); },
           .exits = {Exit::partial},
       },
@@ -90,11 +92,12 @@ std::vector<Command> event_commands() {
           .summary = "List the most recent events",
           .http = "GET /v1/events",
           .examples = {"goaktctl event list --type actor.suspended"},
-          .flags = with_list_flags(
-              {{"--type", &listed->types, "only events of this type; repeatable"},
-               {"--actor", &listed->actor, "only events of this actor", false, "@actor"},
-               nodes_flag(paging->nodes)},
-              *paging),
+          .flags =
+              with_list_flags({{"--type", &listed->types, "only events of this type; repeatable"},
+                               {"--actor", &listed->actor,
+                                "only events of this actor or grain/KIND/NAME", false, "@actor"},
+                               nodes_flag(paging->nodes)},
+                              *paging),
           .run = [listed, paging](Session& session) -> int {
             return print_cluster_pages(session, schema_of("event"), event_query(*listed), *paging);
           },

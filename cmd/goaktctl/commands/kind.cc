@@ -16,7 +16,7 @@ Command kind_get_command() {
   return {
       .noun = "kind",
       .verb = "get",
-      .summary = "Show an actor kind and the nodes that have registered it",
+      .summary = "Show a kind of actor or grain, and the nodes that have registered it",
       .http = "GET /v1/kinds/{kind}",
       .examples = {"goaktctl kind get demo.echo -o json"},
       .flags = {{"KIND", name.get(), "name of the kind; see goaktctl kind list", true, "@kind"}},
@@ -67,7 +67,7 @@ std::vector<Command> kind_commands() {
               .noun = "kind",
               .verb = "list",
               .aliases = {"kinds"},
-              .summary = "List the kinds of actors that can be spawned",
+              .summary = "List the kinds of actors that can be spawned, and those of grains",
               .http = "GET /v1/kinds",
               .examples = {"goaktctl kind list", "goaktctl kinds -o name"},
               .flags = with_list_flags({}, kinds->paging),

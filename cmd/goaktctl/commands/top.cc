@@ -26,6 +26,7 @@ struct TopOptions {
 struct Top {
   std::vector<Json> rows;
   std::uint64_t actors = 0;
+  std::uint64_t grains = 0;
   std::string missing;  // a line for each node that has not returned its actors
 };
 
@@ -49,12 +50,18 @@ std::optional<Top> fetch_top(Session& session, const TopOptions& o,
     const auto response = session.get(query.target(), exit);
     if (!response) return std::nullopt;
     const auto items = response->items("items");
-    return Top{{items.begin(), items.end()}, response->count("actors").value_or(0), {}};
+    return Top{{items.begin(), items.end()},
+               response->count("actors").value_or(0),
+               response->count("grains").value_or(0),
+               {}};
   }
   const auto responses = get_from_nodes(session, std::move(query), o.nodes, exit);
   if (!responses) return std::nullopt;
-  Top top{responses->items(), 0, missing_text(*responses)};
-  for (const Json& one : responses->documents) top.actors += one.count("actors").value_or(0);
+  Top top{responses->items(), 0, 0, missing_text(*responses)};
+  for (const Json& one : responses->documents) {
+    top.actors += one.count("actors").value_or(0);
+    top.grains += one.count("grains").value_or(0);
+  }
   const std::string_view member = sort_member(o.by);
   std::stable_sort(top.rows.begin(), top.rows.end(), [&](const Json& a, const Json& b) {
     return a.number(member).value_or(0) > b.number(member).value_or(0);
@@ -79,19 +86,23 @@ int print_top(Session& session, const TopOptions& o) {
   return exit;
 }
 
+std::string totals_of(const Top& top) {
+  return "actors " + short_number(static_cast<double>(top.actors)) +
+         (top.grains == 0 ? "" : "   grains " + short_number(static_cast<double>(top.grains)));
+}
+
 int watch_top(Session& session, const TopOptions& o) {
   // Most of the interval is spent in the request, while the node measures.
   const auto window = std::min(o.interval, std::chrono::milliseconds(4'000));
   const std::string title = "top by " + o.by + "   every " +
                             short_duration(std::chrono::duration<double>(o.interval).count());
-  return watch_text(session, title, o.interval - window,
-                    [&](int& exit) -> std::optional<std::string> {
-                      const auto top = fetch_top(session, o, window, exit);
-                      if (!top) return std::nullopt;
-                      return "actors " + short_number(static_cast<double>(top->actors)) + "\n\n" +
-                             session.out().table(top_schema(o), top->rows) +
-                             (top->missing.empty() ? "" : "\n" + top->missing + "\n");
-                    });
+  return watch_text(
+      session, title, o.interval - window, [&](int& exit) -> std::optional<std::string> {
+        const auto top = fetch_top(session, o, window, exit);
+        if (!top) return std::nullopt;
+        return totals_of(*top) + "\n\n" + session.out().table(top_schema(o), top->rows) +
+               (top->missing.empty() ? "" : "\n" + top->missing + "\n");
+      });
 }
 
 }  // namespace
@@ -102,7 +113,7 @@ std::vector<Command> top_commands() {
       .noun = "actor",
       .verb = "top",
       .aliases = {"top"},
-      .summary = "Show the busiest actors, refreshed live on a terminal",
+      .summary = "Show the busiest actors and grains, refreshed live on a terminal",
       .http = "GET /v1/top",
       .examples = {"goaktctl top", "goaktctl top --by mailbox --rows 5 --once",
                    "goaktctl top --by latency --columns NAME,WAIT,MAILBOX",

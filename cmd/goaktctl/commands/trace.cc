@@ -23,12 +23,12 @@ std::vector<Command> trace_commands() {
       .http = "POST /v1/trace",
       .examples = {"goaktctl trace order-7",
                    "goaktctl trace order-7 --for 1m --max 100 --bodies -o ndjson"},
-      .flags = {{"NAME", &o->name, "name of the actor", true, "@actor"},
+      .flags = {{"NAME", &o->name, "name of the actor, or grain/KIND/NAME", true, "@actor"},
                 {"--for", &o->time, "duration of the trace"},
                 {"--max", &o->max_messages, "maximum number of messages"},
                 {"--bodies", &o->bodies, "include message bodies"}},
       .run = [o](Session& session) -> int {
-        const Json body = {{"actor", plain_name(o->name)},
+        const Json body = {{"actor", actor_or_grain(o->name)},
                            {"forMs", o->time.count()},
                            {"max", o->max_messages},
                            {"bodies", o->bodies}};

@@ -107,7 +107,7 @@ struct Trees {
 
 std::optional<Trees> fetch_trees(Session& session, const TreeOptions& o, int& exit) {
   Query query("/v1/tree");
-  query.add("root", plain_name(o.root)).add("depth", o.depth);
+  query.add("root", actor_or_grain(o.root)).add("depth", o.depth);
   query.add("maxChildren", o.max_children).add_switch("system", o.system);
   if (o.nodes.empty()) {
     auto tree = session.get(query.target(), exit);
@@ -161,7 +161,8 @@ std::vector<Command> tree_commands() {
       .http = "GET /v1/tree",
       .examples = {"goaktctl tree", "goaktctl tree orders --depth 1 --max-children 100",
                    "goaktctl tree --node self", "goaktctl tree -w"},
-      .flags = {{"ROOT", &o->root, "actor at the root of the tree (default: all actors)", false,
+      .flags = {{"ROOT", &o->root,
+                 "actor or grain/KIND at the root of the tree (default: all actors)", false,
                  "@actor"},
                 nodes_flag(o->nodes),
                 {"--depth", &o->depth, "number of levels to show"},
@@ -172,8 +173,9 @@ std::vector<Command> tree_commands() {
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
                 {"--interval", &o->interval, "refresh interval of --watch"}},
       .run = [o](Session& session) -> int {
-        // The endpoint finds the node of a root, which has all of its descendants.
-        if (o->root.empty())
+        // The endpoint finds the node of a root, which has all of its descendants. The grains of a
+        // kind are on all nodes.
+        if (o->root.empty() || o->root.starts_with("grain/"))
           if (const auto exit = default_to_all_nodes(session, o->nodes)) return *exit;
         const bool is_live =
             o->watch && session.out().is_plain_table() && is_terminal(STDOUT_FILENO);

@@ -1,5 +1,6 @@
 #include "output/schema.h"
 
+#include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
 
@@ -27,6 +28,13 @@ std::string distance(const Json& value, Now now, bool is_age) {
   const double ago = (Seconds(now.time_since_epoch()) - Seconds(time->time_since_epoch())).count();
   if (is_age) return short_duration(std::max(ago, 0.0));
   return ago >= 0 ? short_duration(ago) : "in " + short_duration(-ago);
+}
+
+std::string actor_text(const std::string& address) {
+  const auto path = address.find(goakt::GrainId::kPathPrefix);
+  if (path == std::string::npos || (path != 0 && address[path - 1] != '/')) return address;
+  const auto grain = goakt::GrainId::from_path(std::string_view(address).substr(path));
+  return grain ? "grain/" + grain->to_string() : address;
 }
 
 const char* json_type(FieldType type) {
@@ -111,6 +119,8 @@ std::string cell_of(const Field& field, const Json& thing, Now now) {
       return value->is_array() ? joined(*value) : cell_text(*value);
     case FieldType::message:
       return message_text(thing);
+    case FieldType::actor:
+      return actor_text(cell_text(*value));
     case FieldType::number:
       return number && !value->count() ? short_number(*number) : cell_text(*value);
     default:

@@ -25,6 +25,8 @@ enum class FieldType : std::uint8_t {
   list,
   // A log line's message, followed by the fields of the line that have no column.
   message,
+  // The name or address of an actor. That of a grain is shown as grain/KIND/NAME.
+  actor,
 };
 
 // A table column: the path of its value in the JSON and its appearance.

@@ -64,9 +64,9 @@ std::vector<std::size_t> Table::choose(std::vector<std::size_t>& widths,
 
 std::string_view state_color(std::string_view word) {
   constexpr std::string_view kGood[] = {"running", "active", "succeeded", "ok", "met", "ready"};
-  constexpr std::string_view kBusy[] = {"suspended",  "paused",   "pending",
-                                        "cancelling", "draining", "cordoned",
-                                        "starting",   "waiting",  "warn"};
+  constexpr std::string_view kBusy[] = {"suspended", "paused",     "pending",     "cancelling",
+                                        "draining",  "cordoned",   "starting",    "waiting",
+                                        "warn",      "activating", "deactivating"};
   constexpr std::string_view kBad[] = {"failed",     "stopping", "stopped", "left",
                                        "error",      "fatal",    "partial", "unreachable",
                                        "impossible", "cancelled"};

@@ -137,6 +137,8 @@ int await_operation(Session& session, Json& operation) {
     session.info("operation " + id + ": " + progress_line(operation) +
                  (reason.empty() ? "" : "\n  " + printable(reason)) + failure_lines(operation));
   }
+  if (const auto grains = operation.count("result.grains"))
+    session.info("deactivated " + std::to_string(*grains) + (*grains == 1 ? " grain" : " grains"));
   if (const std::string remaining = remaining_lines(operation); !remaining.empty())
     session.info(remaining);
   return exit;

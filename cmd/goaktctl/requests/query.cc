@@ -1,6 +1,7 @@
 #include "requests/query.h"
 
 #include "goakt/backend/http/client.h"
+#include "goakt/base/grain_id.h"
 
 namespace goaktctl {
 
@@ -61,6 +62,15 @@ std::string_view plain_id(std::string_view noun, std::string_view id) {
   if (id.starts_with(noun) && id.substr(noun.size()).starts_with('/'))
     id.remove_prefix(noun.size() + 1);
   return id;
+}
+
+std::string actor_or_grain(std::string_view name) {
+  const std::string_view id = plain_id("grain", name);
+  if (id == name) return std::string(plain_name(name));
+  if (id.find('/') == std::string_view::npos)
+    return std::string(goakt::GrainId::kPathPrefix).append(id);
+  const goakt::GrainId grain(id);
+  return grain.validate() ? grain.path() : std::string(name);
 }
 
 std::string item_target(std::string_view folder, std::string_view id, std::string_view rest) {

@@ -40,5 +40,8 @@ std::string item_target(std::string_view folder, std::string_view id, std::strin
 // "actor/order-7" becomes "order-7".
 std::string_view plain_name(std::string_view name);
 std::string_view plain_id(std::string_view noun, std::string_view id);
+// As plain_name, but "grain/KIND/NAME" becomes the name of the grain's actor, and "grain/KIND" that
+// of the parent of these.
+std::string actor_or_grain(std::string_view name);
 
 }  // namespace goaktctl

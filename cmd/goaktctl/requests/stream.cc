@@ -41,6 +41,7 @@ std::string stream_line(const std::vector<Field>& fields, const Json& object) {
   std::string line;
   for (const Field& field : fields) {
     std::string cell = field.type == FieldType::message ? cell_of(field, object, Now())
+                       : field.type == FieldType::actor ? printable(cell_of(field, object, Now()))
                                                         : cell_at(object, field.path);
     const bool is_time = field.type == FieldType::time || field.path == "time";
     // Of "2026-01-02T03:04:05.678Z", only the time of day is shown.

@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/worker_pool.h"
+#include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 
 #include <utility>
@@ -25,17 +26,34 @@ TimePoint time_of_system(const Pid& pid) {
 
 }  // namespace
 
-Result<AskFuture> AskFuture::ask(const Pid& to, Message message, std::chrono::nanoseconds timeout) {
+Result<AskFuture> AskFuture::open(const Pid& to, Message& message,
+                                  std::chrono::nanoseconds timeout) {
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
   if (internal::this_thread.gate != nullptr)
     return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
   std::string type(message.type_name());
   ReplySlot& slot = internal::acquire_slot();
   AskFuture pending(slot, to, std::move(type), timeout);
-  Envelope* envelope = message.release();
-  envelope->origin = internal::origin_of(slot);
+  message.get()->origin = internal::origin_of(slot);
   internal::set_ask_deadline(slot, pending.deadline_);
-  GOAKT_CHECK(internal::deliver(to, envelope));
+  return pending;
+}
+
+Result<AskFuture> AskFuture::ask(const Pid& to, Message message, std::chrono::nanoseconds timeout) {
+  GOAKT_TRY(AskFuture pending, open(to, message, timeout));
+  GOAKT_CHECK(internal::deliver(to, message.release()));
+  return pending;
+}
+
+Result<AskFuture> AskFuture::ask(const ActorSystem& system, const GrainId& to, Message message,
+                                 std::chrono::nanoseconds timeout) {
+  if (!message) return fail(ErrorCode::invalid_message);
+  if (system.internals().state < internal::System::State::running)
+    return fail(ErrorCode::actor_system_not_started);
+  GOAKT_TRY(AskFuture pending, open(system.no_sender(), message, timeout));
+  pending.grain_ = to.path();
+  static_cast<void>(
+      system.internals().grains.send(to, std::move(message)));  // An error is the reply.
   return pending;
 }
 
@@ -50,6 +68,7 @@ AskFuture::AskFuture(ReplySlot& slot, const Pid& to, std::string type,
 AskFuture::AskFuture(AskFuture&& other) noexcept
     : slot_(std::exchange(other.slot_, nullptr)),
       to_(other.to_),
+      grain_(std::move(other.grain_)),
       type_(std::move(other.type_)),
       timeout_(other.timeout_),
       deadline_(other.deadline_) {}
@@ -59,6 +78,7 @@ AskFuture& AskFuture::operator=(AskFuture&& other) noexcept {
     drop();
     slot_ = std::exchange(other.slot_, nullptr);
     to_ = other.to_;
+    grain_ = std::move(other.grain_);
     type_ = std::move(other.type_);
     timeout_ = other.timeout_;
     deadline_ = other.deadline_;
@@ -91,8 +111,10 @@ Result<Message> AskFuture::get() {
   ReplySlot& slot = *std::exchange(slot_, nullptr);
   if (!internal::await_reply(system, slot, left)) {
     internal::release_slot(slot);
-    internal::dead_letter(system, internal::path_of(*system.no_sender), to_.path(), type_,
+    const std::string receiver = grain_.empty() ? to_.path() : system.address_prefix() + grain_;
+    internal::dead_letter(system, internal::path_of(*system.no_sender), receiver, type_,
                           internal::kNoReplyInTime);
+    if (!grain_.empty()) return fail(ErrorCode::request_timeout);
     return unexpected(internal::ask_timeout_error(to_, type_, timeout_));
   }
   Envelope* reply = std::exchange(slot.reply, nullptr);

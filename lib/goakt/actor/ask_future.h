@@ -3,6 +3,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
@@ -10,6 +11,8 @@
 #include <string>
 
 namespace goakt {
+
+class ActorSystem;
 
 namespace internal {
 struct ReplySlot;
@@ -23,6 +26,9 @@ class GOAKT_API AskFuture {
   // Sends the message. Errors: those of Pid::ask that occur before the reply.
   [[nodiscard]] static Result<AskFuture> ask(const Pid& to, Message message,
                                              std::chrono::nanoseconds timeout);
+  // Sends the message to a grain on any node. get() returns the errors of its activation.
+  [[nodiscard]] static Result<AskFuture> ask(const ActorSystem& system, const GrainId& to,
+                                             Message message, std::chrono::nanoseconds timeout);
   AskFuture(AskFuture&& other) noexcept;
   AskFuture& operator=(AskFuture&& other) noexcept;
   ~AskFuture();
@@ -37,10 +43,13 @@ class GOAKT_API AskFuture {
   AskFuture(internal::ReplySlot& slot, const Pid& to, std::string type,
             std::chrono::nanoseconds timeout);
 
+  // Makes an ask of the message, without sending it.
+  static Result<AskFuture> open(const Pid& to, Message& message, std::chrono::nanoseconds timeout);
   void drop() noexcept;
 
   internal::ReplySlot* slot_;
-  Pid to_;
+  Pid to_;             // for a grain, any actor of the system
+  std::string grain_;  // its path, or empty
   std::string type_;
   std::chrono::nanoseconds timeout_;
   TimePoint deadline_;

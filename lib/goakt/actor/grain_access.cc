@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/system.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace goakt {
 
@@ -23,9 +24,10 @@ Pid GrainAccess::find(const GrainId& id) const {
 
 GrainAccess::Page GrainAccess::scan(std::uint64_t cursor, std::size_t limit) const {
   Page page;
-  page.next = grains_.system().names.scan(cursor, limit, [&](const Cell& cell) {
+  if (count() == 0) return page;  // The table may have a million other actors.
+  page.next = grains_.system().names.scan(cursor, limit, [&](Cell& cell) {
     if (!cell.has(internal::kGrain)) return false;
-    page.grains.push_back(internal::grain_id_of(cell));
+    page.grains.push_back(internal::pid_of(cell));
     return true;
   });
   return page;
@@ -50,8 +52,18 @@ Result<Pid> GrainAccess::activate(const GrainId& id) const {
   return grains_.activate(id);
 }
 
+Status GrainAccess::tell_in_order(const GrainId& id, Message message) const {
+  GOAKT_CHECK(grains_.send(id, std::move(message)));
+  grains_.system().dispatcher.normal().flush_lane();
+  return {};
+}
+
+void GrainAccess::deactivate(const GrainId& id, Duration grace) const {
+  if (const Pid grain = find(id)) internal::request_deactivation(grain, grace);
+}
+
 void GrainAccess::give_up(const GrainId& id) const {
-  if (const Pid grain = find(id)) internal::request_deactivation(grain, Duration::zero());
+  deactivate(id, Duration::zero());
 }
 
 void GrainAccess::give_up_all() const {

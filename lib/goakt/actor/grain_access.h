@@ -5,6 +5,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -33,9 +34,9 @@ struct GrainKindMetric {
 // them messages. Thread-safe, and no function blocks.
 class GOAKT_API GrainAccess {
  public:
-  // A page of grains, as ActorSystem::Page.
+  // A page of the actors of grains, as ActorSystem::Page.
   struct Page {
-    std::vector<GrainId> grains;
+    std::vector<Pid> grains;
     std::uint64_t next = 0;
   };
 
@@ -54,6 +55,10 @@ class GOAKT_API GrainAccess {
   // Begins the activation of a grain whose name this node has just claimed. Errors:
   // system_shutting_down, mailbox_full (the kind is far above GrainOptions::max_active).
   [[nodiscard]] Result<Pid> activate(const GrainId& id) const;
+  // As tell_in_order() of inspect.h, for a grain on any node. Errors: those of ActorSystem::tell.
+  [[nodiscard]] Status tell_in_order(const GrainId& id, Message message) const;
+  // Begins to deactivate a grain if it is active here. Its running handlers have `grace` to end.
+  void deactivate(const GrainId& id, Duration grace) const;
   // Deactivates a grain at once, because another node has its name.
   void give_up(const GrainId& id) const;
   // The same for all grains, because this node has lost a split.

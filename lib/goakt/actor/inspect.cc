@@ -4,8 +4,8 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/replay.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
 
@@ -107,19 +107,8 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
 void replay_dead_letters_if(ActorSystem& system,
                             const std::function<bool(const Deadletter&)>& chosen,
                             const std::function<void(const Deadletter&, const Status&)>& done) {
-  const auto named = [&](std::string_view address) {
-    return find_actor(system, address, NameMatch::exact, ActorScope::user).value_or(Pid());
-  };
-  const auto send = [&](const Deadletter& letter) -> Status {
-    if (!letter.message || letter.message->is<NoMessage>())
-      return fail(ErrorCode::invalid_message, "the message itself is not kept");
-    const Pid to = named(letter.receiver);
-    if (!to) return fail(ErrorCode::actor_not_found, "no actor " + letter.receiver + " now");
-    GOAKT_TRY(Message copy, letter.message->copy());
-    return internal::send(to, copy.release(), named(letter.sender));
-  };
   for (Deadletter& letter : system.internals().dead_letters.take_if(chosen)) {
-    const Status sent = send(letter);
+    const Status sent = internal::send_again(system, letter);
     done(letter, sent);
     if (!sent) system.internals().dead_letters.put_back(std::move(letter));
   }

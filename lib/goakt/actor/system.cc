@@ -4,6 +4,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/completion.h"
+#include "goakt/actor/internal/replay.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
@@ -330,15 +331,9 @@ std::uint64_t ActorSystem::dead_letters_count(std::string_view receiver) const {
 
 Result<std::size_t> ActorSystem::replay_dead_letters(const DeadletterQuery& query) {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
-  const auto named = [this](std::string_view address) {
-    return find_actor(*this, address, NameMatch::exact, ActorScope::user).value_or(Pid());
-  };
   std::size_t sent = 0;
   for (Deadletter& letter : system_->dead_letters.take(query)) {
-    const Pid to = named(letter.receiver);
-    auto copy = letter.message->is<NoMessage>() ? Result<Message>(fail(ErrorCode::invalid_message))
-                                                : letter.message->copy();
-    if (to && copy && internal::send(to, copy->release(), named(letter.sender)))
+    if (internal::send_again(*this, letter))
       ++sent;
     else
       system_->dead_letters.put_back(std::move(letter));

@@ -271,7 +271,9 @@ void announce(const node::Node& node, const admin::Service& admin, const api::Se
   }
   const std::string first = admin.urls().empty() ? std::string() : admin.urls().front();
   const std::string with = admin.moved() ? " --endpoint " + first : std::string();
-  const auto kinds = node.kinds().names();
+  auto kinds = node.kinds().names();
+  std::erase_if(kinds,
+                [&](const auto& kind) { return node.kinds().find(kind)->grain.has_value(); });
   std::fprintf(stderr,
                "goaktd %s\n"
                "  system  %s at %s\n"

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grain_access.h"
 #include "goakt/actor/remote.h"
+#include "goakt/base/json.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -13,6 +14,45 @@
 namespace goakt::node {
 
 using cluster::NodeState;
+
+namespace {
+
+// Grains need no plan: their next message activates them on another node. One that does not end
+// must not keep the actors from moving.
+void deactivate_grains(Operation& operation, const GrainAccess& grains, const MoveLimits& limits) {
+  // For post_stop and the last commit.
+  constexpr std::chrono::seconds kStopTimeout{10};
+  auto& clock = SystemClock::instance();
+  const TimePoint deadline = clock.now() + limits.deadline;
+  operation.set_phase("deactivating-grains");
+  TimePoint last_progress;
+  for (std::size_t fewest = SIZE_MAX; !operation.is_cancelled();) {
+    const std::size_t active = grains.count();
+    const TimePoint now = clock.now();
+    if (active < fewest) {
+      fewest = active;
+      last_progress = now;
+    }
+    if (active == 0 || now >= std::min(deadline, last_progress + limits.grace + kStopTimeout))
+      return;
+    grains.evacuate_some(limits.grace);
+    clock.sleep_for(std::chrono::milliseconds(5));
+  }
+}
+
+// Completes the result of the moves. The node has had `before` grains.
+void report_grains(Operation& operation, const GrainAccess& grains, std::size_t before) {
+  Json result = Json::parse(operation.status().result).value_or(Json::object());
+  operation.set_result(result.set("grains", before - std::min(before, grains.count())).dump());
+  if (operation.is_cancelled()) return;
+  for (const GrainKindMetric& kind : grains.metrics())
+    if (kind.active != 0)
+      operation.item_failed(
+          {kind.kind, "grain", problem_of(ErrorCode::request_timeout),
+           "grains of this kind that are still active: " + std::to_string(kind.active)});
+}
+
+}  // namespace
 
 Drainer::Drainer(Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules,
                  Logger log, std::function<void()> on_leave)
@@ -168,11 +208,12 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   while (placement_.is_starting_actors() && !operation.is_cancelled() &&
          clock.now() - began < request.limits.grace)
     clock.sleep_for(std::chrono::milliseconds(5));
-  // Grains need no plan: their next message activates them on another node.
   const GrainAccess grains(node_.system());
-  while (grains.count() != 0 && !operation.is_cancelled()) {
-    grains.evacuate_some(request.limits.grace);
-    clock.sleep_for(std::chrono::milliseconds(5));
+  const std::size_t active_grains = grains.count();
+  MoveLimits limits = request.limits;
+  if (active_grains != 0) {
+    deactivate_grains(operation, grains, limits);
+    limits.deadline -= clock.now() - began;
   }
   const auto make_plan = [&](const cluster::MoveProgress& progress) {
     return plan_for(progress.remaining(local_actors()), request);
@@ -180,8 +221,9 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   const auto has_left = [this](const std::string& name) {
     return !RemoteAccess(node_.system()).find({}, name);
   };
-  Status ended = run_moves(operation, placement_,
-                           {.plan = make_plan, .limits = request.limits, .has_left = has_left});
+  Status ended =
+      run_moves(operation, placement_, {.plan = make_plan, .limits = limits, .has_left = has_left});
+  if (active_grains != 0) report_grains(operation, grains, active_grains);
   const OperationStatus status = operation.status();
   for (const OperationFailure& failure : status.failures)
     log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});

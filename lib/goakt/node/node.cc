@@ -74,6 +74,17 @@ cluster::GrainPlacer& grain_placer(ActorSystem& system) {
   return static_cast<cluster::GrainPlacer&>(*RemoteAccess(system).ports().grains);
 }
 
+// Grains and their children come and go so often that they would displace all other events.
+bool is_worth_recording(const Event& event) {
+  const auto is_of_grain = [](const auto* routine) {
+    return routine != nullptr && exact_name(routine->actor_path).starts_with(GrainId::kPathPrefix);
+  };
+  return !is_of_grain(std::get_if<ActorStarted>(&event)) &&
+         !is_of_grain(std::get_if<ActorStopped>(&event)) &&
+         !is_of_grain(std::get_if<ActorPassivated>(&event)) &&
+         !is_of_grain(std::get_if<ActorChildCreated>(&event));
+}
+
 Status register_grains(ActorSystem& system, const Kinds& kinds) {
   for (const Kind* kind : kinds.all())
     if (kind->grain) GOAKT_CHECK(system.register_grain_recipe(*kind->grain));
@@ -200,8 +211,9 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
   const std::string name = settings.text("system.name");
   const std::string run = name + std::to_string(birthdate_.time_since_epoch().count());
   // An actor system accepts subscribers before it starts.
-  events_ = std::make_unique<EventLog>(*system_->subscribe({.capacity = EventLog::kKept}),
-                                       stable_hash_text(run, 6));
+  events_ = std::make_unique<EventLog>(
+      *system_->subscribe({.capacity = EventLog::kKept, .filter = is_worth_recording}),
+      stable_hash_text(run, 6));
   log_level_ = std::make_unique<LogLevelControl>(
       options_.log, parse_log_level(settings.text("log.level")).value_or(LogLevel::info));
   reloader_.set_hook("system", [this](const config::Settings& fresh) -> Result<PreparedReload> {

@@ -42,6 +42,15 @@ Result<const Kind*> find_kind(const Kinds& kinds, const std::string& name) {
           .with_hint(near.empty() ? "goaktctl kind list" : "did you mean " + near + "?"));
 }
 
+Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
+  const Kind* const kind = kinds.find(request.kind);
+  if (kind == nullptr || !kind->grain) return {};
+  return unexpected(Error(ErrorCode::invalid_argument,
+                          "\"" + kind->name + "\" is a kind of grain, which cannot be spawned")
+                        .with_hint("its first message activates a grain: goaktctl grain ask " +
+                                   kind->name + "/" + request.name));
+}
+
 // Returns true if only this node can run the actor.
 bool is_bound_here(const SpawnRequest& request) {
   if (request.options.singleton || !request.datacenter.empty()) return false;
@@ -65,6 +74,7 @@ bool may_exist(const SpawnRequest& request, const Error& error) {
 }  // namespace
 
 Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
+  GOAKT_CHECK(check_is_no_grain(kinds_, request));
   GOAKT_CHECK(names::check_user_actor(request.name));
   if (names_ && request.parent.empty()) GOAKT_CHECK(cluster::check_cluster_name(request.name));
   if (is_bound_here(request)) GOAKT_CHECK(find_kind(kinds_, request.kind));
@@ -98,6 +108,7 @@ Result<Pid> Node::spawn_here(const SpawnRequest& request) {
 }
 
 Result<Pid> Node::spawn(const SpawnRequest& request) {
+  GOAKT_CHECK(check_is_no_grain(kinds_, request));
   // An actor releases its name in the cluster shortly after it has stopped.
   const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
   for (;; std::this_thread::sleep_for(kNameReleaseTimeout / 100)) {

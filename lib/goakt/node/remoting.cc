@@ -212,6 +212,9 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
     if (kind == nullptr)
       return fail(is_dependency(kinds, name) ? ErrorCode::instance_not_an_actor
                                              : ErrorCode::type_not_registered);
+    if (kind->grain)
+      return fail(ErrorCode::instance_not_an_actor,
+                  "\"" + kind->name + "\" is a kind of grain, which cannot be spawned");
     defaults = kind->defaults;
     return kind->make(defaults);
   };

@@ -1,5 +1,6 @@
 #include "goakt/testkit/testkit.h"
 
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
@@ -17,6 +18,8 @@
 namespace goakt {
 
 using internal::quoted;
+using internal::quoted_subject;
+using internal::TestSubject;
 using internal::text_of;
 
 namespace {
@@ -48,6 +51,17 @@ std::optional<std::uint64_t> seed_to_repeat() {
 
 }  // namespace
 
+std::string internal::quoted_subject(const TestSubject& subject) {
+  const auto* const grain = std::get_if<GrainId>(&subject);
+  return grain != nullptr ? internal::quoted(grain->to_string())
+                          : internal::quoted(std::get<Pid>(subject));
+}
+
+bool TestKit::Failure::is_of(const TestSubject& subject) const {
+  const auto* const id = std::get_if<GrainId>(&subject);
+  return id != nullptr ? grain == *id : actor == std::get<Pid>(subject);
+}
+
 TestKit::TestKit(std::uint64_t seed, SystemOptions options)
     : seed_(seed), exceptions_(std::uncaught_exceptions()), clock_(std::make_shared<FakeClock>()) {
   // For what the runtime draws on this thread, such as the delays between tries.
@@ -60,7 +74,10 @@ TestKit::TestKit(std::uint64_t seed, SystemOptions options)
   options.on_failure = [this, also = std::move(options.on_failure)](const Pid& actor,
                                                                     const Error& error) {
     if (also) also(actor, error);
-    if (!allows_failures_) failures_.push_back({actor, error.clone()});
+    if (allows_failures_) return;
+    // Now, because the handle of a grain that has ended may no longer have its address.
+    const std::string address = actor.path();
+    failures_.push_back({actor, GrainId::from_path(exact_name(address)), error.clone()});
   };
   auto system = ActorSystem::create("test", std::move(options));
   if (!system) fail("cannot create the actor system: " + system.error().message(), {});
@@ -102,17 +119,19 @@ void TestKit::collect_dead_letters() {
     if (auto* letter = std::get_if<Deadletter>(&event)) dead_letters_.push_back(std::move(*letter));
 }
 
-void TestKit::check_failures(const Pid& may_fail, TestLine at) {
+void TestKit::check_failures(const TestSubject& may_fail, TestLine at) {
   const auto unexpected = std::find_if(failures_.begin(), failures_.end(),
-                                       [&](const Failure& f) { return f.actor != may_fail; });
+                                       [&](const Failure& f) { return !f.is_of(may_fail); });
   if (unexpected == failures_.end()) return;
   const Failure failure = std::move(*unexpected);
   failures_.erase(unexpected);
-  fail("actor " + quoted(failure.actor) + " has failed: " + failure.error.message(), at);
+  const std::string who =
+      failure.grain ? "grain " + quoted_subject(*failure.grain) : "actor " + quoted(failure.actor);
+  fail(who + " has failed: " + failure.error.message(), at);
 }
 
 bool TestKit::run_system(const std::function<bool()>& done, Duration limit, TestLine at,
-                         const Pid& may_fail) {
+                         const TestSubject& may_fail) {
   TimePoint now = clock_->now();
   std::size_t turns = 0;
   return goakt::run_until(
@@ -137,6 +156,26 @@ void TestKit::crash(const Pid& actor, TestLine at) {
   if (!discard_activation(actor)) fail(quoted(actor) + " is not a running durable actor", at);
 }
 
+void TestKit::crash(const GrainId& grain, TestLine at) {
+  if (!discard_activation(GrainAccess(*system_).find(grain)))
+    fail(quoted_subject(grain) + " is not an active durable grain", at);
+}
+
+bool TestKit::is_active(const GrainId& grain) const {
+  return static_cast<bool>(GrainAccess(*system_).find(grain));
+}
+
+void TestKit::deactivate(const GrainId& grain, TestLine at) {
+  run(at);  // Otherwise an earlier tell would activate the grain afterwards.
+  const GrainAccess grains(*system_);
+  const Pid actor = grains.find(grain);
+  if (!actor) return;
+  grains.deactivate(grain, kTestTimeout);
+  const Duration limit = 2 * kTestTimeout;
+  if (!run_system([&] { return grains.find(grain) != actor; }, limit, at))
+    fail(quoted_subject(grain) + " has not been deactivated within " + text_of(limit), at);
+}
+
 void TestKit::advance(Duration time, TestLine at) {
   run_system([] { return false; }, time, at);
 }
@@ -146,26 +185,27 @@ void TestKit::run_until(const std::function<bool()>& condition, Duration within,
     fail("the condition is not true within " + text_of(within), at);
 }
 
-void TestKit::check_sent(const Status& sent, const Pid& to, TestLine at) const {
-  if (!sent) fail("cannot send a message to " + quoted(to) + ": " + sent.error().message(), at);
+void TestKit::check_sent(const Status& sent, const TestSubject& to, TestLine at) const {
+  if (!sent)
+    fail("cannot send a message to " + quoted_subject(to) + ": " + sent.error().message(), at);
 }
 
 Result<Message> TestKit::fetch(Result<AskFuture>& ask, TimePoint deadline, TestLine at,
-                               const Pid& may_fail) {
+                               const TestSubject& may_fail) {
   if (!ask) return unexpected(ask.error().clone());
   const Duration left = std::max(deadline - clock_->now(), Duration::zero());
   run_system([&] { return ask->ready(); }, left, at, may_fail);
-  std::erase_if(failures_, [&](const Failure& f) { return f.actor == may_fail; });
+  std::erase_if(failures_, [&](const Failure& f) { return f.is_of(may_fail); });
   return ask->get();  // the reply, or the error of the timeout, which has passed
 }
 
-Error TestKit::expect_failure(const Pid& actor, Duration within, TestLine at) {
+Error TestKit::expect_failure(const TestSubject& actor, Duration within, TestLine at) {
   const auto find = [&] {
     return std::find_if(failures_.begin(), failures_.end(),
-                        [&](const Failure& f) { return f.actor == actor; });
+                        [&](const Failure& f) { return f.is_of(actor); });
   };
   if (!run_system([&] { return find() != failures_.end(); }, within, at, actor))
-    fail("expected a failure of " + quoted(actor) + ", but it has not failed within " +
+    fail("expected a failure of " + quoted_subject(actor) + ", but it has not failed within " +
              text_of(within),
          at);
   const auto found = find();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -10,14 +11,26 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 // Tests of actors, with any test framework. docs/testing-actors.md is an introduction.
 
 namespace goakt {
+
+namespace internal {
+
+// The actor or grain that a step of a test is about.
+using TestSubject = std::variant<Pid, GrainId>;
+
+// Returns the name or the id in quotes.
+GOAKT_API std::string quoted_subject(const TestSubject& subject);
+
+}  // namespace internal
 
 // An ask of a test whose reply is fetched later, so that the test can act in between. Created by
 // TestKit::begin_ask().
@@ -36,15 +49,16 @@ class TestAsk {
  private:
   friend class TestKit;
 
-  TestAsk(TestKit& kit, Pid to, std::string message, Result<AskFuture> ask, TimePoint deadline)
+  TestAsk(TestKit& kit, internal::TestSubject to, std::string message, Result<AskFuture> ask,
+          TimePoint deadline)
       : kit_(&kit),
-        to_(to),
+        to_(std::move(to)),
         message_(std::move(message)),
         ask_(std::move(ask)),
         deadline_(deadline) {}
 
   TestKit* kit_;
-  Pid to_;
+  internal::TestSubject to_;
   std::string message_;  // its type
   Result<AskFuture> ask_;
   TimePoint deadline_;
@@ -150,6 +164,80 @@ class GOAKT_API TestKit {
                                                  std::forward<M>(message), timeout);
   }
 
+  // -- Grains
+
+  // Registers a kind as ActorSystem::register_grain does. Throws TestFailure if that fails.
+  template <class A, class... Args>
+  void register_grain(GrainOptions options = {}, const Args&... args) {
+    register_grain<A>(A::kind, std::move(options), args...);
+  }
+
+  // As above, under another kind.
+  template <class A, class... Args>
+  void register_grain(std::string_view kind, GrainOptions options, const Args&... args) {
+    if (const Status added = system_->register_grain<A>(kind, std::move(options), args...); !added)
+      fail("cannot register \"" + std::string(kind) + "\": " + added.error().message(), {});
+  }
+
+  // Returns true from the beginning of an activation to the end of its deactivation.
+  bool is_active(const GrainId& grain) const;
+  // Lets the system handle what it has, deactivates the grain if it is active, and runs until that
+  // activation has ended.
+  void deactivate(const GrainId& grain, TestLine at = TestLine::current());
+  // As for an actor. The grain must be active and durable.
+  void crash(const GrainId& grain, TestLine at = TestLine::current());
+
+  // As for an actor. The message activates the grain if necessary.
+  template <class M>
+  void tell(const GrainId& to, M&& message, TestLine at = TestLine::current()) {
+    check_sent(system_->tell(to, std::forward<M>(message)), to, at);
+  }
+
+  // With a typed id, the grain must list the message.
+  template <class A, class M>
+  void tell(const GrainOf<A>& to, M&& message, TestLine at = TestLine::current()) {
+    check_sent(system_->tell(to, std::forward<M>(message)), to, at);
+  }
+
+  // As for an actor.
+  template <class R = Message, class M>
+  R ask(const GrainId& to, M&& message, Duration timeout = kTestTimeout,
+        TestLine at = TestLine::current()) {
+    return begin_ask<R>(to, std::forward<M>(message), timeout).get(at);
+  }
+
+  // With a typed id, the type of the reply is that of the grain's handler list.
+  template <class A, class M>
+  auto ask(const GrainOf<A>& to, M&& message, Duration timeout = kTestTimeout,
+           TestLine at = TestLine::current()) {
+    return begin_ask(to, std::forward<M>(message), timeout).get(at);
+  }
+
+  // As for an actor. The grain or its activation may fail, too.
+  template <class M>
+  Error ask_error(const GrainId& to, M&& message, Duration timeout = kTestTimeout,
+                  TestLine at = TestLine::current()) {
+    return begin_ask(to, std::forward<M>(message), timeout).error(at);
+  }
+
+  // As for an actor.
+  template <class R = Message, class M>
+  TestAsk<R> begin_ask(const GrainId& to, M&& message, Duration timeout = kTestTimeout) {
+    Message sent = internal::to_message(std::forward<M>(message));
+    std::string type(sent.type_name());
+    const TimePoint deadline = deadline_of(timeout);
+    return TestAsk<R>(*this, to, std::move(type),
+                      AskFuture::ask(*system_, to, std::move(sent), timeout), deadline);
+  }
+
+  // With a typed id, the type of the reply is that of the grain's handler list.
+  template <class A, class M>
+  auto begin_ask(const GrainOf<A>& to, M&& message, Duration timeout = kTestTimeout) {
+    internal::check_listed<A, M>();
+    return begin_ask<internal::TypedReply<A, M>>(static_cast<const GrainId&>(to),
+                                                 std::forward<M>(message), timeout);
+  }
+
   // -- Time
 
   // Runs the actors until there is nothing to do without the time advancing.
@@ -164,9 +252,9 @@ class GOAKT_API TestKit {
 
   // -- Failures and dead letters
 
-  // Expects that the actor fails, or that it has failed since its last expected failure. Returns
-  // the error.
-  Error expect_failure(const Pid& actor, Duration within = kTestTimeout,
+  // Expects that the actor or grain fails, or that it has failed since its last expected failure.
+  // Returns the error.
+  Error expect_failure(const internal::TestSubject& actor, Duration within = kTestTimeout,
                        TestLine at = TestLine::current());
 
   // From now on, failures of actors do not fail the test.
@@ -197,18 +285,21 @@ class GOAKT_API TestKit {
 
   struct Failure {
     Pid actor;
+    std::optional<GrainId> grain;
     Error error;
+
+    bool is_of(const internal::TestSubject& subject) const;
   };
 
   // Runs the system until `done` returns true. Returns false after `limit`. Throws if an actor
   // other than `may_fail` fails.
   bool run_system(const std::function<bool()>& done, Duration limit, TestLine at,
-                  const Pid& may_fail = {});
-  void check_failures(const Pid& may_fail, TestLine at);
-  void check_sent(const Status& sent, const Pid& to, TestLine at) const;
+                  const internal::TestSubject& may_fail = {});
+  void check_failures(const internal::TestSubject& may_fail, TestLine at);
+  void check_sent(const Status& sent, const internal::TestSubject& to, TestLine at) const;
   // Waits for the reply.
   Result<Message> fetch(Result<AskFuture>& ask, TimePoint deadline, TestLine at,
-                        const Pid& may_fail);
+                        const internal::TestSubject& may_fail);
   Deadletter expect_dead_letter(const MessageType& type, Duration within, TestLine at);
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
@@ -241,8 +332,7 @@ void Received<M>::check(bool sent, TestLine at) const {
 template <class R>
 R TestAsk<R>::get(TestLine at) {
   Result<Message> reply = kit_->fetch(ask_, deadline_, at, Pid());
-  const std::string expected =
-      "a reply to " + message_ + " from \"" + std::string(to_.name()) + "\"";
+  const std::string expected = "a reply to " + message_ + " from " + internal::quoted_subject(to_);
   if (!reply)
     kit_->fail("expected " + expected + ", got the error: " + reply.error().message(), at);
   if constexpr (std::same_as<R, Message>) {
@@ -261,8 +351,8 @@ template <class R>
 Error TestAsk<R>::error(TestLine at) {
   const Result<Message> reply = kit_->fetch(ask_, deadline_, at, to_);
   if (reply)
-    kit_->fail("expected an error as the reply to " + message_ + " from \"" +
-                   std::string(to_.name()) + "\", got " +
+    kit_->fail("expected an error as the reply to " + message_ + " from " +
+                   internal::quoted_subject(to_) + ", got " +
                    internal::describe_message(reply->type(), reply->value()),
                at);
   return reply.error().clone();

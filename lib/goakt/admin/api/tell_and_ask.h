@@ -1,9 +1,11 @@
 #pragma once
 
+#include "goakt/actor/ask_future.h"
 #include "goakt/actor/pid.h"
 #include "goakt/admin/router.h"
 
 #include <functional>
+#include <string>
 
 namespace goakt {
 struct Kind;
@@ -20,9 +22,23 @@ class AdminMetrics;
 // Returns the actor's kind, or null if it is unknown. Called only if a message has no type.
 using KindOf = std::function<const Kind*()>;
 
-// The common part of requests that send a message to an actor, on this node or another.
-Prepared tell_actor(const Request& request, const Pid& pid, const KindOf& kind, node::Node& node);
-Prepared ask_actor(const Request& request, const Pid& pid, const KindOf& kind, node::Node& node,
-                   AdminMetrics& admin_metrics);
+// The actor or grain to which a request sends its message, on this node or another.
+struct Receiver {
+  std::string noun;  // "actor" or "grain"
+  std::string name;
+  KindOf kind;
+  std::function<tl::expected<void, ProblemDetails>(Message)> tell;
+  std::function<Result<AskFuture>(Message, Duration timeout)> ask;
+  // Returns true if it waits until its node can reach the store of names.
+  std::function<bool()> is_paused;
+};
+
+// For the actor {name} of the request.
+Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, node::Node& node);
+
+// The common part of requests that send a message.
+Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node);
+Prepared plan_ask(const Request& request, const Receiver& to, node::Node& node,
+                  AdminMetrics& admin_metrics);
 
 }  // namespace goakt::admin

@@ -1,6 +1,8 @@
 #include "goakt/admin/findings/duplicates.h"
 
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/move.h"
+#include "goakt/admin/api/grain_json.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/base/errors.h"
@@ -27,6 +29,10 @@ namespace {
 
 // So many names of the maximum length fit into a response to another member.
 constexpr std::size_t kNamesPerPage = 20'000;
+// The path of a grain may be twice as long.
+constexpr std::size_t kGrainsPerPage = kNamesPerPage / 2;
+// The grains follow the actors. Their cursors have this bit, which no position of a scan has.
+constexpr std::uint64_t kGrainsCursor = std::uint64_t{1} << 62;
 
 // The names that several members have, with the ids of those.
 using SharedNames = std::map<std::string, std::set<std::string>>;
@@ -104,13 +110,25 @@ HandlerResult list_running_names(const Request& request, node::Node& node) {
   Json names = Json::array();
   // A paused actor may have a successor. It is stopped before its node resumes.
   if (node.is_paused()) return json_response(list_json(std::move(names)));
-  const auto page = node.system().scan_actors(static_cast<std::uint64_t>(*cursor), kNamesPerPage);
-  const Pid guardian = node.system().user_guardian();
-  for (const Pid& actor : page.actors)
-    if (actor.parent() == guardian && !actor.is_stopping() && !is_moving(actor))
-      names.push_back(actor.name());
+  const auto position = static_cast<std::uint64_t>(*cursor);
+  const GrainAccess grains(node.system());
+  std::uint64_t next = 0;
+  if (position < kGrainsCursor) {
+    const auto page = node.system().scan_actors(position, kNamesPerPage);
+    const Pid guardian = node.system().user_guardian();
+    for (const Pid& actor : page.actors)
+      if (actor.parent() == guardian && !actor.is_stopping() && !is_moving(actor))
+        names.push_back(actor.name());
+    next = page.next == 0 && grains.count() != 0 ? kGrainsCursor : page.next;
+  } else {
+    const auto page = grains.scan(position - kGrainsCursor, kGrainsPerPage);
+    for (const Pid& actor : page.grains)
+      if (const auto grain = grain_of(actor); grain && !actor.is_stopping())
+        names.push_back(grain->path());
+    if (page.next != 0) next = kGrainsCursor + page.next;
+  }
   return json_response(
-      list_json(std::move(names), page.next == 0 ? std::string() : std::to_string(page.next)));
+      list_json(std::move(names), next == 0 ? std::string() : std::to_string(next)));
 }
 
 Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
@@ -133,7 +151,9 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
                           std::to_string(confirmed.size()) + " actors in all run more than once"});
       break;
     }
-    std::string detail = "the actor " + name + " runs on ";
+    const auto grain = GrainId::from_path(name);
+    std::string detail =
+        (grain ? "the grain " + grain->to_string() : "the actor " + name) + " runs on ";
     for (const std::string& id : ids) detail += (id == *ids.begin() ? "" : " and ") + id;
     findings.push_back({FindingKind::duplicate, name, std::move(detail)});
   }

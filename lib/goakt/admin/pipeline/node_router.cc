@@ -3,6 +3,7 @@
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/pipeline/datacenter_routing.h"
+#include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/member_routes.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/peer_routes.h"
@@ -177,6 +178,12 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
     else if (request.method != "DELETE" || !runs_nowhere(other.error()))
       return problem(other.error());
     if (node_.cluster() != nullptr) request.actor = actor;
+  }
+  if (const auto grain = grain_to_route(request);
+      grain && name.empty() && !address && request.role != Role::none) {
+    const auto record = find_grain_elsewhere(*grain, node_);
+    if (!record) return problem(record.error());
+    if (*record) address = (*record)->owner.node.text();
   }
   if (!address) {
     if (auto details = check_scope(request, node_)) return problem(*std::move(details));

@@ -7,6 +7,7 @@
 #include "goakt/admin/api/selection.h"
 #include "goakt/admin/auth/access.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
@@ -148,14 +149,16 @@ HandlerResult stats(const Request&, node::Node& node) {
   return json_response(json);
 }
 
-// The number of these letters that are still kept and whose receiver exists.
+// The number of these letters that are still kept and whose receiver exists or is a grain.
 std::size_t count_sendable(node::Node& node, const std::vector<std::string>& ids) {
   const std::unordered_set<std::string> wanted(ids.begin(), ids.end());
   std::size_t count = 0;
   for (const Deadletter& letter : all_letters(node)) {
     const bool can_send = has_body(letter) && letter.message->type().copy_construct != nullptr;
     if (!can_send || !wanted.contains(id_of(letter))) continue;
-    if (find_actor(node.system(), letter.receiver, NameMatch::exact, ActorScope::user)) ++count;
+    if (GrainId::from_path(exact_name(letter.receiver)) ||
+        find_actor(node.system(), letter.receiver, NameMatch::exact, ActorScope::user))
+      ++count;
   }
   return count;
 }

@@ -1,3 +1,4 @@
+#include "goakt/actor/grain_access.h"
 #include "goakt/admin/api/move_requests.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
@@ -57,6 +58,12 @@ Prepared prepare_drain(const char* action, node::DrainRequest drain, Fields& fie
                          return operation_response(drainer.start(drain));
                        }};
   describe_plan(*plan, change);
+  if (const std::size_t grains = GrainAccess(node.system()).count();
+      grains != 0 && drain.moves_actors) {
+    change.summary +=
+        "; would deactivate " + std::to_string(grains) + (grains == 1 ? " grain" : " grains");
+    change.detail->set("grains", grains);
+  }
   if (drain.leaves && (drain.is_forced || plan->blocked.empty()))
     change.summary += "; then " + node.id() + " would stop";
   return change;

@@ -15,13 +15,20 @@ namespace goakt::admin {
 
 namespace {
 
+std::string_view type_of_kind(const Kind& kind) {
+  return kind.grain ? "grain" : "actor";
+}
+
 Json kind_json(const Kind& kind, const std::string& node_id) {
   Json accepts = Json::array();
   for (const MessageType* type : kind.accepts) accepts.push_back(type->name);
   Json nodes = Json::array();
   nodes.push_back(node_id);
   Json json;
-  json.set("kind", "Kind").set("name", kind.name).set("type", "actor").set("from", kind.from);
+  json.set("kind", "Kind")
+      .set("name", kind.name)
+      .set("type", type_of_kind(kind))
+      .set("from", kind.from);
   json.set("accepts", std::move(accepts)).set("nodes", std::move(nodes));
   return json;
 }
@@ -61,9 +68,11 @@ HandlerResult get_kind(const Request& request, const Router& here, node::Node& n
 }  // namespace
 
 void add_kind_routes(Router& router, node::Node& node) {
-  router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request&) -> HandlerResult {
+  router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request& request) -> HandlerResult {
+    const std::string_view type = request.query_value("type");
     Json items = Json::array();
-    for (const Kind* kind : node.kinds().all()) items.push_back(kind_json(*kind, node.id()));
+    for (const Kind* kind : node.kinds().all())
+      if (type.empty() || type == type_of_kind(*kind)) items.push_back(kind_json(*kind, node.id()));
     return json_response(list_json(std::move(items)));
   });
   router.add("GET", "/v1/kinds/{kind}", Role::viewer,

@@ -2,6 +2,7 @@
 
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/member_request.h"
+#include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/node/node.h"
 
@@ -63,8 +64,15 @@ HandlerResult ask_listed(const Request& request, const Router& here, node::Node&
   if (!members) return problem(members.error());
   MemberResponses responses(request, *members, here, node);
   Json items = Json::array();
-  for (const cluster::MemberInfo& member : *members)
-    items.push_back(member_response_json(member.id, responses.next()));
+  const bool has_records = request.route == kGrainsPath && node.store() != nullptr;
+  for (const cluster::MemberInfo& member : *members) {
+    Response response = responses.next();
+    if (has_records && member.node && !member.node->goaktd) {
+      auto listed = list_registered_grains(request, member.node->remoting_address().text(), node);
+      response = listed ? *std::move(listed) : listed.error().to_response(request);
+    }
+    items.push_back(member_response_json(member.id, response));
+  }
   return json_response(list_json(std::move(items)));
 }
 

@@ -3,6 +3,7 @@
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/router.h"
+#include "goakt/admin/routes/grains.h"
 #include "goakt/base/host_port.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
@@ -139,6 +140,15 @@ tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name, node::
                                                    std::string remedy) {
   auto here = node.find(name);
   if (here) return *here;
+  if (const auto grain = GrainId::from_path(name)) {
+    const auto record = find_grain_elsewhere(*grain, node);
+    if (!record) return problem(record.error());
+    if (!*record) return problem(grain_not_active(*grain));
+    const std::string id = node.member_id((*record)->owner.node.text());
+    return problem(ProblemDetails(Problem::not_found,
+                                  "the grain " + grain->to_string() + " is active on " + id)
+                       .with_hint(std::move(remedy) + id));
+  }
   if (here.error().is(ErrorCode::actor_not_found)) {
     const auto other = node.find_other_node(name.substr(0, name.find('/')));
     if (!other) return problem(other.error());

@@ -51,22 +51,22 @@ bool is_paused(const Pid& pid, const node::Node& node) {
   return address && node.is_paused(address->host_port());
 }
 
-HandlerResult await_reply(const Pid& pid, Message message, std::chrono::nanoseconds timeout,
-                          bool wants_bytes, const node::MessageTypes& types, const node::Node& node,
+HandlerResult await_reply(const Receiver& to, Message message, std::chrono::nanoseconds timeout,
+                          bool wants_bytes, const node::MessageTypes& types,
                           AdminMetrics& admin_metrics) {
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return too_many_asks();
   const auto begin = std::chrono::steady_clock::now();
-  // Not Pid::ask, which may run the actor on this thread: then the timeout could not end the wait.
-  auto pending = AskFuture::ask(pid, std::move(message), timeout);
+  auto pending = to.ask(std::move(message), timeout);
   if (!pending) return problem(pending.error());
   auto reply = pending->get();
   const auto took = std::chrono::steady_clock::now() - begin;
   if (!reply) {
     auto details = ProblemDetails::from_error(reply.error());
-    if (is_paused(pid, node))
+    if (to.is_paused())
       details = std::move(details).with_hint(
-          "the actor is paused until the store of the cluster's names responds to its node");
+          "the " + to.noun +
+          " is paused until the store of the cluster's names responds to its node");
     return problem(std::move(details));
   }
   Json document;
@@ -113,33 +113,48 @@ tl::expected<RequestedMessage, ProblemDetails> read_message(const Request& reque
 
 }  // namespace
 
-Prepared tell_actor(const Request& request, const Pid& pid, const KindOf& kind, node::Node& node) {
-  const auto sent = read_message(request, kind, node, false);
-  if (!sent) return problem(sent.error());
-  return PlannedChange{
-      "actor.send", std::string(request.param("name")),
-      "would send a " + std::string(sent->message->type_name()) + " to " + std::string(pid.name()),
-      [pid, message = sent->message]() -> HandlerResult {
-        if (const Status taken = tell_in_order(pid, std::move(*message)); !taken)
-          return problem(taken.error());
-        Json json;
-        json.set("accepted", 1);
-        return json_response(json, 202);
-      }};
+Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, node::Node& node) {
+  return {
+      .noun = "actor",
+      .name = std::string(request.param("name")),
+      .kind = std::move(kind),
+      .tell =
+          [pid](Message message) {
+            return tell_in_order(pid, std::move(message)).map_error(&ProblemDetails::from_error);
+          },
+      // Not Pid::ask, which may run the actor on this thread: then the timeout could not end the
+      // wait.
+      .ask = [pid](Message message,
+                   Duration timeout) { return AskFuture::ask(pid, std::move(message), timeout); },
+      .is_paused = [pid, &node] { return is_paused(pid, node); }};
 }
 
-Prepared ask_actor(const Request& request, const Pid& pid, const KindOf& kind, node::Node& node,
-                   AdminMetrics& admin_metrics) {
-  const auto sent = read_message(request, kind, node, true);
+Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node) {
+  const auto sent = read_message(request, to.kind, node, false);
+  if (!sent) return problem(sent.error());
+  return PlannedChange{to.noun + ".send", to.name,
+                       "would send a " + std::string(sent->message->type_name()) + " to " + to.name,
+                       [to, message = sent->message]() -> HandlerResult {
+                         if (const auto taken = to.tell(std::move(*message)); !taken)
+                           return problem(taken.error());
+                         Json json;
+                         json.set("accepted", 1);
+                         return json_response(json, 202);
+                       }};
+}
+
+Prepared plan_ask(const Request& request, const Receiver& to, node::Node& node,
+                  AdminMetrics& admin_metrics) {
+  const auto sent = read_message(request, to.kind, node, true);
   if (!sent) return problem(sent.error());
   const std::chrono::nanoseconds timeout =
       sent->timeout_ms ? std::chrono::milliseconds(*sent->timeout_ms) : node.ask_timeout();
   return PlannedChange{
-      "actor.ask", std::string(request.param("name")),
-      "would ask " + std::string(pid.name()) + " with a " + std::string(sent->message->type_name()),
-      [pid, sent = *sent, timeout, &node, &admin_metrics] {
-        return await_reply(pid, std::move(*sent.message), timeout, sent.wants_bytes, *sent.types,
-                           node, admin_metrics);
+      to.noun + ".ask", to.name,
+      "would ask " + to.name + " with a " + std::string(sent->message->type_name()),
+      [to, sent = *sent, timeout, &admin_metrics] {
+        return await_reply(to, std::move(*sent.message), timeout, sent.wants_bytes, *sent.types,
+                           admin_metrics);
       }};
 }
 
@@ -155,19 +170,23 @@ Result<Pid> find_receiver(const Request& request, node::Node& node) {
   return moved;
 }
 
-// Sends a message to an actor of this node.
+// An actor of this node.
+Result<Receiver> local_receiver(const Request& request, node::Node& node) {
+  GOAKT_TRY(const Pid pid, find_receiver(request, node));
+  const auto kind = [pid, &node] { return node.kinds().find(pid.kind()); };
+  return actor_receiver(request, pid, kind, node);
+}
+
 Prepared tell(const Request& request, node::Node& node) {
-  const auto pid = find_receiver(request, node);
-  if (!pid) return problem(pid.error());
-  return tell_actor(
-      request, *pid, [&] { return node.kinds().find(pid->kind()); }, node);
+  const auto to = local_receiver(request, node);
+  if (!to) return problem(to.error());
+  return plan_tell(request, *to, node);
 }
 
 Prepared ask(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto pid = find_receiver(request, node);
-  if (!pid) return problem(pid.error());
-  return ask_actor(
-      request, *pid, [&] { return node.kinds().find(pid->kind()); }, node, admin_metrics);
+  const auto to = local_receiver(request, node);
+  if (!to) return problem(to.error());
+  return plan_ask(request, *to, node, admin_metrics);
 }
 
 // The end of a response line: ',"type":T,"message":M}' for a reply, or the problem.

@@ -1,6 +1,8 @@
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/inspect.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/api/each_actor.h"
 #include "goakt/admin/findings/monitor.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
@@ -49,6 +51,9 @@ std::vector<KindMetric> kinds_of(ActorSystem& system) {
   std::sort(kinds.begin(), kinds.end(), [](const KindMetric& a, const KindMetric& b) {
     return a.actors != b.actors ? a.actors > b.actors : a.kind < b.kind;
   });
+  // goakt_grains has their number.
+  for (KindMetric& kind : kinds)
+    if (GrainAccess(system).options_of(kind.kind) != nullptr) kind.actors = 0;
   if (kinds.size() <= kMaxKinds) return kinds;
   KindMetric other;
   other.kind = "other";
@@ -72,10 +77,11 @@ std::vector<KindMetric> kinds_of(ActorSystem& system) {
   return kinds;
 }
 
-void per_kind(Exposition& out, const std::vector<KindMetric>& kinds, std::string_view name,
-              Type type, std::string_view help, std::uint64_t KindMetric::*member) {
+template <class Metric>
+void per_kind(Exposition& out, const std::vector<Metric>& kinds, std::string_view name, Type type,
+              std::string_view help, std::uint64_t Metric::*member) {
   out.family(name, type, help);
-  for (const KindMetric& kind : kinds)
+  for (const Metric& kind : kinds)
     out.sample({{"kind", kind.kind}}, static_cast<double>(kind.*member));
 }
 
@@ -119,29 +125,35 @@ void actors(Exposition& out, node::Node& node) {
   }
 }
 
-// The current mailbox depths of all user actors. They are read one by one, because the counters by
-// kind have neither these buckets nor the maximum.
+void grains(Exposition& out, node::Node& node) {
+  const std::vector<GrainKindMetric> kinds = GrainAccess(node.system()).metrics();
+  if (kinds.empty()) return;
+  per_kind(out, kinds, "goakt_grains", Type::gauge, "Number of active grains.",
+           &GrainKindMetric::active);
+  per_kind(out, kinds, "goakt_grain_activations_total", Type::counter,
+           "Activations of grains, including those that have failed.",
+           &GrainKindMetric::activations);
+  per_kind(out, kinds, "goakt_grain_activation_failures_total", Type::counter,
+           "Activations of grains that have failed.", &GrainKindMetric::failed_activations);
+}
+
+// The current mailbox depths of all user actors and grains. They are read one by one, because the
+// counters by kind have neither these buckets nor the maximum.
 void mailboxes(Exposition& out, node::Node& node) {
   constexpr std::array<std::uint64_t, 7> kEnds{0, 1, 10, 100, 1'000, 10'000, 100'000};
-  constexpr std::size_t kScanStep = 4'096;
   std::array<std::uint64_t, kEnds.size()> at_most{};
   std::uint64_t count = 0;
   std::uint64_t sum = 0;
   std::uint64_t fullest = 0;
-  std::uint64_t cursor = 0;
-  do {
-    const auto page = node.system().scan_actors(cursor, kScanStep, false);
-    for (const Pid& pid : page.actors) {
-      const std::uint64_t depth = pid.mailbox_depth();
-      ++count;
-      sum += depth;
-      fullest = std::max(fullest, depth);
-      for (std::size_t i = 0; i < kEnds.size(); ++i) at_most[i] += depth <= kEnds[i] ? 1 : 0;
-    }
-    cursor = page.next;
-  } while (cursor != 0);
+  for_each_actor_and_grain(node.system(), false, [&](const Pid& pid) {
+    const std::uint64_t depth = pid.mailbox_depth();
+    ++count;
+    sum += depth;
+    fullest = std::max(fullest, depth);
+    for (std::size_t i = 0; i < kEnds.size(); ++i) at_most[i] += depth <= kEnds[i] ? 1 : 0;
+  });
   out.family("goakt_mailbox_depth", Type::histogram,
-             "Messages in the mailbox, one value per user actor.");
+             "Messages in the mailbox, one value per user actor or grain.");
   for (std::size_t i = 0; i < kEnds.size(); ++i)
     out.sample({{"le", std::to_string(kEnds[i])}}, static_cast<double>(at_most[i]), "_bucket");
   out.sample({{"le", "+Inf"}}, static_cast<double>(count), "_bucket");
@@ -457,6 +469,7 @@ std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics,
                          const FindingMonitor& monitor, bool open_metrics) {
   Exposition out(open_metrics);
   actors(out, node);
+  grains(out, node);
   mailboxes(out, node);
   runtime(out, node);
   membership(out, node);

@@ -1,6 +1,8 @@
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/inspect.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/each_actor.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/readiness.h"
@@ -31,16 +33,11 @@ std::optional<cluster::MemberInfo> own_view(node::Node& node) {
   return node.cluster() == nullptr ? std::nullopt : find_member(node, node.id());
 }
 
-// The messages in the mailboxes of all user actors.
+// The messages in the mailboxes of all user actors and grains.
 std::uint64_t queued_messages(node::Node& node) {
-  constexpr std::size_t kScanStep = 4'096;
   std::uint64_t total = 0;
-  std::uint64_t cursor = 0;
-  do {
-    const auto page = node.system().scan_actors(cursor, kScanStep, false);
-    for (const Pid& pid : page.actors) total += pid.mailbox_depth();
-    cursor = page.next;
-  } while (cursor != 0);
+  for_each_actor_and_grain(node.system(), false,
+                           [&](const Pid& pid) { total += pid.mailbox_depth(); });
   return total;
 }
 
@@ -61,7 +58,8 @@ Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view,
   json.set("ready", is_ready(node));
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
-  json.set("actors", node.system().num_actors()).set("weight", node.attributes().weight);
+  json.set("actors", node.system().num_actors()).set("grains", GrainAccess(node.system()).count());
+  json.set("weight", node.attributes().weight);
   json.set("logLevel", to_string(node.log_level().level()));
   add_datacenter(json, node);
   const DispatcherStats dispatcher = inspect_dispatcher(node.system());
@@ -88,8 +86,8 @@ void add_details(Json& json, const Response& response) {
     return;
   }
   Fields fields(*received);
-  for (const char* const key : {"ready", "version", "uptimeSeconds", "actors", "mailbox", "load",
-                                "weight", "logLevel", "dc"})
+  for (const char* const key : {"ready", "version", "uptimeSeconds", "actors", "grains", "mailbox",
+                                "load", "weight", "logLevel", "dc"})
     if (const auto value = fields.raw(key)) json.set_raw(key, *value);
 }
 

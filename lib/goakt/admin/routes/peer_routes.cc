@@ -7,7 +7,9 @@
 #include "goakt/admin/api/spawn_body.h"
 #include "goakt/admin/api/spawn_plan.h"
 #include "goakt/admin/api/tell_and_ask.h"
+#include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/member_routes.h"
+#include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
@@ -314,22 +316,27 @@ Duration timeout_before_ask(const Request& request) {
   return std::chrono::milliseconds(static_cast<std::int64_t>(requested));
 }
 
-// A handle to an actor on another node, and the function that determines its kind.
-struct Handle {
-  Pid pid;
-  KindOf kind;
-};
-
-tl::expected<Handle, ProblemDetails> handle_of(const Request& request, node::Node& node,
-                                               Duration timeout = kCallTimeout) {
+tl::expected<Receiver, ProblemDetails> peer_receiver(const Request& request, node::Node& node,
+                                                     Duration timeout = kCallTimeout) {
   const auto actor = find_actor(request, node, timeout);
   if (!actor) return problem(actor.error());
   const auto pid = node.remoting()->client().pid_of(actor->address);
   if (!pid) return problem(pid.error());
-  return Handle{*pid, [peer = actor->peer, name = peer_name(actor->address), &node] {
-                  const auto kind = peer.kind(name);
-                  return kind ? node.kinds().find(*kind) : nullptr;
-                }};
+  const auto find_kind = [peer = actor->peer, name = peer_name(actor->address), &node] {
+    const auto kind = peer.kind(name);
+    return kind ? node.kinds().find(*kind) : nullptr;
+  };
+  return actor_receiver(request, *pid, find_kind, node);
+}
+
+// The records of this cluster say nothing about the grains of other nodes.
+template <HandlerResult (*kRespond)(const Request&, std::string_view, node::Node&)>
+HandlerResult from_grain_records(const Request& request, node::Node& node) {
+  const auto member = find_member(node, node.member_id(request.target_node));
+  if (member && member->is_present() && node.store() != nullptr)
+    return kRespond(request, request.target_node, node);
+  return problem(Problem::peer_unsupported,
+                 "the grains of " + request.target_node + " are not registered in this cluster");
 }
 
 }  // namespace
@@ -358,20 +365,23 @@ void add_peer_routes(Router& router, const Router& here, node::Node& node,
   router.change("POST", "/v1/actors/{name}/reinstate", Role::operate,
                 on_peer_actor(node, "reinstate", &Peer::reinstate));
   router.add("GET", "/v1/tree", Role::operate, with(get_peer_tree));
+  router.add("GET", kGrainsPath, Role::viewer, with(from_grain_records<list_registered_grains>));
+  router.add("GET", "/v1/grains/{kind}/{name}", Role::viewer,
+             with(from_grain_records<get_registered_grain>));
   router.change(
       "POST", "/v1/actors/{name}/messages", Role::operate,
       [&node](const Request& request) -> Prepared {
-        const auto to = handle_of(request, node);
+        const auto to = peer_receiver(request, node);
         if (!to) return problem(to.error());
-        return tell_actor(request, to->pid, to->kind, node);
+        return plan_tell(request, *to, node);
       },
       Router::kMessageBody);
   router.change(
       "POST", "/v1/actors/{name}/ask", Role::operate,
       [&node, &admin_metrics](const Request& request) -> Prepared {
-        const auto to = handle_of(request, node, timeout_before_ask(request));
+        const auto to = peer_receiver(request, node, timeout_before_ask(request));
         if (!to) return problem(to.error());
-        return ask_actor(request, to->pid, to->kind, node, admin_metrics);
+        return plan_ask(request, *to, node, admin_metrics);
       },
       Router::kMessageBody);
 

@@ -2,6 +2,7 @@
 
 #include "goakt/admin/api/rates.h"
 #include "goakt/admin/findings/monitor.h"
+#include "goakt/admin/routes/grains.h"
 
 #include <memory>
 
@@ -21,6 +22,7 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_node_routes(router, node, admin_metrics);
   add_actor_routes(router, node, rates);
   add_message_routes(router, node, admin_metrics);
+  add_grain_routes(router, node, admin_metrics, rates);
   add_tree_routes(router, node, rates);
   add_top_routes(router, node, admin_metrics);
   add_kind_routes(router, node);

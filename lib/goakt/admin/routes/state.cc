@@ -11,7 +11,6 @@
 #include "goakt/state/message_body.h"
 #include "goakt/state/repair.h"
 
-#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -153,7 +152,9 @@ Result<state::Value> encode_state(node::Node& node, std::string type, std::strin
 // {"ifVersion", "type", "state"}
 Prepared replace_state(const Request& request, const StateStore& store) {
   const std::string id(request.param("id"));
-  if (std::ranges::count(id, '/') != 1 || id.starts_with('/') || id.ends_with('/'))
+  // The name of a grain may have slashes.
+  if (const auto slash = id.find('/');
+      slash == 0 || slash == std::string::npos || slash + 1 == id.size())
     return problem(Problem::invalid_argument, "the id must have the form KIND/NAME");
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());

@@ -1,7 +1,10 @@
+#include "goakt/actor/grain_access.h"
 #include "goakt/actor/inspect.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/actor_filter.h"
 #include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/each_actor.h"
+#include "goakt/admin/api/grain_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
@@ -17,7 +20,6 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t kTopScanStep = 4'096;
 // The resolution of the time of an actor's last activity.
 constexpr std::uint32_t kActivityResolutionMs = 10;
 
@@ -104,26 +106,21 @@ class Sampler {
     sample->at = Clock::now();
     sample->activity_ms = activity_clock_ms(node_.system());
     const double seconds = base ? std::chrono::duration<double>(sample->at - base->at).count() : 1;
-    std::uint64_t cursor = 0;
-    do {
-      const auto page = node_.system().scan_actors(cursor, kTopScanStep, options.system);
-      for (const Pid& pid : page.actors) {
-        const std::uint64_t processed = pid.processed_count();
-        if (processed != 0) sample->entries.push_back({pid, processed});
-        if (rows == nullptr) continue;
-        Row row{pid};
-        if (processed != 0 && last_activity_ms(pid) + kActivityResolutionMs >= base->activity_ms) {
-          const std::uint64_t before = base->processed_of(pid);
-          row.rate = processed > before ? static_cast<double>(processed - before) / seconds : 0;
-        }
-        // Little's law: queue length divided by throughput. For an actor that has handled nothing,
-        // the length of the interval is a lower bound.
-        row.wait = static_cast<double>(pid.mailbox_depth()) / std::max(row.rate, 1 / seconds);
-        row.key = key_of(row, options.by);
-        keep(*rows, std::move(row), options.rows);
+    for_each_actor_and_grain(node_.system(), options.system, [&](const Pid& pid) {
+      const std::uint64_t processed = pid.processed_count();
+      if (processed != 0) sample->entries.push_back({pid, processed});
+      if (rows == nullptr) return;
+      Row row{pid};
+      if (processed != 0 && last_activity_ms(pid) + kActivityResolutionMs >= base->activity_ms) {
+        const std::uint64_t before = base->processed_of(pid);
+        row.rate = processed > before ? static_cast<double>(processed - before) / seconds : 0;
       }
-      cursor = page.next;
-    } while (cursor != 0);
+      // Little's law: queue length divided by throughput. For an actor that has handled nothing,
+      // the length of the interval is a lower bound.
+      row.wait = static_cast<double>(pid.mailbox_depth()) / std::max(row.rate, 1 / seconds);
+      row.key = key_of(row, options.by);
+      keep(*rows, std::move(row), options.rows);
+    });
     std::sort(sample->entries.begin(), sample->entries.end(), Sample::before);
     return sample;
   }
@@ -192,6 +189,7 @@ HandlerResult top(const Request& request, node::Node& node, AdminMetrics& admin_
   Json items = Json::array();
   for (const Row& row : rows) {
     Json item = actor_summary(row.pid, node);
+    if (const auto grain = grain_of(row.pid)) item.set("name", grain->path());
     if (options.by != "deadletters") item.set("waitSeconds", row.wait);
     item.set("ratePerSecond", row.rate);
     if (options.by == "deadletters") item.set("deadLetters", static_cast<std::uint64_t>(row.key));
@@ -199,6 +197,7 @@ HandlerResult top(const Request& request, node::Node& node, AdminMetrics& admin_
   }
   Json json = list_json(std::move(items));
   json.set("by", options.by).set("node", node.id()).set("actors", node.system().num_actors());
+  json.set("grains", GrainAccess(node.system()).count());
   json.set("windowMs", std::chrono::duration_cast<std::chrono::milliseconds>(measured).count());
   return json_response(json);
 }

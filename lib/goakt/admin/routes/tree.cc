@@ -1,5 +1,6 @@
 #include "goakt/actor/inspect.h"
 #include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/api/grain_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/rates.h"
 #include "goakt/admin/routes/datacenters.h"
@@ -17,6 +18,19 @@ struct Shape {
   Rates& rates;
   bool is_node_paused;
 };
+
+// Returns true for the parent of all grains of one kind.
+bool is_parent_of_grains(const Pid& pid) {
+  return pid.is_system() && pid.name().starts_with(GrainId::kPathPrefix);
+}
+
+// Grains have the names of their ids, not the escaped ones, and their parent is grain/KIND.
+std::string name_in_tree(const Pid& pid) {
+  if (is_parent_of_grains(pid))
+    return "grain/" + std::string(pid.name().substr(GrainId::kPathPrefix.size()));
+  const auto grain = is_parent_of_grains(pid.parent()) ? grain_of(pid) : std::nullopt;
+  return grain ? grain->name() : std::string(pid.name());
+}
 
 Json tree_node_json(const Pid& pid, std::string_view name, const Shape& shape) {
   Json json;
@@ -44,6 +58,9 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
   if (depth == 0 || left <= 0) return json;
   std::size_t total = 0;
   std::vector<Pid> children = some_children(pid, kMaxSortedChildren, total);
+  total -= std::erase_if(children, [](const Pid& child) {
+    return is_parent_of_grains(child) && child.children_count() == 0;
+  });
   const std::size_t shown = std::min({children.size(), static_cast<std::size_t>(shape.max_children),
                                       static_cast<std::size_t>(left)});
   left -= static_cast<std::int64_t>(shown);
@@ -53,7 +70,7 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
                     [](const Pid& a, const Pid& b) { return a.name() < b.name(); });
   Json list = Json::array();
   for (std::size_t i = 0; i < shown; ++i)
-    list.push_back(subtree(children[i], children[i].name(), depth - 1, shape, left));
+    list.push_back(subtree(children[i], name_in_tree(children[i]), depth - 1, shape, left));
   json.set("children", std::move(list));
   if (shown < total) json.set("more", total - shown);
   return json;
@@ -75,7 +92,7 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
     const auto pid = node.find(root, NameMatch::unambiguous);
     if (!pid) return problem(pid.error());
     Json children = Json::array();
-    children.push_back(subtree(*pid, pid->name(), *depth, shape, left));
+    children.push_back(subtree(*pid, name_in_tree(*pid), *depth, shape, left));
     Json top;
     top.set("name", root).set("children", std::move(children));
     json.set("root", std::move(top));

@@ -1,0 +1,282 @@
+#include "goakt/admin/routes/grains.h"
+
+#include "goakt/actor/ask_future.h"
+#include "goakt/actor/grain_access.h"
+#include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/api/cursor.h"
+#include "goakt/admin/api/grain_json.h"
+#include "goakt/admin/api/member_request.h"
+#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/api/state_store.h"
+#include "goakt/admin/api/tell_and_ask.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/node/metered_store.h"
+#include "goakt/node/node.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+// By one request, because a filter may match very few grains.
+constexpr std::size_t kMaxExaminedGrains = 20'000;
+// For an activation or a deactivation, unless the client gives up earlier.
+constexpr std::chrono::seconds kGrainChangeTimeout{50};
+constexpr std::chrono::milliseconds kDeactivationPollInterval{2};
+
+GrainId requested_grain(const Request& request) {
+  return {request.param("kind"), request.param("name")};
+}
+
+tl::unexpected<ProblemDetails> records_unavailable(const Error& error) {
+  return problem(Problem::cluster_unavailable, "reading the records of grains: " + error.message());
+}
+
+// Applies the query parameters `kind` and `prefix`.
+bool is_listed(const GrainId& id, const Request& request) {
+  const std::string_view kind = request.query_value("kind");
+  return (kind.empty() || equal_ignoring_case(kind, id.kind())) &&
+         id.to_string().starts_with(request.query_value("prefix"));
+}
+
+HandlerResult list_grains(const Request& request, node::Node& node) {
+  const auto limit = query_number(request, "limit", 100, 1, 1'000);
+  if (!limit) return problem(limit.error());
+  const auto most = static_cast<std::size_t>(*limit);
+  const std::string scope = "grains|" + node.events().id_text(0);
+  const WallTime now = SystemClock::instance().wall();
+  auto cursor = Cursor::parse(request.query_value("page"), scope, now);
+  if (!cursor) return problem(cursor.error());
+  const GrainAccess grains(node.system());
+  Json items = Json::array();
+  std::size_t examined = 0;
+  do {
+    const auto page = grains.scan(cursor->position, most - items.items().size());
+    for (const Pid& actor : page.grains)
+      if (const auto id = grain_of(actor); id && is_listed(*id, request))
+        items.push_back(grain_summary(*id, actor, node));
+    examined += page.grains.size();
+    cursor->position = page.next;
+  } while (cursor->position != 0 && items.items().size() < most && examined < kMaxExaminedGrains);
+  Json json = list_json(std::move(items),
+                        cursor->position == 0 ? std::string() : cursor->to_text(scope, now));
+  return json_response(json.set("approxTotal", grains.count()));
+}
+
+tl::expected<Pid, ProblemDetails> find_active_grain(const GrainId& id, const Request& request,
+                                                    node::Node& node) {
+  if (const Status valid = id.validate(); !valid) return problem(valid.error());
+  if (const Pid actor = GrainAccess(node.system()).find(id)) return actor;
+  if (!request.has_query("node")) return problem(grain_not_active(id));
+  return problem(Problem::not_found,
+                 "the grain " + id.to_string() + " is not active on " + node.id());
+}
+
+// In a cluster, only the activation shows whether any member has the kind.
+Status check_can_activate(const GrainId& id, node::Node& node) {
+  GOAKT_CHECK(id.validate());
+  const Kind* const kind = node.kinds().find(id.kind());
+  if (kind != nullptr ? kind->grain.has_value() : node.store() != nullptr) return {};
+  const std::string name = "\"" + std::string(id.kind()) + "\"";
+  return unexpected(Error(ErrorCode::grain_not_registered,
+                          kind != nullptr ? name + " is a kind of actor, not of grain"
+                                          : "no kind of grain " + name + " is registered")
+                        .with_hint("goaktctl kind list"));
+}
+
+tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Request& request,
+                                                    node::Node& node, AdminMetrics& admin_metrics) {
+  const auto slot = admin_metrics.begin_wait();
+  if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+  auto pending = AskFuture::ask(node.system(), id, Message::make<ActivateGrain>(),
+                                time_for_peer(request, kGrainChangeTimeout));
+  if (!pending) return problem(pending.error());
+  if (const auto reply = pending->get(); !reply) return problem(reply.error());
+  return {};
+}
+
+Prepared activate_grain(const Request& request, node::Node& node, AdminMetrics& admin_metrics,
+                        Rates& rates) {
+  const GrainId id = requested_grain(request);
+  if (const Status possible = check_can_activate(id, node); !possible)
+    return problem(possible.error());
+  // The request outlives the change.
+  const auto run = [id, &request, &node, &admin_metrics, &rates]() -> HandlerResult {
+    if (const auto active = await_activation(id, request, node, admin_metrics); !active)
+      return problem(active.error());
+    if (const Pid actor = GrainAccess(node.system()).find(id))
+      return json_response(grain_document(id, actor, node, rates));
+    const auto record = find_grain_elsewhere(id, node);
+    if (!record) return problem(record.error());
+    return json_response(*record ? registered_grain(id, **record, node)
+                                 : grain_in_state(id, "inactive"));
+  };
+  return PlannedChange{"grain.activate", id.to_string(), "would activate " + id.to_string(), run};
+}
+
+Prepared deactivate_grain(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+  const GrainId id = requested_grain(request);
+  const auto actor = find_active_grain(id, request, node);
+  if (!actor) return problem(actor.error());
+  const auto run = [id, actor = *actor, &request, &node, &admin_metrics]() -> HandlerResult {
+    const auto slot = admin_metrics.begin_wait();
+    if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+    const GrainAccess grains(node.system());
+    grains.deactivate(id, node.ask_timeout());
+    SystemClock& clock = SystemClock::instance();
+    const TimePoint deadline = clock.now() + time_for_peer(request, kGrainChangeTimeout);
+    while (grains.find(id) == actor) {
+      if (clock.now() >= deadline)
+        return problem(Problem::node_timeout,
+                       id.to_string() + " is still busy, and will be deactivated afterwards");
+      clock.sleep_for(kDeactivationPollInterval);
+    }
+    return json_response(grain_in_state(id, "deactivated").set("node", node.id()));
+  };
+  return PlannedChange{"grain.deactivate", id.to_string(),
+                       "would deactivate " + id.to_string() + " on " + node.id(), run};
+}
+
+tl::expected<Receiver, ProblemDetails> grain_receiver(const Request& request, node::Node& node,
+                                                      AdminMetrics& admin_metrics) {
+  const GrainId id = requested_grain(request);
+  if (const Status possible = check_can_activate(id, node); !possible)
+    return problem(possible.error());
+  const auto tell = [id, &request, &node,
+                     &admin_metrics](Message message) -> tl::expected<void, ProblemDetails> {
+    // Otherwise the sender would not learn of an unknown kind, or of an activation that fails.
+    const GrainAccess grains(node.system());
+    if (!grains.find(id).is_running() && !find_grain_elsewhere(id, node).value_or(std::nullopt))
+      if (auto active = await_activation(id, request, node, admin_metrics); !active) return active;
+    if (const Status sent = grains.tell_in_order(id, std::move(message)); !sent)
+      return problem(sent.error());
+    return {};
+  };
+  return Receiver{.noun = "grain",
+                  .name = id.to_string(),
+                  .kind = [id, &node] { return node.kinds().find(id.kind()); },
+                  .tell = tell,
+                  .ask =
+                      [id, &node](Message message, Duration timeout) {
+                        return AskFuture::ask(node.system(), id, std::move(message), timeout);
+                      },
+                  .is_paused = [&node] { return node.is_paused(); }};
+}
+
+}  // namespace
+
+std::optional<GrainId> grain_to_route(const Request& request) {
+  std::string_view path = request.path;
+  if (!path.starts_with(std::string(kGrainsPath) + "/")) return std::nullopt;
+  path.remove_prefix(kGrainsPath.size() + 1);
+  if (!request.is_safe()) {
+    constexpr std::string_view kDeactivate = "/deactivate";
+    if (!path.ends_with(kDeactivate)) return std::nullopt;
+    path.remove_suffix(kDeactivate.size());
+  }
+  std::string id;
+  if (!percent_decode(path, id)) return std::nullopt;
+  return GrainId(id);
+}
+
+tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
+    const GrainId& id, node::Node& node) {
+  if (node.store() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
+    return std::nullopt;
+  const auto entry = await_call<std::optional<cluster::StoreEntry>>(
+      [&](auto done) { node.store()->get(cluster::actor_key(id.path()), std::move(done)); });
+  if (!entry) return records_unavailable(entry.error());
+  auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
+  const auto is_owner = [&](const cluster::MemberInfo& member) {
+    return !member.self && member.node && member.node->remoting_address() == record->owner.node;
+  };
+  if (!record || std::ranges::none_of(present_members(node), is_owner)) return std::nullopt;
+  return record;
+}
+
+ProblemDetails grain_not_active(const GrainId& id) {
+  return ProblemDetails(Problem::not_found, "the grain " + id.to_string() + " is not active")
+      .with_hint("its next message activates it; goaktctl grain list shows the active ones");
+}
+
+HandlerResult list_registered_grains(const Request& request, std::string_view member,
+                                     node::Node& node) {
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  std::string prefix(cluster::kGrainPrefix);
+  const std::string after = page->after.empty() ? "" : prefix + GrainId(page->after).escaped();
+  // The store cannot list a range, so this is the only way to read less than all records.
+  if (const GrainId of_kind(request.query_value("kind"), "0"); of_kind.validate())
+    prefix.append(of_kind.kind()).append("/");
+  const auto entries = await_call<std::vector<cluster::StoreEntry>>(
+      [&](auto done) { node.store()->list(prefix, std::move(done)); });
+  if (!entries) return records_unavailable(entries.error());
+  std::vector<Json> items;
+  for (const cluster::StoreEntry& entry : *entries) {
+    if (items.size() == page->limit) break;
+    const auto record =
+        entry.key > after ? cluster::ActorRecord::decode(entry.value) : std::nullopt;
+    if (!record || record->owner.node.text() != member) continue;
+    if (const auto id = GrainId::from_path(record->name()); id && is_listed(*id, request))
+      items.push_back(registered_grain(*id, *record, node));
+  }
+  return page->respond(std::move(items));
+}
+
+HandlerResult get_registered_grain(const Request& request, std::string_view member,
+                                   node::Node& node) {
+  const GrainId id = requested_grain(request);
+  if (const Status valid = id.validate(); !valid) return problem(valid.error());
+  const auto record = find_grain_elsewhere(id, node);
+  if (!record) return problem(record.error());
+  if (*record && (*record)->owner.node.text() == member)
+    return json_response(registered_grain(id, **record, node));
+  return problem(Problem::not_found,
+                 "the grain " + id.to_string() + " is not active on " + node.member_id(member));
+}
+
+void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics,
+                      const std::shared_ptr<Rates>& rates) {
+  router.add("GET", kGrainsPath, Role::viewer,
+             [&node](const Request& request) { return list_grains(request, node); });
+  router.add("GET", "/v1/grains/{kind}/{name}", Role::viewer,
+             [&node, rates](const Request& request) -> HandlerResult {
+               const GrainId id = requested_grain(request);
+               const auto actor = find_active_grain(id, request, node);
+               if (!actor) return problem(actor.error());
+               return json_response(grain_document(id, *actor, node, *rates));
+             });
+  router.change("POST", "/v1/grains/{kind}/{name}/activate", Role::operate,
+                [&node, &admin_metrics, rates](const Request& request) {
+                  return activate_grain(request, node, admin_metrics, *rates);
+                });
+  router.change("POST", "/v1/grains/{kind}/{name}/deactivate", Role::operate,
+                [&node, &admin_metrics](const Request& request) {
+                  return deactivate_grain(request, node, admin_metrics);
+                });
+  router.change(
+      "POST", "/v1/grains/{kind}/{name}/messages", Role::operate,
+      [&node, &admin_metrics](const Request& request) -> Prepared {
+        const auto grain = grain_receiver(request, node, admin_metrics);
+        if (!grain) return problem(grain.error());
+        return plan_tell(request, *grain, node);
+      },
+      Router::kMessageBody);
+  router.change(
+      "POST", "/v1/grains/{kind}/{name}/ask", Role::operate,
+      [&node, &admin_metrics](const Request& request) -> Prepared {
+        const auto grain = grain_receiver(request, node, admin_metrics);
+        if (!grain) return problem(grain.error());
+        return plan_ask(request, *grain, node, admin_metrics);
+      },
+      Router::kMessageBody);
+}
+
+}  // namespace goakt::admin

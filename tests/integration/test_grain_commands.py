@@ -1,0 +1,73 @@
+"""Tests goaktctl grain in a cluster and with durable grains. cli/grain.txt has the forms of the commands."""
+import json
+
+import jsonschema
+import yaml
+
+from support import build
+from support.cluster import Cluster, members, rows, wait_for_members
+
+PLAIN, DURABLE = "grains.counter/ada@example.com/cart 1", "grains.durable/ada@example.com/cart 1"
+
+
+def document(node, *words):
+    return json.JSONDecoder().raw_decode(node.ctl(*words, "-o", "json"))[0]
+
+
+def add(node, grain, *flags):
+    return document(node, "grain", "ask", grain, "--type", "grains.Add", "--json", '{"amount": 1}', "--ask-timeout", "60s",
+                    *flags)["message"]["value"]
+
+
+def check_schema(name, value):
+    api = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))
+    jsonschema.validate(value, {"$ref": f"#/components/schemas/{name}", "components": api["components"]})
+
+
+def test_any_member_serves_the_grains_of_all(folder):
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('grain_plugin')}", f"--state.sqlite.path={folder}/state.db",
+                      "--remoting.insecure=true")
+    cluster.environment = {"GRAINS_DURABLE": "1"}
+    ids = [cluster.id(0), cluster.id(1)]
+    with cluster.start(0) as first, cluster.start(1) as second:
+        for node in (first, second):
+            wait_for_members(node.ready(), ids)
+        assert add(first, PLAIN) == 1
+        second.ctl("grain", "send", PLAIN, "--json", '{"amount": 1}')
+        assert add(second, PLAIN) == 3
+        assert document(second, "grain", "activate", PLAIN)["node"] == ids[0]
+        assert document(first, "grain", "activate", "grains.counter/b", "--node", ids[1])["node"] == ids[1]
+        assert "no active member has the kind cart" in second.ctl("grain", "send", "cart/1", "--string", "x", code=4)
+
+        grain = document(second, "grain", "get", PLAIN)
+        assert (grain["id"], grain["node"], grain["source"]) == (PLAIN, ids[0], "live")
+        second.ctl("grain", "get", PLAIN, "--node", "self", code=3)
+        listed = rows(second, "grain", "list")[0]
+        assert {one["id"]: one["node"] for one in listed} == {PLAIN: ids[0], "grains.counter/b": ids[1]}
+        check_schema("GrainList", {"items": [grain, *listed]})
+        assert [one["grains"] for one in members(second).values()] == [1, 1]
+        assert f"is active on {ids[0]}" in second.ctl("trace", f"grain/{PLAIN}", code=3)
+        assert document(first, "api", "GET", "/v1/cluster/names?cursor=" + document(first, "api", "GET", "/v1/cluster/names")["next"])[
+            "items"] == [grain["address"].split("/", 3)[3]]
+
+        second.ctl("grain", "deactivate", PLAIN)
+        for node in (first, second):
+            node.ctl("grain", "get", PLAIN, code=3)
+            node.ctl("grain", "deactivate", PLAIN, code=3)
+
+        assert "would deactivate 1 grain" in first.ctl("drain", ids[1], "--dry-run", "-y")
+        assert document(first, "drain", ids[1], "-y")["result"]["grains"] == 1
+        first.ctl("grain", "get", "grains.counter/b", code=3)
+
+        # The key holds at another member, and the id names the stored state.
+        assert [add(node, DURABLE, "--idempotency-key", "once") for node in (first, second)] == [1, 1]
+        version = document(second, "state", "get", DURABLE)["version"]
+        second.ctl("state", "put", f"state/{DURABLE}", '{"value": 70}', "--if-version", str(version), "-y")
+        first.ctl("grain", "deactivate", DURABLE, "--if-active")
+        assert add(first, DURABLE) == 71
+
+        # A busy grain does not hold a drain beyond its deadline.
+        first.ctl("grain", "send", PLAIN, "--json", '{"pauseMs": 600000}')
+        first.said("grain pauses")
+        drain = first.try_ctl("drain", ids[0], "--force", "--deadline", "200ms", "--actor-grace", "10m", "-y", "-o", "json")
+        assert drain.returncode in (9, 10) and "grains.counter" in [one["id"] for one in json.loads(drain.stdout)["failures"]]
