@@ -73,7 +73,7 @@ void GrainAccess::give_up_all() const {
 }
 
 void GrainAccess::evacuate_some(Duration grace) const {
-  // Each deactivation is a write to the store of names, which must remain able to serve claims.
+  // Each deactivation is a write to the store of names, so they are spread over the calls.
   constexpr std::size_t kAtOnce = 256;
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
     for (const Pid& grain : internal::some_grains(*kind, kAtOnce))

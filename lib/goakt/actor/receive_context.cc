@@ -252,7 +252,8 @@ void ReceiveContext::check_pipe(Status status) {
 }
 
 GrainId Context::grain() const {
-  return internal::grain_of(self_).value_or(GrainId());
+  const Cell& cell = *internal::PidAccess::cell(self_);
+  return cell.has(internal::kGrain) ? internal::grain_id_of(cell) : GrainId();
 }
 
 void Context::subscribe(std::string_view topic) const {

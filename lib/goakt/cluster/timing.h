@@ -125,7 +125,8 @@ inline constexpr Duration kRemoteSpawnTimeout = std::chrono::seconds(30);
 
 // How long messages wait for a grain while the store, the quorum or the chosen member is missing.
 inline constexpr Duration kGrainWait = kRelocationWait;
-inline constexpr Duration kRemoteActivationTimeout = std::chrono::seconds(10);
+// For another member to claim the name of a grain. A Go node also activates it meanwhile.
+inline constexpr Duration kRemoteActivationTimeout = std::chrono::seconds(5);
 
 // -- Relocation
 

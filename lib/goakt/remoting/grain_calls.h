@@ -16,7 +16,7 @@ namespace goakt::remoting {
 class Client;
 
 // Lets the node of the address activate the grain, and calls `done` once, on any thread, when that
-// has started. Errors of a goaktd: those of GrainDirectory::activate_here and of the activation.
+// node takes its messages. Errors of a goaktd: those of GrainDirectory::activate_here.
 GOAKT_API void request_activation(Client& client, const Address& grain, Duration timeout,
                                   std::function<void(Status)> done);
 

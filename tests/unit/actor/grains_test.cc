@@ -224,11 +224,18 @@ struct Quitter final : Actor {
   static constexpr auto handles = handlers(&Quitter::start);
 };
 
+struct Thrower final : Actor {
+  void start(const PostStart&) { throw std::runtime_error("thrown"); }
+
+  static constexpr auto handles = handlers(&Thrower::start);
+};
+
 TEST_CASE("an activation that fails, hangs or ends at once fails its messages and leaves nothing") {
   Stage stage;
   REQUIRE(
       stage.system->register_grain<Hanging>("hanging", {.activation_timeout = 3s}, &stage.journal));
   REQUIRE(stage.system->register_grain<Quitter>("quitter", {}));
+  REQUIRE(stage.system->register_grain<Thrower>("thrower", {}));
   stage.tell("broken", "lost");
   const auto broken = stage.system->ask(SpeakerId("broken"), Say{}, 1min);
   CHECK(broken.error().message() == "grain activation failed\nbroken");
@@ -237,6 +244,7 @@ TEST_CASE("an activation that fails, hangs or ends at once fails its messages an
             .error()
             .is(ErrorCode::grain_activation_failure));
   CHECK(stage.system->ask(GrainId("quitter/a"), Say{}, 1min).error().is(ErrorCode::dead));
+  CHECK(stage.system->ask(GrainId("thrower/a"), Say{}, 1min).error().is(ErrorCode::dead));
   stage.system.run();
   CHECK(stage.grains().count() == 0);
   CHECK(stage.grains().metrics().at(0).failed_activations == 1);
@@ -255,6 +263,22 @@ TEST_CASE("above the limit, the grains that have been idle for the longest are d
   stage.pass(1s);
   CHECK(stage.grains().count() == 3);
   CHECK(std::ranges::count(stage.journal.read(), 'x') == 1'000);
+}
+
+TEST_CASE("the limit spares a grain whose handler is waiting") {
+  Stage stage({.max_active = 1});
+  REQUIRE(stage.system->tell(SpeakerId("a"), Doze()));
+  stage.pass(100ms);
+  stage.ask("b");
+  stage.pass(2s);
+  CHECK(stage.journal.read() == "+a +b ? -b woken");
+}
+
+TEST_CASE("a bounded mailbox takes all messages that have waited for the activation") {
+  Stage stage({.mailbox = Mailbox::bounded(2, Overflow::fail)});
+  for (const char* text : {"1", "2", "3", "4"}) stage.tell("a", text);
+  stage.system.run();
+  CHECK(stage.journal.read() == "+a 1 2 3 4");
 }
 
 TEST_CASE("the timers of a grain can be replaced and cancelled, and end with its deactivation") {
@@ -360,7 +384,9 @@ TEST_CASE("messages do not overtake those that wait for the lookup of their grai
     stage.tell("a", "2");
     cluster->answer(cluster->elsewhere());
     stage.tell("a", "3");
-    CHECK(cluster->seen.read() == "1 2 3");
+    stage.system.run();
+    stage.tell("a", "4");
+    CHECK(cluster->seen.read() == "1 2 3 4");
   }
   SUBCASE("while another node has it activated here") {
     REQUIRE(stage.grains().activate(SpeakerId("a")));
@@ -371,6 +397,7 @@ TEST_CASE("messages do not overtake those that wait for the lookup of their grai
   }
   SUBCASE("that fails") {
     cluster->answer(fail(ErrorCode::cluster_quorum));
+    stage.system.run();
     CHECK(stage.system.dead_letters().size() == 1);
   }
   CHECK(cluster->lookups.empty());
@@ -389,6 +416,7 @@ TEST_CASE("a drain releases the name of a grain, and passes on its mailbox and i
   stage.pass(500ms);
   CHECK(stage.journal.read() == "+a canceled -a");
   cluster->answer(cluster->elsewhere());
+  stage.system.run();
   CHECK(cluster->seen.read() == "released:a 1 goakt::ActivateGrain 2");
 }
 

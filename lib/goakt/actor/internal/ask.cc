@@ -83,7 +83,7 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
   const std::uint32_t generation = PidAccess::generation(to);
   if (GOAKT_UNLIKELY(!cell->accepts(generation) && !(cell->has(kRemote) && cell->is(generation)))) {
     if (const auto grain = grain_of(to))
-      return ask_inactive_grain(*cell->system, *grain, Message(message), timeout);
+      return ask_inactive_grain(*cell->system, *grain, Message(message), timeout, canceled);
     delete_envelope(message);
     return fail(refusal_of(*cell, generation));
   }
@@ -134,7 +134,8 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
 }
 
 Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message message,
-                                   std::chrono::nanoseconds timeout) {
+                                   std::chrono::nanoseconds timeout,
+                                   const std::stop_token* canceled) {
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
   if (system.state < System::State::running) return fail(ErrorCode::actor_system_not_started);
   if (this_thread.gate != nullptr) return blocking_ask_in_durable_actor();
@@ -142,7 +143,8 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
   message.get()->origin = origin_of(slot);
   set_ask_deadline(slot, time_after(system.clock.now(), timeout));
   const std::string_view type = message.type().name;
-  system.dispatcher.normal().flush_lane();
+  std::optional<std::stop_callback<AskCanceled>> on_cancel;
+  if (canceled != nullptr) on_cancel.emplace(*canceled, AskCanceled{origin_of(slot)});
   static_cast<void>(system.grains.route(id, std::move(message)));  // An error is the reply.
   if (await_reply(system, slot, timeout)) return take_reply(slot);
   release_slot(slot);

@@ -14,7 +14,8 @@ class System;
 
 // As ask(), for a grain that is not active on this node.
 Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message message,
-                                   std::chrono::nanoseconds timeout);
+                                   std::chrono::nanoseconds timeout,
+                                   const std::stop_token* canceled = nullptr);
 
 // Waits for the reply on a thread that asks. A seeded system runs meanwhile, and `timeout` counts
 // on its clock. Returns false after the timeout; the slot then takes no reply any more.

@@ -72,10 +72,10 @@ Cell& CellStore::allocate(std::string_view name) {
       Slab& slab = slabs_.back();
       cell = new (slab.cells + slab.used++) Cell;
     }
+    cell->generation.store(cell->generation.load(std::memory_order_relaxed) + 1,
+                           std::memory_order_release);
   }
   // Stale handles may be used at any time: set the atomics instead of constructing the cell again.
-  cell->generation.store(cell->generation.load(std::memory_order_relaxed) + 1,
-                         std::memory_order_release);
   cell->flags.store(0, std::memory_order_relaxed);
   delete cell->extension.exchange(nullptr, std::memory_order_acq_rel);
   cell->behaviour = nullptr;

@@ -23,6 +23,15 @@ class CellStore {
   Cell& allocate(std::string_view name);
   void release(Cell& cell);
 
+  // Calls `read` unless the cell of a running or stopped actor has been reused, which it cannot be
+  // during the call. `read` must be short.
+  template <class Read>
+  void unless_reused(const Pid& actor, const Read& read) {
+    SpinLockGuard lock(lock_);
+    const std::uint32_t now = PidAccess::cell(actor)->generation.load(std::memory_order_acquire);
+    if (now - PidAccess::generation(actor) <= 1) read();
+  }
+
  private:
   struct Slab {
     Cell* cells;

@@ -1,6 +1,5 @@
 #include "goakt/actor/internal/dead_letters.h"
 
-#include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/own_timers.h"
 #include "goakt/actor/internal/reply_slot.h"
@@ -192,14 +191,7 @@ void dead_letter(System& system, std::string_view sender, std::string_view recei
   record(system, std::move(letter));
 }
 
-void undeliverable(Cell& cell, std::uint64_t generation16, Envelope* message) {
-  // The receiver is ending, or was the last actor that had the cell.
-  const std::uint32_t current = cell.generation.load(std::memory_order_acquire);
-  const auto age = static_cast<std::uint16_t>(current - generation16);
-  if (const auto grain = grain_of(PidAccess::make(&cell, current - age))) {
-    message->next = nullptr;
-    return static_cast<void>(cell.system->grains.route(*grain, Message(message)));
-  }
+void undeliverable(Cell& cell, std::uint64_t, Envelope* message) {
   dead_letter(
       cell, message,
       error_text(cell.system->running() ? ErrorCode::dead : ErrorCode::system_shutting_down));

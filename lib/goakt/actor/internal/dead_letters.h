@@ -74,8 +74,7 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
 // Records a dead letter whose message no longer exists, for example of an ask that timed out.
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
                  std::string_view type, std::string_view reason);
-// Makes a dead letter of a message for an earlier generation of the cell, unless that was a grain.
-// Takes ownership.
+// Makes a dead letter of a message for an earlier generation of the cell. Takes ownership.
 void undeliverable(Cell& cell, std::uint64_t generation16, Envelope* message);
 
 }  // namespace goakt::internal

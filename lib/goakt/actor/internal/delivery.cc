@@ -151,9 +151,7 @@ bool follow_grain(const Pid& to, Envelope* message, const Error& refusal) {
       refusal.code() == ErrorCode::dead || refusal.code() == ErrorCode::suspended;
   const auto grain = is_ending ? grain_of(to) : std::nullopt;
   if (!grain) return false;
-  System& system = *PidAccess::cell(to)->system;
-  system.dispatcher.normal().flush_lane();
-  static_cast<void>(system.grains.route(*grain, Message(message)));
+  static_cast<void>(PidAccess::cell(to)->system->grains.route(*grain, Message(message)));
   return true;
 }
 

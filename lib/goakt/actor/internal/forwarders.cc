@@ -179,6 +179,7 @@ bool Forwarders::is_busy(Duration period) const {
   MutexLock lock(mutex_);
   return (last_use_ && system_.clock.now() - *last_use_ < period) ||
          std::any_of(asks_.begin(), asks_.end(), is_waiting) ||
+         system_.grains.has_waiting_messages() ||
          std::any_of(all_.begin(), all_.end(),
                      [](const Pid& pid) { return pid.mailbox_depth() != 0; });
 }

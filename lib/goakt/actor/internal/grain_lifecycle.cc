@@ -26,12 +26,15 @@ std::size_t tolerated_excess(std::size_t limit) {
   return limit / 8 + 4'096;
 }
 
+bool has_running_handlers(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x != nullptr && (x->async != nullptr || x->requests != nullptr);
+}
+
 void stop_after_handlers(Cell& cell, TimePoint limit) {
   if (cell.has(kStopping)) return;
   System& system = *cell.system;
-  const CellExtension* const x = extension_or_null(cell);
-  const bool is_handling = x != nullptr && (x->async != nullptr || x->requests != nullptr);
-  if (!is_handling || system.clock.now() >= limit) {
+  if (!has_running_handlers(cell) || system.clock.now() >= limit) {
     // Only a plain stop ends a start that is in progress.
     const bool is_starting = (cell.masked & kMaskStopping) != 0;
     return begin_stop(cell, is_starting ? StopMode::stop : StopMode::passivate, nullptr);
@@ -79,7 +82,12 @@ void deactivate_least_recent(const GrainKind& kind) {
                            [](const Candidate& c) { return std::tuple(c.activity, c.sequence); });
   idle.erase(idle.begin() + count, idle.end());
   for (const Candidate& oldest : idle)
-    request_deactivation(oldest.grain, oldest.grain.system()->internals().options.ask_timeout);
+    post(oldest.grain, [](Cell& cell) {
+      if (!has_running_handlers(cell))
+        return request_deactivation(pid_of(cell), cell.system->options.ask_timeout);
+      // It only looked idle. The next round chooses another one.
+      cell.last_activity_ms.store(cell.system->now_ms(), std::memory_order_relaxed);
+    });
 }
 
 }  // namespace
@@ -94,8 +102,12 @@ GrainId grain_id_of(const Cell& cell) {
 
 std::optional<GrainId> grain_of(const Pid& actor) {
   const Cell* const cell = PidAccess::cell(actor);
-  if (cell == nullptr || !cell->has(kGrain) || actor.name().empty()) return std::nullopt;
-  return grain_id_of(*cell);
+  if (cell == nullptr || !cell->has(kGrain)) return std::nullopt;
+  std::optional<GrainId> id;
+  cell->system->cells.unless_reused(actor, [&] {
+    if (cell->has(kGrain)) id = grain_id_of(*cell);
+  });
+  return id;
 }
 
 Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
@@ -106,7 +118,9 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
     return unexpected(
         Error(ErrorCode::mailbox_full)
             .with_hint("too many grains of the kind " + kind.recipe.kind + " are busy"));
-  SpawnRequest request{&parent, id.escaped_name(), kind.recipe.make(), kind.spawn_options, kGrain};
+  // Lanes keep the order for each cell only, and the next activation has another one.
+  SpawnRequest request{&parent, id.escaped_name(), kind.recipe.make(), kind.spawn_options,
+                       kGrain | kDirectTell};
   request.recipe.kind = kind.recipe.kind;
   GOAKT_TRY(const Pid grain, create_unstarted(*parent.system, std::move(request)));
   ++kind.active;

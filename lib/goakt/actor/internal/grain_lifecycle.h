@@ -19,8 +19,8 @@ namespace goakt::internal {
 const GrainKind& grain_kind_of(const Cell& cell);
 GrainId grain_id_of(const Cell& cell);
 
-// Returns the id if the handle is that of a grain of this node. That may have ended, for as long as
-// Pid::name() has its name. Thread-safe.
+// Returns the id if the handle is that of a grain of this node. That may have ended, until its cell
+// is reused. Thread-safe.
 std::optional<GrainId> grain_of(const Pid& actor);
 
 // Creates the actor of a grain, which is kStarting. The caller owns its turn. Errors: those of

@@ -3,17 +3,18 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/non_blocking_scope.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <utility>
 
@@ -40,19 +41,6 @@ bool accepts_messages(const Pid& actor) {
 bool is_finished_ask(const Message& message) {
   const std::uint64_t origin = message.get()->origin;
   return origin_kind(origin) == OriginKind::slot && !is_waiting(origin);
-}
-
-// Puts a message into the mailbox, not into a lane. After an error, `message` is unchanged.
-Status put_in_mailbox(const Pid& actor, Message& message) {
-  Cell& cell = *PidAccess::cell(actor);
-  const NonBlockingScope non_blocking;
-  if (message.type().is_control) {
-    post_control(cell, PidAccess::generation(actor), message.release(), nullptr);
-    return {};
-  }
-  GOAKT_CHECK(enqueue(cell, PidAccess::generation(actor), message.get()));
-  static_cast<void>(message.release());
-  return {};
 }
 
 Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
@@ -94,7 +82,8 @@ Status Grains::add_kind(GrainRecipe recipe) {
   recipe.kind = GrainId(recipe.kind, "0").kind();
   if (!options.supervisor) {
     auto restarts = std::make_shared<Supervisor>();
-    restarts->any_error(Directive::restart);
+    // Without a limit, a grain that fails at each start would restart for ever.
+    restarts->any_error(Directive::restart).retry(3, std::chrono::seconds(1));
     options.supervisor = std::move(restarts);
   }
 
@@ -149,7 +138,6 @@ Status Grains::send(const GrainId& id, Message message) {
     return {};
   }
   if (const Pid actor = find_active(id)) return deliver_or_report(actor, message.release());
-  system_.dispatcher.normal().flush_lane();
   return route(id, std::move(message));
 }
 
@@ -159,6 +147,7 @@ Status Grains::route(const GrainId& id, Message message) {
     return reject(id, std::move(message), std::move(valid).error());
   if (directory == nullptr && find_kind(id.kind()) == nullptr)
     return reject(id, std::move(message), Error(ErrorCode::grain_not_registered));
+  const NonBlockingScope non_blocking;
   Shard& shard = shard_of(id);
   for (bool may_be_cached = directory != nullptr;;) {
     if (!system_.running())
@@ -167,8 +156,8 @@ Status Grains::route(const GrainId& id, Message message) {
     const Pid actor = find(id);
     if (accepts_messages(actor)) {
       lock.unlock();
-      Status sent = put_in_mailbox(actor, message);
-      if (sent) return sent;
+      Status sent = deliver_early(actor, message);
+      if (sent || !message) return sent;
       if (sent.error().code() != ErrorCode::dead)
         return reject(id, std::move(message), std::move(sent).error());
     } else if (std::exchange(may_be_cached, false) && !actor && !shard.queues.contains(id)) {
@@ -181,8 +170,6 @@ Status Grains::route(const GrainId& id, Message message) {
       return reject(id, std::move(message),
                     Error(ErrorCode::mailbox_full).with_hint("too many messages wait for grains"));
     } else {
-      // A node that stops waits for these as for the messages of actors that have moved.
-      if (directory != nullptr) system_.forwarders.note_message(message.get()->origin);
       ++waiting_;
       shard.queues[id].messages.push_back(std::move(message));
       lock.unlock();
@@ -209,7 +196,6 @@ std::vector<Message> Grains::take_waiting(Shard& shard, const GrainId& id) {
 
 void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   if (mailbox.empty()) return;
-  for (const Message& message : mailbox) system_.forwarders.note_message(message.get()->origin);
   waiting_ += mailbox.size();
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
@@ -248,18 +234,20 @@ void Grains::resume(const GrainId& id) {
   locate_more();
 }
 
+Pid Grains::worker_of(const GrainId& id) const {
+  const GrainKind* const kind = find_kind(id.kind());
+  return kind != nullptr ? kind->parent : pid_of(*system_.system_guardian);
+}
+
 void Grains::locate_more() {
   for (;;) {
     MutexLock lock(backlog_mutex_);
     if (backlog_.empty() || locating_ == kMaxLocating) return;
     ++locating_;
-    GrainId id = std::move(backlog_.front());
+    const GrainId id = std::move(backlog_.front());
     backlog_.pop_front();
     lock.unlock();
-    // In a turn, because the caller may be anywhere: in a handler, or draining a lane.
-    const GrainKind* const kind = find_kind(id.kind());
-    post(kind != nullptr ? kind->parent : pid_of(*system_.system_guardian),
-         [this, id = std::move(id)](Cell&) { locate(id); });
+    post(worker_of(id), [this, id](Cell&) { locate(id); });
   }
 }
 
@@ -272,23 +260,40 @@ void Grains::locate(const GrainId& id) {
   if (!is_needed) take_waiting(shard, id);
   lock.unlock();
   if (!is_needed) return on_located(id, GrainDirectory::Owner());
-  if (const auto& directory = system_.ports.grains)
-    return directory->locate(id, std::bind_front(&Grains::on_located, this, id));
-  on_located(id, activate(id).map([](const Pid&) { return GrainDirectory::Owner(); }));
+  const auto& directory = system_.ports.grains;
+  if (!directory)
+    return on_located(id, activate(id).map([](const Pid&) { return GrainDirectory::Owner(); }));
+  directory->locate(id, [this, id](Result<GrainDirectory::Owner> owner) {
+    post(worker_of(id), [this, id, owner = std::move(owner)](Cell&) { on_located(id, owner); });
+  });
+}
+
+void Grains::pass_on(const RemoteActor& owner, Message message) {
+  // A node that stops waits for these as for the messages of actors that have moved, unless their
+  // sender stops with it.
+  const Pid sender = sender_of(message.get()->origin);
+  if (!sender.is_local() || sender.is_system())
+    system_.forwarders.note_message(message.get()->origin);
+  static_cast<void>(
+      route_or_dead_letter(system_, *owner.route, owner.address, message.release(), true));
 }
 
 void Grains::on_located(const GrainId& id, const Result<GrainDirectory::Owner>& owner) {
+  // Messages that arrive meanwhile join the queue, because they must not overtake these. A sender
+  // that is faster than this loop must not keep it for ever, so the rest is located again.
+  constexpr int kRounds = 8;
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
-  // The queue remains until it is empty, because later messages must not overtake these.
-  while (!owner || *owner) {
+  for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
     std::vector<Message> messages = take_waiting(shard, id);
     if (messages.empty()) break;
     lock.unlock();
-    for (Message& message : messages)
-      static_cast<void>(owner ? route_or_dead_letter(system_, *(*owner)->route, (*owner)->address,
-                                                     message.release(), true)
-                              : reject(id, std::move(message), owner.error().clone()));
+    for (Message& message : messages) {
+      if (owner)
+        pass_on(**owner, std::move(message));
+      else
+        static_cast<void>(reject(id, std::move(message), owner.error().clone()));
+    }
     lock.lock();
   }
   if (const auto queue = shard.queues.find(id); queue != shard.queues.end())
@@ -307,16 +312,20 @@ void Grains::on_located(const GrainId& id, const Result<GrainDirectory::Owner>& 
 Result<Pid> Grains::activate(const GrainId& id) {
   const GrainKind& kind = *find_kind(id.kind());
   GOAKT_TRY(const Pid actor, create_grain(kind, id));
+  Cell& cell = *PidAccess::cell(actor);
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   for (std::vector<Message> messages; !(messages = take_waiting(shard, id)).empty();) {
     lock.unlock();
-    for (Message& message : messages)
-      if (Status sent = put_in_mailbox(actor, message); !sent)
-        static_cast<void>(reject(id, std::move(message), std::move(sent).error()));
+    // They have been accepted, so they may exceed the capacity of the mailbox.
+    for (Message& message : messages) {
+      if (message.type().is_control)
+        post_control(cell, PidAccess::generation(actor), message.release(), nullptr);
+      else
+        add_to_mailbox(cell, message.release());
+    }
     lock.lock();
   }
-  Cell& cell = *PidAccess::cell(actor);
   cell.flags.fetch_xor(kStarting | kRunning, std::memory_order_release);
   lock.unlock();
   release_turn(cell);

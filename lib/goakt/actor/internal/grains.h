@@ -49,8 +49,10 @@ class Grains {
 
   // Sends a message whose origin is set. After an error, it has become a dead letter.
   Status send(const GrainId& id, Message message);
-  // As send(), but uses no lane, so the caller must have flushed its own.
+  // As send(), for a grain that was not found to be active. Never blocks.
   Status route(const GrainId& id, Message message);
+
+  bool has_waiting_messages() const { return waiting_ != 0; }
 
   // -- Activations
 
@@ -83,10 +85,14 @@ class Grains {
 
   // Returns the waiting messages of the grain, without the asks that are over.
   std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
+  // Returns the system actor in whose turns a queue is served. The callers of this class may be
+  // handlers or the threads of the cluster's protocols, which must not be held up.
+  Pid worker_of(const GrainId& id) const;
   // Begins to locate as many of the backlog as may be.
   void locate_more();
   void locate(const GrainId& id);
   void on_located(const GrainId& id, const Result<GrainDirectory::Owner>& owner);
+  void pass_on(const RemoteActor& owner, Message message);
   Status reject(const GrainId& id, Message message, Error error);
 
   System& system_;

@@ -606,13 +606,13 @@ void drain_mailbox(Cell& cell, Envelope* closed_inbox, const std::function<void(
     while (Envelope* message = extension->stash.pop_front()) take(message);
     extension->stash_size.store(0, std::memory_order_relaxed);
   }
-  if (extension != nullptr && extension->queue != nullptr)
-    while (Envelope* message = pop_queue(cell, *extension)) take(message);
   while (Envelope* message = cell.local_head) {
     cell.local_head = message->next;
     count_shared(cell, -1);
     bury(message);
   }
+  if (extension != nullptr && extension->queue != nullptr)
+    while (Envelope* message = pop_queue(cell, *extension)) take(message);
   while (Envelope* message = closed_inbox) {
     closed_inbox = message->next;
     bury(message);

@@ -36,7 +36,7 @@ class AskBatchRunner final : public RemoteAskHandler {
     if (next_ == batch_.batch.messages.size()) return succeed();
     const wire::RemoteMessage& remote = batch_.batch.messages[next_++];
     auto receiver = find(remote.receiver);
-    const auto grain = receiver ? std::nullopt : node_.absent_grain(remote.receiver);
+    const auto grain = receiver ? std::nullopt : node_.forget_grain_at(remote.receiver);
     if (!receiver && !grain) return end(receiver.error());
     if (!batch_.is_from_goaktd && !grain && !receiver->accepts_messages())
       return end(remote_send_failure(RemoteCode::internal_error, error_text(ErrorCode::dead)));

@@ -1,5 +1,6 @@
 #include "goakt/actor/grain_access.h"
 #include "goakt/actor/grain_directory.h"
+#include "goakt/actor/messages.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
@@ -188,9 +189,9 @@ void activate_grain(LocalNode& node, const internalpb::RemoteActivateGrainReques
   if (!directory || !query.only_here())
     return node.runtime.ask(call.id, std::move(call.message), {}, limit, *handler);
   // Not through the grain's queue, which may be waiting for the node that has sent this request.
-  directory->activate_here(call.id, [&node, handler, limit](Result<Pid> grain) {
-    if (!grain) return handler->on_reply(unexpected(std::move(grain).error()));
-    node.runtime.ask(*grain, Message::make<ActivateGrain>(), {}, limit, *handler);
+  directory->activate_here(call.id, [handler](Result<Pid> grain) {
+    // The messages that follow wait in its mailbox, however long it takes to start.
+    handler->on_reply(std::move(grain).map([](const Pid&) { return Message::make<Ack>(); }));
   });
 }
 

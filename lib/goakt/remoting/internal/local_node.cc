@@ -87,7 +87,7 @@ LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
   return {started ? started : runtime.find_moved(name)};
 }
 
-std::optional<GrainId> LocalNode::absent_grain(std::string_view address) const {
+std::optional<GrainId> LocalNode::forget_grain_at(std::string_view address) const {
   if (!address.starts_with(prefix_)) return std::nullopt;
   auto grain = GrainId::from_path(address.substr(prefix_.size()));
   if (grain && runtime.ports().grains) runtime.ports().grains->forget(*grain);

@@ -63,7 +63,7 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   Receiver find_receiver(std::string_view address) const;
   // For an address without a receiver: returns the grain that another node expects there, if any.
   // Its next message asks the store, because two outdated caches could pass it back and forth.
-  std::optional<GrainId> absent_grain(std::string_view address) const;
+  std::optional<GrainId> forget_grain_at(std::string_view address) const;
   // Returns a handle to a sender, local or remote, or an empty Pid if the address is invalid.
   Pid sender(std::string_view address);
 

@@ -65,7 +65,7 @@ class TellBatchDelivery {
     if (remote.receiver != receiver_name_) {
       receiver_ = node_.find_receiver(remote.receiver);
       receiver_name_ = remote.receiver;
-      grain_ = receiver_.pid ? std::nullopt : node_.absent_grain(remote.receiver);
+      grain_ = receiver_.pid ? std::nullopt : node_.forget_grain_at(remote.receiver);
       if (!receiver_.pid) note_missing(remote.receiver);
     }
     if (auto* request = message->as<wire::AsyncRequest>())
