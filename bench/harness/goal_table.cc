@@ -80,6 +80,12 @@ constexpr Goal kTable[] = {
     {.row = "L11", .figure = "million-load.rss", .absolute = 512e6},
     // Threads beyond one for each CPU.
     {.row = "L11", .figure = "million-load.extra-threads", .absolute = 6},
+    {.row = "L12", .figure = "grain-tell", .goakt = 10},
+    {.row = "L12", .figure = "grain-tell-fan", .goakt = 10},
+    {.row = "L12", .figure = "grain-ask", .goakt = 8},
+    {.row = "G1", .figure = "grain-activate", .goakt = 5},
+    {.row = "G2", .figure = "grain-idle-1m.memory", .anchor = {"cluster-idle-1m.memory", 1}},
+    {.row = "G2", .figure = "grain-idle-1m.cpu", .absolute = 1},
     {.row = "R1",
      .figure = "remote-tell",
      .best_peer = {"proto.actor", 4.5},

@@ -1,4 +1,4 @@
-// L7 to L9: how long an answer takes.
+// L7 to L9 and L12: how long an answer takes.
 
 #include "bench/anchors/queues.h"
 #include "bench/local/support.h"
@@ -107,6 +107,13 @@ GOAKT_BENCHMARK("ask-name", "L7: the same by name") {
   const auto system = start_system();
   must(system->spawn<Echo>("echo"));
   report_ask(run, kAsks, [&] { check(system->ask<Empty>("echo", kFill, kTimeout)); });
+}
+
+GOAKT_BENCHMARK("grain-ask", "L12: one outside thread asks an idle grain by its id") {
+  const auto system = start_system();
+  must(system->register_grain<Echo>("echo", {}));
+  const GrainId echo("echo", "echo");
+  report_ask(run, kAsks, [&] { check(system->ask<Empty>(echo, kFill, kTimeout)); });
 }
 
 GOAKT_BENCHMARK("ask-2", "L7: two outside threads ask one echo actor; time per ask of a thread") {

@@ -1,4 +1,4 @@
-// L1 to L6: how fast messages from outside threads reach actors.
+// L1 to L6 and L12: how fast messages from outside threads reach actors and grains.
 
 #include "bench/local/support.h"
 
@@ -27,15 +27,11 @@ class Sink final : public Actor {
   static constexpr auto handles = handlers(&Sink::empty);
 };
 
-// `producers` threads, thread p sends to the actors p, p + producers, p + 2 producers, ... in turn.
-void tell(Run& run, unsigned producers, std::size_t sinks) {
-  const auto system = start_system();
-  Finish finish;
-  std::uint64_t per_sink = 0;
-  std::vector<Pid> targets;
-  for (std::size_t i = 0; i < sinks; ++i)
-    targets.push_back(
-        must(system->spawn<Sink>("sink-" + std::to_string(i), {}, &per_sink, &finish)));
+// `producers` threads, thread p calls send() for the sinks p, p + producers, p + 2 producers, ...
+// in turn. The sinks count with `per_sink` and `finish`.
+template <class Send>
+void report_tells(Run& run, unsigned producers, std::size_t sinks, std::uint64_t& per_sink,
+                  Finish& finish, Send send) {
   run.report_rate("", "msg/s", kMessages, [&](std::uint64_t total) {
     per_sink = total / sinks;
     const std::uint64_t per_producer = per_sink * sinks / producers;
@@ -44,13 +40,37 @@ void tell(Run& run, unsigned producers, std::size_t sinks) {
       const std::size_t first = p % sinks;
       std::size_t next = first;
       for (std::uint64_t i = 0; i < per_producer; ++i) {
-        must(targets[next].tell<Empty>());
+        must(send(next));
         next += producers;
         if (next >= sinks) next = first;
       }
     });
     finish.wait();
   });
+}
+
+void tell(Run& run, unsigned producers, std::size_t sinks) {
+  const auto system = start_system();
+  Finish finish;
+  std::uint64_t per_sink = 0;
+  std::vector<Pid> targets;
+  for (std::size_t i = 0; i < sinks; ++i)
+    targets.push_back(
+        must(system->spawn<Sink>("sink-" + std::to_string(i), {}, &per_sink, &finish)));
+  report_tells(run, producers, sinks, per_sink, finish,
+               [&](std::size_t i) { return targets[i].tell<Empty>(); });
+}
+
+// The warm-up activates the grains.
+void tell_grains(Run& run, std::size_t sinks) {
+  const auto system = start_system();
+  Finish finish;
+  std::uint64_t per_sink = 0;
+  must(system->register_grain<Sink>("sink", {}, &per_sink, &finish));
+  std::vector<GrainId> targets;
+  for (std::size_t i = 0; i < sinks; ++i) targets.emplace_back("sink", "sink-" + std::to_string(i));
+  report_tells(run, 2, sinks, per_sink, finish,
+               [&](std::size_t i) { return system->tell(targets[i], [](Empty&) {}); });
 }
 
 // The payload is shared by pointer and outlives its messages.
@@ -186,6 +206,14 @@ GOAKT_BENCHMARK("tell-2-2", "L3: two outside threads, each with an actor of its 
 
 GOAKT_BENCHMARK("tell-fan", "L4: two outside threads, 256 actors in turn") {
   tell(run, 2, 256);
+}
+
+GOAKT_BENCHMARK("grain-tell", "L12: two outside threads, one grain by its id") {
+  tell_grains(run, 1);
+}
+
+GOAKT_BENCHMARK("grain-tell-fan", "L12: two outside threads, 256 grains in turn") {
+  tell_grains(run, 256);
 }
 
 GOAKT_BENCHMARK("tell-payload", "L5: as tell-2-1, with payloads of 0 to 65536 bytes by pointer") {

@@ -1,6 +1,6 @@
-// Actors by name in a cluster of three nodes, which share a process. Their names are in the
-// distributed map, or in an etcd of their own, which writes every spawn to its disk before it is
-// confirmed.
+// Actors by name and grains in a cluster of three nodes, which share a process. Their names are in
+// the distributed map, or in an etcd of their own, which writes every spawn to its disk before it
+// is confirmed.
 
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
@@ -18,13 +18,14 @@ constexpr std::uint64_t kSpawnsOfOneCaller = 500;
 constexpr std::uint64_t kLookups = 50'000;
 constexpr std::uint64_t kTells = 100'000;
 constexpr unsigned kCallers = 64;
+constexpr std::size_t kNodes = 3;
 
 class Cluster {
  public:
   // `store`: the value of cluster.store.
   explicit Cluster(const std::string& store) : store_(store) {
     const std::uint16_t seed = free_port();
-    for (int i = 0; i < 3; ++i)
+    for (std::size_t i = 0; i < kNodes; ++i)
       nodes_.push_back(start_member(i == 0 ? seed : free_port(), seed, {}, store_.flags()));
   }
 
@@ -59,25 +60,37 @@ class Sink final : public Actor {
   Counter counter_;
 };
 
-// Spawns actors PREFIX-0, PREFIX-1, ... from several threads at once.
-void spawn(ActorSystem& system, const std::string& prefix, std::uint64_t count, unsigned callers) {
+// Calls start() for the names PREFIX-0, PREFIX-1, ... from several threads at once.
+template <class Start>
+void start_each(const std::string& prefix, std::uint64_t count, unsigned callers, Start start) {
   std::atomic<std::uint64_t> next{0};
   on_threads(callers, [&](unsigned) {
     for (std::uint64_t i; (i = next.fetch_add(1)) < count;)
-      must(system.spawn<Idle>(prefix + "-" + std::to_string(i)));
+      must(start(prefix + "-" + std::to_string(i)));
   });
+}
+
+// Reports how many names per second start() handles, for many callers and for one.
+template <class Start>
+void report_starts(Run& run, std::string_view unit, Start start) {
+  int pass = 0;
+  const auto by = [&](unsigned callers) {
+    return [&, callers](std::uint64_t count) {
+      start_each("actor-" + std::to_string(pass++), count, callers, start);
+    };
+  };
+  run.report_rate("", unit, kSpawns, by(kCallers));
+  run.report_rate("one", unit, kSpawnsOfOneCaller, by(1));
+}
+
+auto spawn_idle(ActorSystem& system) {
+  return [&system](const std::string& name) { return system.spawn<Idle>(name); };
 }
 
 void measure_spawns(Run& run, const std::string& store) {
   Cluster cluster(store);
+  report_starts(run, "actors/s", spawn_idle(cluster[0]));
   int pass = 0;
-  const auto by = [&](unsigned callers) {
-    return [&, callers](std::uint64_t count) {
-      spawn(cluster[0], "actor-" + std::to_string(pass++), count, callers);
-    };
-  };
-  run.report_rate("", "actors/s", kSpawns, by(kCallers));
-  run.report_rate("one", "actors/s", kSpawnsOfOneCaller, by(1));
   run.report_rate("all", "actors/s", kSpawns, [&](std::uint64_t count) {
     std::vector<std::string> names;
     for (std::uint64_t i = 0; i < count; ++i)
@@ -90,7 +103,7 @@ void measure_spawns(Run& run, const std::string& store) {
 void measure_lookups(Run& run, const std::string& store) {
   Cluster cluster(store);
   const std::uint64_t actors = run.count(kSpawns);
-  spawn(cluster[0], "actor", actors, kCallers);
+  start_each("actor", actors, kCallers, spawn_idle(cluster[0]));
   std::vector<std::string> names;
   for (std::uint64_t i = 0; i < actors; ++i) names.push_back("actor-" + std::to_string(i));
   const auto look_up = [&](std::uint64_t count) {
@@ -131,6 +144,14 @@ GOAKT_BENCHMARK("cluster-spawn", "64 threads spawn actors whose names are unique
 
 GOAKT_BENCHMARK("cluster-spawn-etcd", "the same with the names in etcd") {
   measure_spawns(run, "etcd");
+}
+
+GOAKT_BENCHMARK("grain-activate", "64 threads activate grains on their node of a cluster") {
+  Cluster cluster("map");
+  for (std::size_t i = 0; i < kNodes; ++i) must(cluster[i].register_grain<Idle>("idle", {}));
+  report_starts(run, "grains/s", [&](const std::string& name) {
+    return cluster[0].ask(GrainId("idle", name), ActivateGrain(), std::chrono::seconds(30));
+  });
 }
 
 GOAKT_BENCHMARK("cluster-lookup", "one thread looks up actors of another node by their names") {

@@ -19,6 +19,7 @@ func startMember(gossip, seed int) actor.ActorSystem {
 	cluster := actor.NewClusterConfig().
 		WithDiscovery(static.NewDiscovery(&static.Config{Hosts: []string{fmt.Sprintf("%s:%d", host, seed)}})).
 		WithKinds(&idle{}, &receiver{}, &counted{}).
+		WithGrains(&grain{}).
 		WithDiscoveryPort(gossip).
 		WithPeersPort(workload.FreePort())
 	return start(actor.WithRemote(remote.NewConfig(host, workload.FreePort())), actor.WithCluster(cluster))
@@ -51,7 +52,7 @@ func spawnIdle(system actor.ActorSystem) func(name string) {
 }
 
 func clusterSpawn(run *workload.Run) {
-	run.ClusterSpawn(spawnIdle(startCluster()[0]))
+	run.ClusterSpawn("actors/s", spawnIdle(startCluster()[0]))
 }
 
 func clusterLookup(run *workload.Run) {

@@ -154,5 +154,9 @@ func main() {
 		{Name: "cluster-spawn", Body: clusterSpawn},
 		{Name: "cluster-lookup", Body: clusterLookup},
 		{Name: "cluster-tell", Body: clusterTell},
+		{Name: "grain-tell", Body: grainTell(1)},
+		{Name: "grain-tell-fan", Body: grainTell(256)},
+		{Name: "grain-ask", Body: grainAsk},
+		{Name: "grain-activate", Body: grainActivate},
 	}, relocations()...), secondProcess)
 }

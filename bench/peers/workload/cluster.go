@@ -36,8 +36,8 @@ func (r *Run) rate(metric, unit string, full int, pass func(count int)) {
 	r.Report(metric, float64(count)/time.Since(start).Seconds(), unit)
 }
 
-// ClusterSpawn measures how many actors a node starts whose names are unique in its cluster.
-func (r *Run) ClusterSpawn(spawn func(name string)) {
+// ClusterSpawn measures how many actors or grains a node starts whose names are unique in its cluster.
+func (r *Run) ClusterSpawn(unit string, spawn func(name string)) {
 	passes := 0
 	by := func(callers int) func(int) {
 		return func(count int) {
@@ -45,8 +45,8 @@ func (r *Run) ClusterSpawn(spawn func(name string)) {
 			spawnAll(fmt.Sprintf("actor-%d", passes), count, callers, spawn)
 		}
 	}
-	r.rate("", "actors/s", clusterSpawns, by(clusterCallers))
-	r.rate("one", "actors/s", 500, by(1))
+	r.rate("", unit, clusterSpawns, by(clusterCallers))
+	r.rate("one", unit, 500, by(1))
 }
 
 // ClusterLookup measures how fast another node finds actors by their names: each once, then again.
