@@ -10,10 +10,25 @@
 
 namespace goakt::cluster {
 
+namespace {
+
+coro::Task<Status> remove_grain_records(StoreClient store, std::vector<const StoreEntry*> entries) {
+  constexpr std::size_t kRemovalsAtOnce = 256;
+  std::vector<DepartedGoNodes::Change> removals;
+  for (const StoreEntry* entry : entries) {
+    removals.push_back({.key = entry->key, .version = entry->version});
+    if (removals.size() < kRemovalsAtOnce) continue;
+    auto removal = write_changes(store, std::exchange(removals, {}));
+    GOAKT_CO_CHECK(co_await removal);
+  }
+  co_return co_await write_changes(store, std::move(removals));
+}
+
+}  // namespace
+
 coro::Task<Result<std::size_t>> clear_orphaned_grains(
     StoreClient store, std::vector<NodeAddress> present, bool has_go_nodes,
     std::function<void(const GrainId&)> activate) {
-  constexpr std::size_t kRemovalsAtOnce = 256;
   GOAKT_CO_TRY(const auto grains, co_await store.list(kGrainPrefix));
   if (grains.empty()) co_return 0;
   // Afterwards, because an owner's session may have begun during the first list.
@@ -33,22 +48,24 @@ coro::Task<Result<std::size_t>> clear_orphaned_grains(
                         [&](const auto& one) { return one.second.is_same_process(owner); });
   };
 
-  std::vector<DepartedGoNodes::Change> removals;
   std::vector<GrainId> eager;
+  std::vector<const StoreEntry*> eager_of_go, others;
   for (const StoreEntry& entry : grains) {
     const auto record = ActorRecord::decode(entry.value);
     if (!record || !record->is_grain() || !has_failed(record->owner)) continue;
-    if (record->is_eager) eager.push_back(*GrainId::from_path(record->name()));
     // The record of an eager grain remains until its claim replaces it, so that it is not
-    // forgotten.
-    if (!record->is_eager || !record->owner.is_goaktd())
-      removals.push_back({.key = entry.key, .version = entry.version});
-    if (removals.size() < kRemovalsAtOnce) continue;
-    auto removal = write_changes(store, std::exchange(removals, {}));
-    GOAKT_CO_CHECK(co_await removal);
+    // forgotten. No claim replaces that of a Go node, however.
+    if (record->is_eager) {
+      eager.push_back(*GrainId::from_path(record->name()));
+      if (!record->owner.is_goaktd()) eager_of_go.push_back(&entry);
+    } else {
+      others.push_back(&entry);
+    }
   }
-  GOAKT_CO_CHECK(co_await write_changes(store, std::move(removals)));
+  GOAKT_CO_CHECK(co_await remove_grain_records(store, std::move(eager_of_go)));
   store.strand().output([activate, eager] { std::ranges::for_each(eager, activate); });
+  // Last, because this takes long if the node had many grains.
+  GOAKT_CO_CHECK(co_await remove_grain_records(store, std::move(others)));
   co_return grains.size();
 }
 

@@ -245,10 +245,12 @@ coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
 
 coro::Task<> Relocator::clear_grains() {
   is_clearing_grains_ = true;
-  // After an error, the next read tries again.
+  const TimePoint changed_at = changed_at_;
   const auto count = co_await clear_orphaned_grains(store_, present_, !present_go_nodes().empty(),
                                                     options_.activate_grain);
-  if (count) grain_count_ = static_cast<std::ptrdiff_t>(*count);
+  // After an error, or a change that this pass has not seen, the number of grains must not
+  // postpone the next one. With a million of them, it would do so for hours.
+  grain_count_ = count && changed_at == changed_at_ ? static_cast<std::ptrdiff_t>(*count) : 0;
   is_clearing_grains_ = false;
 }
 
