@@ -1,5 +1,5 @@
-// What a million names cost three members that do nothing. They share this process, so the figures
-// for one node are a third of those of the process.
+// What a million named actors or grains cost three members that do nothing. They share this
+// process, so the figures for one node are a third of those of the process.
 
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
@@ -19,8 +19,9 @@ namespace {
 constexpr std::uint64_t kNames = 1'000'000;
 constexpr std::uint64_t kNamesAtOnce = 10'000;
 constexpr int kNodes = 3;
-// For a minute after the members have changed, the nodes read all of their records.
-constexpr std::uint64_t kRestSeconds = 75;
+// For a minute after the members have changed, the nodes read all of their records. The leader
+// lists them once more in the following minute.
+constexpr std::uint64_t kSettleSeconds = 125;
 constexpr std::uint64_t kIdleSeconds = 60;
 
 class Idle final : public Actor {
@@ -56,7 +57,7 @@ void measure_idle(Run& run, Start start_on) {
     start_on(nodes[first / kNamesAtOnce % kNodes]->system(), names);
   }
   const double start_rate = static_cast<double>(count) / seconds_since(begun);
-  std::this_thread::sleep_for(std::chrono::seconds(run.count(kRestSeconds)));
+  std::this_thread::sleep_until(begun + std::chrono::seconds(run.count(kSettleSeconds)));
   run.report("memory",
              static_cast<double>(memory::used() - memory_before) / static_cast<double>(count),
              "B/actor");
