@@ -30,6 +30,7 @@ ActorRecord actor(const std::string& host, const std::string& name) {
 
 std::string grain_on(const std::string& host, const std::string& id, bool is_eager = false) {
   internalpb::Grain grain;
+  grain.mutable_grain_id()->set_kind("kind");
   grain.mutable_grain_id()->set_value(id);
   grain.set_eager_relocation(is_eager);
   grain.set_host(host);
