@@ -22,7 +22,7 @@ constexpr int kNodes = 3;
 // For a minute after the members have changed, the nodes read all of their records. The leader
 // lists them once more in the following minute.
 constexpr std::uint64_t kSettleSeconds = 125;
-constexpr std::uint64_t kIdleSeconds = 60;
+constexpr std::uint64_t kIdleSeconds = 30;
 
 class Idle final : public Actor {
  public:
