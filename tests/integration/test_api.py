@@ -133,6 +133,9 @@ def test_bad_input(folder):
             ({"Host": "evil.example"}, text, (403, "forbidden")),
         ):
             assert api.post(path, body, headers).problem() == expected, headers
+        for key in (b'"a"', b"'\"'"):
+            nested = api.post(f"{path}/api.Sample", b'{"extra": {' + key + b":" + b"[" * 1_000 + b"]" * 1_000 + b"}}")
+            assert "nested too deeply" in nested.json()["detail"]
         assert api.get(path).headers["Allow"] == "POST"
         assert add(api, "tally/a") == 0
         node.stop()
@@ -188,6 +191,14 @@ def test_statuses_and_keys_are_the_same_on_any_node(folder):
         assert settled(lambda: other.post("/v1/actors/nobody/ask", {"type": "api.Add"})).problem() == (404, "actor-not-found")
         assert settled(lambda: other.ask("nothing/a", "api.Add")).problem() == (404, "kind-not-found")
 
+        # A call that has reached an owner who dies has an unknown outcome, unlike one that cannot reach it.
+        assert add(owner, "tally/slow") == add(other, "tally/slow") == 0
+        waiting = start_waiting(nodes[1], other, "tally/slow", folder / "never")
+        assert add(other, "ledger/a") == 6, "this call follows the other one on their connection"
+        nodes[0].kill()
+        assert response_on(waiting).problem() == (504, "node-timeout")
+        eventually("a known outcome", lambda: other.ask("tally/slow", "api.Add", {"Request-Timeout": "5000"}).status in (200, 503))
+
 
 def test_a_node_that_stops_leaves_no_outcome_unknown(folder):
     with two_nodes(folder) as ((staying, leaving), apis), concurrent.futures.ThreadPoolExecutor(2) as pool:
@@ -207,7 +218,7 @@ def test_a_node_that_stops_leaves_no_outcome_unknown(folder):
         try:
             waiting = start_waiting(leaving, apis[1], "tally/slow", folder / "release")
             idle = apis[1].connect()
-            idle.request("GET", "/readyz")
+            idle.request("GET", "/livez")
             assert idle.getresponse().read() == b"ok\n"
             leaving.send(signal.SIGTERM)
             eventually("connections are refused", lambda: not listens(apis[1].port))

@@ -25,7 +25,7 @@ constexpr std::size_t kEventsPerPoll = 256;
 constexpr std::size_t kMaxEventBytes = 1 << 20;
 constexpr std::chrono::seconds kHeartbeatInterval{15};
 // Between the polls for a follower that is behind.
-constexpr std::chrono::milliseconds kCatchUpInterval{2};
+constexpr std::chrono::milliseconds kCatchUpInterval{10};
 
 }  // namespace
 
@@ -144,7 +144,7 @@ void Feed::poll() {
         events = read(events_after, kEventsPerPoll, false);
       }
       ends = !events->has_value();
-      if (!ends) is_behind = send(*follower, **events) || is_behind;
+      if (!ends) send(*follower, **events);
     }
     if (ends) {
       // The client reconnects with its last position, and gets any problem as the response.
@@ -152,6 +152,7 @@ void Feed::poll() {
       follower->stream.end();
       follower = followers_.erase(follower);
     } else {
+      is_behind = is_behind || follower->is_behind;
       ++follower;
     }
   }
@@ -159,21 +160,20 @@ void Feed::poll() {
   next_poll_.start(is_behind ? kCatchUpInterval : state::Client::kPollInterval, [this] { poll(); });
 }
 
-bool Feed::send(Follower& follower, const std::vector<Event>& events) {
+void Feed::send(Follower& follower, const std::vector<Event>& events) {
   std::string lines;
   for (const Event& event : events) {
     if (lines.size() > kMaxEventBytes) break;
     if (follower.grant.allows(event.kind)) lines.append(event.json).append("\n");
     follower.after = event.position;
   }
-  const bool is_behind = events.size() == kEventsPerPoll || lines.size() > kMaxEventBytes;
+  follower.is_behind = events.size() == kEventsPerPoll || lines.size() > kMaxEventBytes;
   const TimePoint now = SystemClock::instance().now();
-  if (lines.empty() && now - follower.last_write < kHeartbeatInterval) return is_behind;
+  if (lines.empty() && now - follower.last_write < kHeartbeatInterval) return;
   if (lines.empty()) lines = "{\"type\":\"heartbeat\"}\n";
   follower.last_write = now;
   *follower.is_ready = false;
   follower.stream.write(std::move(lines), [is_ready = follower.is_ready] { *is_ready = true; });
-  return is_behind;
 }
 
 }  // namespace goakt::api

@@ -50,6 +50,7 @@ class Feed {
     admin::Grant grant;
     Position after;
     TimePoint last_write;
+    bool is_behind = false;  // its last poll has not sent all events
     // False while the client has not read what was written.
     std::shared_ptr<std::atomic<bool>> is_ready = std::make_shared<std::atomic<bool>>(true);
   };
@@ -61,8 +62,7 @@ class Feed {
   OrProblem<std::vector<Event>> read(Position after, std::size_t limit, bool is_first);
   Event describe(const state::EventRow& row) const;
   void poll();
-  // Returns true if the follower may be behind.
-  static bool send(Follower& follower, const std::vector<Event>& events);
+  static void send(Follower& follower, const std::vector<Event>& events);
 
   node::Node& node_;
   std::optional<admin::StateStore> store_;    // opened by the first request, and after an error

@@ -45,10 +45,35 @@ class FirstError final : public google::protobuf::io::ErrorCollector {
   std::string text_;
 };
 
+// Protobuf's parser limits the nesting of objects but not of arrays, for which it takes quadratic
+// time: many minutes for a megabyte. It also accepts strings in single quotes.
+bool is_nested_too_deeply(std::string_view json) {
+  constexpr std::size_t kMaxDepth = 200;  // an array and an object for each of its 100 levels
+  std::size_t depth = 0;
+  char quote = '\0';
+  for (std::size_t i = 0; i < json.size() && depth <= kMaxDepth; ++i) {
+    const char c = json[i];
+    if (quote != '\0') {
+      if (c == '\\') ++i;
+      if (c == quote) quote = '\0';
+    } else if (c == '"' || c == '\'') {
+      quote = c;
+    } else if (c == '[' || c == '{') {
+      ++depth;
+    } else if ((c == ']' || c == '}') && depth != 0) {
+      --depth;
+    }
+  }
+  return depth > kMaxDepth;
+}
+
 // Resolves the type by name rather than by C++ class, so that an Any inside may hold any known
 // type.
 Result<std::string> bytes_of(const MessageTypes& types, std::string_view type,
                              std::string_view json) {
+  if (is_nested_too_deeply(json))
+    return fail(ErrorCode::invalid_message,
+                "not a valid " + std::string(type) + ": it is nested too deeply");
   std::string bytes;
   const auto status = google::protobuf::util::JsonToBinaryString(
       &types.resolver(), kPrefix + std::string(type),
