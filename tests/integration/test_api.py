@@ -84,6 +84,8 @@ def test_bodies_and_replies(folder):
         assert [add(api, f"tally/{name}", 1) for name in ("ü@example.com/1 ?", "ü@example.com/1 ?", "ü")] == [1, 2, 1]
         awkward = '"}],:{\\'
         assert api.ask("tally/a", "api.Sample", firstName=awkward).json()["message"]["firstName"] == awkward
+        large = {"extra": {str(number): True for number in range(5_000)}}
+        assert api.post("/v1/grains/tally/a/ask/api.Sample", large).json() == large
 
         node.ctl("spawn", "sum", "--kind", "demo.counter")
         assert api.post("/v1/actors/sum/messages", {"type": "google.protobuf.Int64Value", "message": 5}).status == 204

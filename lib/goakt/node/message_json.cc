@@ -4,6 +4,7 @@
 #include "goakt/base/text.h"
 #include "goakt/message/type.h"
 
+#include <google/protobuf/descriptor.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/message.h>
 #include <google/protobuf/text_format.h>
@@ -12,6 +13,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -102,11 +104,30 @@ Error unknown_type(const MessageTypes& types, std::string_view type) {
                                  : "did you mean " + similar + "?");
 }
 
+bool can_contain_struct(const google::protobuf::Descriptor* type,
+                        std::set<const google::protobuf::Descriptor*>& visited) {
+  if (type == nullptr || !visited.insert(type).second) return false;
+  if (type->full_name() == "google.protobuf.Struct" || type->full_name() == "google.protobuf.Any")
+    return true;
+  for (int i = 0; i < type->field_count(); ++i)
+    if (can_contain_struct(type->field(i)->message_type(), visited)) return true;
+  return false;
+}
+
+// With defaults, protobuf's printer takes quadratic time for the members of a Struct.
+bool can_print_defaults(const ProtobufMessage& message) {
+  constexpr std::size_t kMaxBytes = 32 << 10;
+  std::set<const google::protobuf::Descriptor*> visited;
+  return message.ByteSizeLong() <= kMaxBytes ||
+         !can_contain_struct(message.GetDescriptor(), visited);
+}
+
 // Returns nothing if the message has no JSON form, for example an Any of an unknown type.
 std::optional<std::string> print(const MessageTypes& types, const ProtobufMessage& message,
                                  Defaults defaults) {
   google::protobuf::util::JsonPrintOptions options;
-  options.always_print_primitive_fields = defaults == Defaults::printed;
+  options.always_print_primitive_fields =
+      defaults == Defaults::printed && can_print_defaults(message);
   std::string json;
   const auto status =
       google::protobuf::util::BinaryToJsonString(&types.resolver(), kPrefix + message.GetTypeName(),
