@@ -130,6 +130,7 @@ DONE = [{"reply": "done"}, {"reply": {"text": "done"}}]
 OUT_OF_STOCK = [{"codes": ["user"], "name": "shop.OutOfStock", "message": "none left", "hint": "order less"},
                 problem(424, "actor-error", "none left", errorType="shop.OutOfStock", hint="order less")]
 PANIC = "panic: broken (std::runtime_error) at behaviours.player handling behaviours.Do"
+HANDLER_HINT = "the receiver's handler has ended with this error"
 NO_REPLY = "the actor handled the message without a reply"
 
 
@@ -142,8 +143,9 @@ ask_row("a reply of a type that no actor handles", "rare", {"reply": "rare"}, {"
 ask_row("a reply", "reply", *DONE)
 ask_row("a handler that returns a Status", "check", {"reply": "ack"}, {"reply": {}})
 ask_row("a rejection", "reject", *OUT_OF_STOCK)
-ask_row("an error that wraps another", "wrap", {"codes": ["invalid_id", "user"], "message": "invalid id\nnone left"},
-        problem(400, "invalid-argument", "invalid id\nnone left"))
+ask_row("an error that wraps another", "wrap",
+        {"codes": ["invalid_id", "user"], "message": "invalid id\nnone left", "hint": HANDLER_HINT},
+        problem(400, "invalid-argument", "invalid id\nnone left", hint=HANDLER_HINT))
 ask_row("a handler that fails its actor", "fail", *OUT_OF_STOCK)
 ask_row("a handler that throws", "throw", error("panic", PANIC), problem(424, "actor-error", PANIC))
 ask_row("a handler that does not reply", "silent", error("no_reply", NO_REPLY), problem(424, "actor-error", NO_REPLY))
@@ -155,7 +157,7 @@ ask_row("an ask to a full mailbox", "reply", error("mailbox_full", "mailbox is f
 ask_row("the deadline", "deadline", {"reply": "yes"}, {"reply": {"text": "yes"}})
 
 
-@row("an error that looks like one of the node", [error("address_not_found", "address not found"), ["not-found"]])
+@row("an error that looks like one of the node", [{**error("address_not_found", "address not found"), "hint": HANDLER_HINT}, ["not-found"]])
 def _(place):
     target = place.target()
     return [place.call("ask", target, "not-found"), place.journal(target)]
