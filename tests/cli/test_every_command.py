@@ -31,6 +31,7 @@ NOT_SHOWN = {
     "node weight": {4},
     "quarantine release": {3, 10},  # needs a cluster: integration/test_crashing_actors.py
     "cluster check": {11},
+    "grain activate": {4},         # no member of a cluster may run it
     "grain list": {10},            # needs a member that does not respond; the code is that of `actor list`
     **{f"context {verb}": {"json", "table"}  # without a format, they print a message to stderr only
        for verb in ("use", "add", "set", "rename", "remove")},

@@ -37,7 +37,7 @@ def test_any_member_serves_the_grains_of_all(folder):
         assert add(second, PLAIN) == 3
         assert document(second, "grain", "activate", PLAIN)["node"] == ids[0]
         assert document(first, "grain", "activate", "grains.counter/b", "--node", ids[1])["node"] == ids[1]
-        assert "no active member has the kind cart" in second.ctl("grain", "send", "cart/1", "--string", "x", code=4)
+        assert "no active member has the kind cart" in second.ctl("grain", "send", "cart/1", "--string", "x", code=3)
 
         grain = document(second, "grain", "get", PLAIN)
         assert (grain["id"], grain["node"], grain["source"]) == (PLAIN, ids[0], "live")

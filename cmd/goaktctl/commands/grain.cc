@@ -112,7 +112,7 @@ Command grain_ask_command() {
         if (const auto exit = check_grain_ids(session, {*id})) return *exit;
         return o->ask(session, grain_target(*id, "/ask"));
       },
-      .exits = {Exit::conflict, Exit::actor_error},
+      .exits = {Exit::not_found, Exit::conflict, Exit::actor_error},
   };
 }
 
@@ -130,7 +130,7 @@ Command grain_send_command() {
         if (const auto exit = check_grain_ids(session, {*id})) return *exit;
         return o->send(session, grain_target(*id, "/messages"));
       },
-      .exits = {Exit::conflict, Exit::partial, Exit::actor_error},
+      .exits = {Exit::not_found, Exit::conflict, Exit::partial, Exit::actor_error},
   };
 }
 
@@ -155,7 +155,7 @@ Command grain_activate_command() {
         if (const auto exit = check_grain_ids(session, *ids)) return *exit;
         return change_each(session, *ids, each_grain("/activate"));
       },
-      .exits = {Exit::conflict, Exit::partial, Exit::actor_error},
+      .exits = {Exit::not_found, Exit::conflict, Exit::partial, Exit::actor_error},
   };
 }
 

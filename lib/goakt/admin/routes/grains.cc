@@ -91,6 +91,18 @@ Status check_can_activate(const GrainId& id, node::Node& node) {
                         .with_hint("goaktctl kind list"));
 }
 
+// The kind is part of the path, so a request with an unknown one is about a missing resource.
+Prepared with_missing_kind(Prepared prepared) {
+  const auto convert = [](ProblemDetails details) {
+    if (details.code() != Problem::kind_not_registered) return details;
+    return ProblemDetails(Problem::kind_not_found, details.detail())
+        .with_hint(details.to_json().text("hint"));
+  };
+  if (prepared)
+    prepared->run = [run = std::move(prepared->run), convert] { return run().map_error(convert); };
+  return std::move(prepared).map_error(convert);
+}
+
 tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Request& request,
                                                     node::Node& node, AdminMetrics& admin_metrics) {
   const auto slot = admin_metrics.begin_wait();
@@ -255,7 +267,7 @@ void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
              });
   router.change("POST", "/v1/grains/{kind}/{name}/activate", Role::operate,
                 [&node, &admin_metrics, rates](const Request& request) {
-                  return activate_grain(request, node, admin_metrics, *rates);
+                  return with_missing_kind(activate_grain(request, node, admin_metrics, *rates));
                 });
   router.change("POST", "/v1/grains/{kind}/{name}/deactivate", Role::operate,
                 [&node, &admin_metrics](const Request& request) {
@@ -265,16 +277,15 @@ void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
       "POST", "/v1/grains/{kind}/{name}/messages", Role::operate,
       [&node, &admin_metrics](const Request& request) -> Prepared {
         const auto grain = grain_receiver(request, node, admin_metrics);
-        if (!grain) return problem(grain.error());
-        return plan_tell(request, *grain, node);
+        return with_missing_kind(grain ? plan_tell(request, *grain, node) : problem(grain.error()));
       },
       Router::kMessageBody);
   router.change(
       "POST", "/v1/grains/{kind}/{name}/ask", Role::operate,
       [&node, &admin_metrics](const Request& request) -> Prepared {
         const auto grain = grain_receiver(request, node, admin_metrics);
-        if (!grain) return problem(grain.error());
-        return plan_ask(request, *grain, node, admin_metrics);
+        return with_missing_kind(grain ? plan_ask(request, *grain, node, admin_metrics)
+                                       : problem(grain.error()));
       },
       Router::kMessageBody);
 }
