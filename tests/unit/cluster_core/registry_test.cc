@@ -32,6 +32,8 @@ class Link final : public Store {
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override {
     ++reads;
     if (rival && rival->key == key) return done(rival);
+    if (holds_reads && key.starts_with("actors::"))
+      return held_reads.push_back([=, this] { store_.get(key, done); });
     if (auto through = pass(std::move(done))) store_.get(std::move(key), through);
   }
 
@@ -88,6 +90,9 @@ class Link final : public Store {
   bool loses_replacements = false;
   bool can_watch = true;
   int reads = 0;
+  // Reads of records reach the store only when their function is called.
+  bool holds_reads = false;
+  std::vector<std::function<void()>> held_reads;
   // What get() returns for its key.
   std::optional<StoreEntry> rival;
   // Called before the next create().
@@ -948,6 +953,26 @@ TEST_CASE("the reads of an idle node do not grow with the number of its names") 
   };
   CHECK(idle_reads(1'000, true) == 0);
   CHECK(idle_reads(3'000, false) == idle_reads(1'000, false));
+}
+
+TEST_CASE("a node that has lost many records reads a few at a time, and restores all of them") {
+  constexpr int kNames = 1'000;
+  World world;
+  Node node(world, "10.0.0.1:1");
+  const auto key = [](int number) { return "actors::" + std::to_string(number); };
+  for (int i = 0; i < kNames; ++i) node.claim(std::to_string(i));
+  for (int i = 0; i < kNames; ++i)
+    world.store.remove(key(i), Expected(world.entry(key(i)).version), [](const auto&) {});
+  node.link.holds_reads = true;
+  pass(world, 2s, {&node});
+  CHECK(node.link.held_reads.size() == 256);
+
+  node.link.holds_reads = false;
+  for (const auto& read : std::exchange(node.link.held_reads, {})) read();
+  int restored = 0;
+  for (int i = 0; i < kNames; ++i)
+    world.store.get(key(i), [&](const auto& entry) { restored += entry->has_value() ? 1 : 0; });
+  CHECK(restored == kNames);
 }
 
 TEST_CASE("after close(), a registry does not use its store") {

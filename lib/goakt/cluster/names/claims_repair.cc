@@ -5,11 +5,25 @@
 #include <algorithm>
 #include <iterator>
 #include <utility>
+#include <vector>
 
 // Running actors are the truth, and the store can be wrong. This part of Claims removes records of
 // this node that have no actor, and registers the actors that have no record.
 
 namespace goakt::cluster {
+
+namespace {
+
+// More reads at once would make the claims and lookups behind them time out.
+constexpr std::size_t kMaxAuditReads = 256;
+
+// Executor::spawn needs a task with a result.
+coro::Task<bool> until_finished(coro::Task<> task) {
+  co_await std::move(task);
+  co_return true;
+}
+
+}  // namespace
 
 // -- Records without an actor
 
@@ -82,11 +96,18 @@ coro::Task<> Claims::audit() {
       suspect_next_records();
     else if (strand_.now() >= next_round_ && std::exchange(is_all_suspect_, false))
       co_await compare_all();
-    for (const std::string& name : std::exchange(suspects_, {})) {
+    const std::unordered_set<std::string> suspects = std::exchange(suspects_, {});
+    std::vector<coro::Pending<bool>> reads;
+    for (const std::string& name : suspects) {
+      if (reads.size() == kMaxAuditReads) {
+        for (auto& read : reads) co_await read;
+        reads.clear();
+      }
       const auto found = names_.find(name);
       if (found == names_.end()) continue;
       if (found->second.state == State::held)
-        strand_.start(verify(name, found->second.version));
+        reads.push_back(
+            strand_.executor().spawn(until_finished(verify(name, found->second.version))));
       else
         suspects_.insert(name);
     }

@@ -86,6 +86,10 @@ dmap::Config map_config(const config::Settings& settings) {
   config.push_interval = settings.duration("cluster.state-sync-interval");
   config.balance_interval = settings.duration("cluster.balancer-interval");
   config.bootstrap_timeout = settings.duration("cluster.bootstrap-timeout");
+  // A member that passes a request on must not give up before the node that waits for it.
+  config.call_timeout =
+      std::max<Duration>({config.call_timeout, settings.duration("cluster.read-timeout"),
+                          settings.duration("cluster.write-timeout")});
   return config;
 }
 

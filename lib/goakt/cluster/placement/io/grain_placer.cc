@@ -330,7 +330,10 @@ void GrainPlacer::activate_here(const GrainId& id, std::function<void(Result<Pid
 }
 
 void GrainPlacer::release(const GrainId& id) {
-  if (const auto open = protocol()) open->cluster.registry->release(id.path());
+  const auto open = protocol();
+  if (!open) return;
+  ++*releasing_;
+  open->cluster.registry->release(id.path(), [count = releasing_](const Status&) { --*count; });
 }
 
 }  // namespace goakt::cluster
