@@ -17,7 +17,9 @@ from support.ledger import OVERDRAFT, Balance, Outcome
 
 def violations(calls, feed, followed, balances):
     """`feed` and `balances` are read when no credit is on its way any more. `followed` is what the reader has seen."""
-    entries = {account: [entry for entry in feed if entry.account == account] for account in balances}
+    entries = {account: [] for account in balances}
+    for entry in feed:
+        entries.get(entry.account, []).append(entry)
     return [*check_feed(feed, followed), *check_states(entries, balances), *check_transfers(calls, feed),
             *check_replies(calls, entries), *check_real_time(calls, feed)]
 

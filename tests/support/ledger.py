@@ -11,6 +11,8 @@ from support.admin import NOT_SENT, request
 from support.waiting import DEADLINE
 
 KIND = "ledger.account"
+# The same class as a kind of grain.
+GRAIN_KIND = "ledger.grain"
 # An account refuses a transfer that would leave it with a greater debt.
 OVERDRAFT = 100
 
@@ -100,7 +102,7 @@ def read_feed(node, entries, timeout=DEADLINE):
             return status == 200
         for event in page["items"]:
             transfer, change, count, amount = event["message"]["text"].split()[:4]
-            entries.append(Entry(event["position"], event["actor"].removeprefix(f"{KIND}/"), transfer, int(change),
+            entries.append(Entry(event["position"], event["actor"].partition("/")[2], transfer, int(change),
                                  Balance(int(count), int(amount))))
 
 

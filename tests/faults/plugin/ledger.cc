@@ -10,6 +10,10 @@
 
 namespace {
 
+constexpr std::string_view kSpawned = "ledger.account";
+constexpr std::string_view kGrain = "ledger.grain";
+
+template <const std::string_view& Kind>
 class Account final : public goakt::Durable<ledger::Balance> {
   static constexpr int kOverdraft = 100;
 
@@ -43,7 +47,7 @@ class Account final : public goakt::Durable<ledger::Balance> {
   }
 
  public:
-  static constexpr std::string_view kind = "ledger.account";
+  static constexpr std::string_view kind = Kind;
   static constexpr auto handles =
       goakt::handlers(&Account::transfer, &Account::credit, &Account::read);
 };
@@ -51,5 +55,6 @@ class Account final : public goakt::Durable<ledger::Balance> {
 }  // namespace
 
 GOAKT_PLUGIN("ledger", plugin) {
-  plugin.actor<Account>(std::string(Account::kind));
+  plugin.actor<Account<kSpawned>>();
+  plugin.grain<Account<kGrain>>();
 }
