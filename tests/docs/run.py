@@ -124,6 +124,7 @@ class Terminal:
         def own_terminal():
             os.setsid()
             fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+            signal.signal(signal.SIGINT, signal.SIG_DFL)  # A shell ignores it in background jobs.
 
         self.process = subprocess.Popen(
             [*session.inside, "bash", "-c", f"cd {shlex.quote(session.cwd)} && exec {command}"],

@@ -97,4 +97,4 @@ wait "$node" # a node that is asked to stop ends with 0
 node=''
 
 # The examples of the documentation for installed libraries.
-CXX=$compiler python3 "$here/../docs/run.py" --prefix "$prefix" "$here/../../docs/using-the-library.md"
+CXX=$compiler python3 "$here/../docs/run.py" --prefix "$prefix" "$here"/../../docs/{using-the-library,shopping-cart}.md
