@@ -9,8 +9,8 @@
 
 namespace bank {
 
-// A bank account. The new balance, the credit and the event of a transfer are stored in one
-// transaction, and the reply leaves after its commit.
+// A bank account, which runs as a grain. The new balance, the credit and the event of a transfer
+// are stored in one transaction, and the reply leaves after its commit.
 class Account final : public goakt::Durable<Balance> {
   goakt::Result<Balance> transfer(const Transfer& m) {
     if (m.amount() <= 0 || m.amount() > state().amount())
@@ -22,7 +22,10 @@ class Account final : public goakt::Durable<Balance> {
     return state();
   }
 
-  void credit(const Credit& m) { change().set_amount(state().amount() + m.amount()); }
+  Balance credit(const Credit& m) {
+    change().set_amount(state().amount() + m.amount());
+    return state();
+  }
 
   Balance balance(const GetBalance&) const { return state(); }
 

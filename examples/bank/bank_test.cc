@@ -19,7 +19,7 @@ namespace bank_test {
 
 using namespace std::chrono_literals;
 using goakt::TestKit;
-using AccountPid = goakt::PidOf<bank::Account>;
+using AccountId = goakt::GrainOf<bank::Account>;
 
 bank::Transfer transfer(const std::string& to, std::int64_t amount) {
   bank::Transfer m;
@@ -28,12 +28,12 @@ bank::Transfer transfer(const std::string& to, std::int64_t amount) {
   return m;
 }
 
-std::int64_t balance_of(TestKit& kit, const AccountPid& account) {
+std::int64_t balance_of(TestKit& kit, const AccountId& account) {
   return kit.ask(account, bank::GetBalance()).amount();
 }
 
-AccountPid open(TestKit& kit, const std::string& name, std::int64_t amount) {
-  const auto account = kit.spawn<bank::Account>(name);
+AccountId open(TestKit& kit, const std::string& name, std::int64_t amount) {
+  const AccountId account(name);
   kit.tell(account, goakt::make<bank::Credit>([&](bank::Credit& m) { m.set_amount(amount); }));
   REQUIRE(balance_of(kit, account) == amount);
   return account;
@@ -41,6 +41,7 @@ AccountPid open(TestKit& kit, const std::string& name, std::int64_t amount) {
 
 TEST_CASE("an account pays what it has, and not more") {
   TestKit kit;
+  kit.register_grain<bank::Account>();
   const auto account = open(kit, "account", 100);
   CHECK(kit.ask(account, transfer("other", 90)).amount() == 10);
   CHECK(kit.ask_error(account, transfer("other", 11)).type_name() == "bank.Refused");
@@ -49,6 +50,7 @@ TEST_CASE("an account pays what it has, and not more") {
 
 TEST_CASE("an account does not take money from others") {
   TestKit kit;
+  kit.register_grain<bank::Account>();
   const auto account = open(kit, "account", 100);
   CHECK(kit.ask_error(account, transfer("other", -5)).type_name() == "bank.Refused");
   CHECK(balance_of(kit, account) == 100);
@@ -56,6 +58,7 @@ TEST_CASE("an account does not take money from others") {
 
 TEST_CASE("a confirmed transfer arrives once, although both accounts crash") {
   goakt::with_seeds(20, [](TestKit& kit) {
+    kit.register_grain<bank::Account>();
     const auto payer = open(kit, "payer", 100);
     const auto payee = open(kit, "payee", 0);
     kit.ask(payer, transfer("payee", 30));
@@ -67,12 +70,15 @@ TEST_CASE("a confirmed transfer arrives once, although both accounts crash") {
   });
 }
 
-TEST_CASE("a credit waits until its account runs") {
+TEST_CASE("a credit activates its account, which keeps the money while it is not active") {
   TestKit kit;
+  kit.register_grain<bank::Account>();
+  const AccountId payee("payee");
   kit.ask(open(kit, "payer", 100), transfer("payee", 30));
   kit.advance(10s);
-  const auto payee = kit.spawn<bank::Account>("payee");
-  kit.run();
+  CHECK(kit.is_active(payee));
+  kit.advance(5min);
+  CHECK(!kit.is_active(payee));
   CHECK(balance_of(kit, payee) == 30);
 }
 
@@ -81,23 +87,25 @@ TEST_CASE("an account that runs twice does not pay more than it has") {
   const auto database = goakt::state::open_memory();
   TestKit one(1, {.state = {.engine = database}});
   TestKit two(2, {.state = {.engine = database}});
-  const auto first = open(one, "account", 100);
-  const auto second = two.spawn<bank::Account>("account");
-  CHECK(two.ask(second, transfer("other", 60)).amount() == 40);
-  CHECK(one.ask_error(first, transfer("other", 60)).is(goakt::ErrorCode::state_conflict));
-  CHECK(balance_of(one, first) == 40);
+  one.register_grain<bank::Account>();
+  two.register_grain<bank::Account>();
+  const auto account = open(one, "account", 100);
+  CHECK(two.ask(account, transfer("other", 60)).amount() == 40);
+  CHECK(one.ask_error(account, transfer("other", 60)).is(goakt::ErrorCode::state_conflict));
+  CHECK(balance_of(one, account) == 40);
 }
 
 TEST_CASE("a branch makes each transfer once, whichever actors crash") {
   goakt::with_seeds(5, [](TestKit& kit) {
-    std::vector<AccountPid> accounts;
+    kit.register_grain<bank::Account>();
+    std::vector<AccountId> accounts;
     for (int i = 0; i < 3; ++i) accounts.push_back(open(kit, bank::account_name(i), 100'000));
     const auto branch = kit.spawn<bank::Branch>("branch");
     kit.ask(branch, goakt::make<bank::Orders>([](bank::Orders& m) {
               m.set_transfers(700);
               m.set_accounts(3);
             }));
-    for (const AccountPid& account : accounts) {
+    for (const AccountId& account : accounts) {
       int turns = 0;  // The crashes interrupt the work of a round.
       kit.run_until([&] { return ++turns > 100; }, 1min);
       kit.crash(account);
@@ -107,7 +115,7 @@ TEST_CASE("a branch makes each transfer once, whichever actors crash") {
 
     std::int64_t money = 0;
     std::int64_t transfers = 0;
-    for (const AccountPid& account : accounts) {
+    for (const AccountId& account : accounts) {
       const bank::Balance balance = kit.ask(account, bank::GetBalance());
       money += balance.amount();
       transfers += balance.transfers();

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the bank on a cluster of three nodes. While it makes transfers, one node is killed and another
-# one leaves. Then checks that no money was lost.
+# one leaves. Then checks that no money was lost, and that a repeated deposit was booked once.
 #
 #   examples/bank/demo.sh BUILD_DIR              keeps the cluster running until Ctrl-C
 #   examples/bank/demo.sh BUILD_DIR --once       stops it; exits with 0 if all checks passed
@@ -35,6 +35,7 @@ print_command() {
   echo "$line"
 }
 show() { print_command "$@"; ctl "$@"; }
+api_address() { echo "127.0.0.1:$((4280 + 100 * $1))"; }
 die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
 
 # Runs a program of PostgreSQL, which refuses to run as root. Debian does not put these programs in PATH.
@@ -62,7 +63,7 @@ start_postgres() {
 start() {
   TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --shutdown.drain=false --admin.socket="$work/$1.sock" \
     --remoting.port=$((5052 + 100 * $1)) --plugins.load="$build/plugins/bank.so" "${database[@]}" --log.level=warn \
-    >>"$work/node-$1.log" 2>&1 &
+    --api.listen="$(api_address "$1")" >>"$work/node-$1.log" 2>&1 &
   nodes[$1]=$!
 }
 
@@ -95,9 +96,11 @@ say "start three nodes with the bank plugin and state.engine = $engine"
 for n in 1 2 3; do start $n; done
 ctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s -q || die "the nodes did not find each other"
 
-say "open $accounts accounts with $balance each, on all nodes in turn"
+say "deposit $balance into each of $accounts accounts; their first messages activate them, on all nodes in turn"
 ctl spawn office --kind bank.office >/dev/null
 show ask office --type bank.Open --json "{\"accounts\":$accounts,\"balance\":$balance}" --ask-timeout 60s
+# The audit waits for the activations, so that the table shows them.
+ctl ask office --type bank.Audit --json '{}' --ask-timeout 60s &>/dev/null || true
 show members
 
 say "$transfers transfers; meanwhile, one node is killed and another one leaves"
@@ -107,7 +110,7 @@ for n in 0 1 2; do
     --json "{\"transfers\":$((transfers * (n + 1) / 3 - transfers * n / 3)),\"accounts\":$accounts}" >/dev/null
 done
 
-# Reads the totals of the bank, and the number of actors of each node. An audit can fail while accounts move.
+# Reads the totals of the bank, and the number of actors and grains of each node. An audit can fail while accounts move.
 look() {
   local report
   until report=$(ctl ask office --type bank.Audit --json '{}' --ask-timeout 30s \
@@ -117,7 +120,7 @@ look() {
   done
   read -r done balances <<<"$report"
   [ "$done" -le "$transfers" ] || die "the accounts have paid $done transfers instead of $transfers"
-  read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): .actors}] | add
+  read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): (.actors + .grains)}] | add
     | "\(."5152" // "-") \(."5252" // "-") \(."5352" // "-")"')
   running=$((${actors[0]/-/0} + ${actors[1]/-/0} + ${actors[2]/-/0}))
 }
@@ -129,6 +132,15 @@ row() {
   last=$now
 }
 event() { printf '\033[1m%4s s %s\033[0m\n' $((SECONDS - started)) "$*"; }
+# deposit NODE: calls $account over HTTP, always with the same key, and sets $reply. curl repeats the call after a 503 or 504.
+deposit() {
+  local url key='Idempotency-Key: deposit-1' body='{"amount": 500}'
+  url=http://$(api_address "$1")/v1/grains/bank.account/$account/ask/bank.Credit
+  printf "\$ curl %s \\\\\n    -H '%s' -d '%s'\n" "$url" "$key" "$body"
+  reply=$(curl -q --silent --fail --noproxy '*' --retry 120 --retry-delay 1 "$url" -H "$key" -d "$body") ||
+    die "curl has failed with exit code $?"
+  echo "$reply"
+}
 
 printf '%6s %10s %8s %8s %8s %8s   %s\n' '' transfers 'per s' 'node 1' 'node 2' 'node 3' 'balances, without money on its way'
 started=$SECONDS
@@ -140,14 +152,21 @@ while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$balances" -n
   row
   if [ $next = kill ] && [ "$done" -ge $((transfers / 5)) ]; then
     all=$running
+    account=$(ctl grain list --node self --endpoint "unix://$work/2.sock" -o jq='.items[0].name')
+    event "deposit 500 into $account, which runs on node 2"
+    deposit 2
+    first_reply=$reply
+    money=$((money + 500))
     kill -KILL "${nodes[2]}"
     wait "${nodes[2]}" 2>/dev/null || true
     killed=$SECONDS
-    event "kill -9 node 2"
+    event "kill -9 node 2, and repeat the call at node 1"
+    deposit 1
+    [ "$reply" = "$first_reply" ] || die "the repeated call has another reply"
     next=restart
   elif [ $next = restart ] && [ "${actors[1]}" = - ] && [ $running -ge "$all" ]; then
     recovery=$((SECONDS - killed))
-    event "all actors of node 2 run on other nodes; start node 2 again"
+    event "all accounts of node 2 run on other nodes; start node 2 again"
     start 2
     next=leave
   elif [ $next = leave ] && [ "${actors[1]}" != - ]; then
@@ -170,8 +189,8 @@ look
 show members
 
 say "ask one account for its balance, and pay with it"
-show ask account-7 --type bank.GetBalance --json '{}'
-show ask account-7 --type bank.Transfer --json '{"to":"account-8","amount":500}'
+show grain ask bank.account/account-7 --type bank.GetBalance --json '{}'
+show grain ask bank.account/account-7 --type bank.Transfer --json '{"to":"account-8","amount":500}'
 
 say "crash an actor; its supervisor restarts it"
 ctl spawn crasher --kind bank.crasher >/dev/null
@@ -186,7 +205,7 @@ show send crasher --type bank.GetBalance --json '{}'
 echo '$ goaktctl dead-letters | grep crasher'
 until ctl dead-letters | grep crasher; do sleep 0.1; done
 
-summary="demo ok: $transfers transfers in $took s; a killed node, whose actors ran again after $recovery s; a node that left; the sum of $accounts balances is $money as expected"
+summary="demo ok: $transfers transfers in $took s; a killed node, whose accounts ran again after $recovery s; a node that left; a deposit that was sent twice and booked once; the sum of $accounts balances is $money as expected"
 if [ "$once" != --once ]; then
   say "$summary"
   printf 'The cluster runs until Ctrl-C. In another terminal, try:\n\n'

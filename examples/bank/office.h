@@ -6,57 +6,41 @@
 #include <goakt/goakt.h>
 
 #include <chrono>
-#include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace bank {
 
-// Opens accounts on all members of the cluster, and adds them up.
+// Makes the first deposits, and adds up the accounts.
 class Office final : public goakt::Durable<Opened> {
-  // Spawns are not part of the transaction, but can be repeated. The deposits are made once.
-  goakt::Task<goakt::Result<Opened>> open(const Open& m, goakt::ReceiveContext& ctx) {
-    if (state().accounts() > 0) co_return goakt::fail("bank.Refused", "the bank is already open");
-    for (int i = 0; i < m.accounts(); ++i) {
-      const std::string name = account_name(i);
-      auto actor = co_await ctx.spawn_on(name, Account::kind);
-      if (!actor) co_return goakt::unexpected(std::move(actor).error());
-    }
+  // Accounts are grains, so nothing has to create them.
+  goakt::Result<Opened> open(const Open& m) {
+    if (state().accounts() > 0) return goakt::fail("bank.Refused", "the bank is already open");
     Credit deposit;
     deposit.set_amount(m.balance());
     for (int i = 0; i < m.accounts(); ++i) send<Account>(account_name(i), deposit);
     change().set_accounts(m.accounts());
-    co_return state();
+    return state();
   }
 
+  // Asks all accounts at once. The sum is exact only while no money is on its way.
   goakt::Task<goakt::Result<Report>> audit(const Audit&, goakt::ReceiveContext& ctx) {
-    const auto task = [&system = ctx.system(), accounts = state().accounts()] {
-      return add_up(system, accounts);
+    const auto ask = [&](int number) {
+      return ctx.ask(goakt::GrainOf<Account>(account_name(number)), GetBalance(), kTimeout);
     };
-    co_return co_await ctx.offload(task);
+    std::vector<decltype(ask(0))> replies;
+    for (int i = 0; i < state().accounts(); ++i) replies.push_back(ask(i));
+    Report report;
+    report.set_accounts(state().accounts());
+    for (auto& reply : replies) {
+      GOAKT_CO_TRY(const Balance balance, co_await reply);
+      report.set_balances(report.balances() + balance.amount());
+      report.set_transfers(report.transfers() + balance.transfers());
+    }
+    co_return report;
   }
 
-  // Asks all accounts at once, and blocks. The sum is exact only while no money is on its way.
-  static goakt::Result<Report> add_up(goakt::ActorSystem& system, int accounts) {
-    std::vector<goakt::AskFuture> asks;
-    for (int i = 0; i < accounts; ++i) {
-      GOAKT_TRY(const goakt::Pid account, system.actor_of(account_name(i)));
-      GOAKT_TRY(auto ask, goakt::AskFuture::ask(account, goakt::Message::of(GetBalance()),
-                                                std::chrono::seconds(10)));
-      asks.push_back(std::move(ask));
-    }
-    Report report;
-    report.set_accounts(accounts);
-    for (goakt::AskFuture& ask : asks) {
-      GOAKT_TRY(const goakt::Message reply, ask.get());
-      const auto* balance = reply.as<Balance>();
-      if (balance == nullptr) return goakt::fail("bank.NoAccount", "a reply is not a balance");
-      report.set_balances(report.balances() + balance->amount());
-      report.set_transfers(report.transfers() + balance->transfers());
-    }
-    return report;
-  }
+  static constexpr std::chrono::seconds kTimeout{10};
 
  public:
   static constexpr std::string_view kind = "bank.office";

@@ -48,8 +48,7 @@ Command send_command() {
       .summary = "Send a message without waiting for a reply",
       .http = "POST /v1/actors/{name}/messages, POST /v1/messages",
       .examples = {"goaktctl send hello --string hi",
-                   "goaktctl send account-1 --type bank.Credit "
-                   "--json '{\"amount\": \"5\"}'",
+                   "goaktctl send office --type bank.Open --json '{\"accounts\": 5}'",
                    "goaktctl send -f transfers.ndjson > answers.ndjson"},
       .flags = o->message.flags_after(std::move(flags)),
       .run = [o](Session& session) -> int {
@@ -80,7 +79,7 @@ Command ask_command() {
       .summary = "Send a message and print the reply",
       .http = "POST /v1/actors/{name}/ask",
       .examples = {"goaktctl ask hello --string hi",
-                   "goaktctl ask account-1 --type bank.GetBalance --json '{}'"},
+                   "goaktctl ask office --type bank.Audit --json '{}'"},
       .flags =
           o->flags_after({{"NAME", name.get(), "name of the receiving actor", true, "@actor"}}),
       .run = [name, o](Session& session) -> int {
