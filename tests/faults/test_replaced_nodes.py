@@ -38,6 +38,11 @@ class Retry(typing.NamedTuple):
     detail: str
 
 
+def detail_of(problem):
+    """Returns one line without the name of the grain, so that equal problems can be counted."""
+    return re.sub(r"user-\d+", "user-N", problem["detail"]).replace("\n", ": ") if problem else ""
+
+
 class Service:
     """Three nodes at a time. A successor has addresses of its own in the cluster, as a new pod has."""
 
@@ -48,6 +53,8 @@ class Service:
         self.numbers = itertools.count()
         # The slot whose node has got SIGTERM in this phase.
         self.stopping = None
+        # The remoting address of the node that was killed.
+        self.killed = None
         self.nodes = [self.start(slot) for slot in SLOTS]
         self.wait_until_settled()
 
@@ -60,6 +67,7 @@ class Service:
             self.nodes[slot].stop()
         else:
             self.nodes[slot].kill()
+            self.killed = f"127.0.0.1:{self.cluster.remoting[slot]}"
         self.nodes[slot] = self.start(slot).ready()
 
     def wait_until_settled(self):
@@ -145,7 +153,7 @@ class Phase:
                 f"{transfer or 'a read'} of {account} has failed at slot {slot}: {status} {document}"
             if status == NO_RESPONSE and self.service.stopping == slot:
                 problem = "applied" if await self.was_applied(transfer) else "not applied"
-            self.retries[Retry(slot, status, problem, re.sub(r"\d+", "N", document["detail"]) if document else "")] += 1
+            self.retries[Retry(slot, status, problem, detail_of(document))] += 1
             await asyncio.sleep(RETRY_PAUSE)
 
     async def make(self, calls):
@@ -184,9 +192,12 @@ class Phase:
             print(f"    {count} at slot {retry.slot}: {retry.status}, {retry.problem} {retry.detail}")
 
 
-def is_harmless(retry, slot):
+def is_harmless(retry, service):
     """A node that stops can close an idle connection just as a request is sent, but it must respond to each call that it has begun."""
-    return retry.slot == slot and (retry.status in (NOT_SENT, 503) or retry.problem == "not applied")
+    # Nodes cache locations for a few seconds, so a call can still meet the crash of the previous phase.
+    if retry.status == 503 and f"connect to {service.killed}: Connection refused" in retry.detail:
+        return True
+    return retry.slot == service.stopping and (retry.status in (NOT_SENT, 503) or retry.problem == "not applied")
 
 
 @pytest.mark.faults
@@ -208,7 +219,7 @@ def test_no_call_fails_and_none_is_applied_twice_while_all_nodes_are_replaced(fo
             calls += phase.calls
             assert any(retry.slot == slot for retry in phase.retries), "no call has met the replacement"
             if is_graceful:
-                assert [retry for retry in phase.retries if not is_harmless(retry, slot)] == []
+                assert [retry for retry in phase.retries if not is_harmless(retry, service)] == []
 
         eventually("all credits arrive", lambda: not database.sql(
             "SELECT id FROM goakt.messages UNION SELECT id FROM goakt.events WHERE position IS NULL LIMIT 1"), RECOVERY)
