@@ -38,6 +38,7 @@ Problem classify(const Error& error) {
     case grain_not_registered:
       return Problem::kind_not_found;
     case relocation_in_progress:
+    case remoting_disabled:  // from a node that has stopped; its open asks get remote_send_failure
       return Problem::cluster_unavailable;
     case invalid_message:  // The request was valid, so this is about the reply.
       return Problem::actor_error;

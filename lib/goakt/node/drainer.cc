@@ -335,14 +335,19 @@ void Drainer::shut_down() {
 
   const Cause cause{.by = "shutdown"};
   const bool was_requested = has_decided_to_leave();
+  const GrainAccess grains(node_.system());
+  const bool had_grains = grains.count() != 0;
   if (!was_requested) drain_for_shutdown(cause);
+  // Other members send to the former grains of this node until it has forwarded a message of
+  // theirs.
+  const bool has_drained_grains = had_grains && grains.count() == 0;
   set_state(NodeState::leaving, cause);
   placement_.announce();
 
   // Clients need time to finish their requests, and to fetch the result of the operation.
   const Duration linger = node_.settings().duration("shutdown.linger");
   lock.lock();
-  if (was_requested || placement_.is_forwarding())
+  if (was_requested || has_drained_grains || placement_.is_forwarding())
     hurried_.wait_for(lock, linger, [this]() GOAKT_REQUIRES(mutex_) { return is_hurried_; });
   is_hurried_ = true;  // nothing is left to skip
 }
