@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/tochemey/goakt/v4/actor"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -31,4 +33,52 @@ func (n *node) askGrain(ctx context.Context, name, text string) (err error) {
 		}
 	}
 	return sayAnswer(n.system.AskGrain(ctx, n.grains[name], wrapperspb.String(text), patience))
+}
+
+// SharedGrain is a kind that the plugin of the tests has too. It counts the tells "note", and replies to other texts with the
+// address of its node and that number.
+type SharedGrain struct{ notes int }
+
+func (*SharedGrain) OnActivate(context.Context, *actor.GrainProps) error   { return nil }
+func (*SharedGrain) OnDeactivate(context.Context, *actor.GrainProps) error { return nil }
+
+func (g *SharedGrain) OnReceive(ctx *actor.GrainContext) {
+	if text, ok := ctx.Message().(*wrapperspb.StringValue); ok && text.GetValue() == "note" {
+		g.notes++
+		ctx.NoErr()
+		return
+	}
+	ctx.Response(wrapperspb.String(fmt.Sprintf("%s:%d %d", ctx.ActorSystem().Host(), ctx.ActorSystem().Port(), g.notes)))
+}
+
+var strategies = map[string]actor.ActivationStrategy{
+	"local": actor.LocalActivation, "round-robin": actor.RoundRobinActivation, "random": actor.RandomActivation,
+}
+
+// Calls GrainIdentity for KIND/NAME.
+func (n *node) activate(ctx context.Context, id, strategy string) (err error) {
+	kind, name, _ := strings.Cut(id, "/")
+	var grain actor.Grain = &EchoGrain{}
+	if kind == "main.sharedgrain" {
+		grain = &SharedGrain{}
+	}
+	n.grains[id], err = n.system.GrainIdentity(ctx, name, func(context.Context) (actor.Grain, error) { return grain, nil },
+		actor.WithActivationStrategy(strategies[strategy]))
+	return err
+}
+
+// Calls the grain KIND/NAME without GrainIdentity. An identity that this node has not had yet comes from the records.
+func (n *node) callGrain(ctx context.Context, command, id, text string) error {
+	if n.grains[id] == nil {
+		for _, identity := range n.system.Grains(ctx, patience) {
+			n.grains[identity.String()] = identity
+		}
+	}
+	if n.grains[id] == nil {
+		return fmt.Errorf("%s has no record", id)
+	}
+	if command == "tell-grain" {
+		return n.system.TellGrain(ctx, n.grains[id], wrapperspb.String(text))
+	}
+	return sayAnswer(n.system.AskGrain(ctx, n.grains[id], wrapperspb.String(text), patience))
 }

@@ -142,6 +142,10 @@ func (n *node) doInCluster(ctx context.Context, command, name, text string) erro
 		return n.request(ctx, name, text)
 	case "grain":
 		return n.askGrain(ctx, name, text)
+	case "activate":
+		return n.activate(ctx, name, text)
+	case "ask-grain", "tell-grain":
+		return n.callGrain(ctx, command, name, text)
 	case "stop":
 		return n.system.Kill(ctx, name)
 	case "restart":
@@ -173,6 +177,9 @@ func sayAnswer(answer any, err error) error {
 func (n *node) do(ctx context.Context, command, host string, port int, name, text string) error {
 	if do, ok := spawnCommands[command]; ok {
 		return do(ctx, n, net.JoinHostPort(host, strconv.Itoa(port)), name, text)
+	}
+	if operation, ok := strings.CutPrefix(command, "client-"); ok {
+		return n.doAsClient(ctx, operation, net.JoinHostPort(host, strconv.Itoa(port)), name, text)
 	}
 	if host == "cluster" {
 		return n.doInCluster(ctx, command, name, text)
@@ -311,7 +318,7 @@ func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
 	gossip, _ := strconv.Atoi(words[0])
 	peers, _ := strconv.Atoi(words[1])
-	return actor.WithCluster(newClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}).
+	return actor.WithCluster(newClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}, &SharedGrain{}).
 		// GoAkt panics at its start if a busy machine exceeds the default of one second.
 		WithReadTimeout(patience / 3).WithClusterStateSyncInterval(*syncInterval).
 		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(recorder{providerOf(system, gossip, words[2:])}))

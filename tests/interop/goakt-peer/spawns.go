@@ -4,8 +4,6 @@ import (
 	"context"
 
 	"github.com/tochemey/goakt/v4/actor"
-	"github.com/tochemey/goakt/v4/client"
-	"github.com/tochemey/goakt/v4/remote"
 )
 
 // Further ways to spawn actors. The place is HOST:PORT.
@@ -15,14 +13,6 @@ var spawnCommands = map[string]func(ctx context.Context, n *node, place, name, t
 	},
 	"singleton-watcher": func(ctx context.Context, n *node, _, name, _ string) error {
 		return saySpawned(n.system.SpawnSingleton(ctx, name, &Watcher{}))
-	},
-	"client-spawn": func(ctx context.Context, n *node, place, name, _ string) error {
-		outside, err := client.New(ctx, []*client.Node{client.NewNode(place)})
-		if err != nil {
-			return err
-		}
-		defer outside.Close()
-		return outside.Spawn(ctx, &remote.SpawnRequest{Name: name, Kind: n.echo.Kind()})
 	},
 }
 
