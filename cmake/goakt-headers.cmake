@@ -31,12 +31,14 @@ set(plugin_api goakt/goakt.h goakt/discovery/cancellation.h)
 # Tests of actors and programs with a node of their own also include these.
 set(embedding_api goakt/node/node.h goakt/testkit/testkit.h goakt/state/memory.h
                   goakt/state/sqlite/sqlite.h goakt/state/postgres/postgres.h)
+# Programs that call a cluster from outside include this one.
+set(client_api goakt/client/client.h)
 # The headers of the adapters include these.
 set(adapter_api goakt/controlplane/control_plane.h goakt/backend/etcd/types.h
                 goakt/backend/nats/key_value.h goakt/base/goakt_version.h)
 
 goakt_header_closure(GOAKT_PLUGIN_HEADERS ${plugin_api})
-goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${adapter_api})
+goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${client_api} ${adapter_api})
 
 # These are installed below goakt/adapters/.
 file(GLOB GOAKT_ADAPTER_HEADERS RELATIVE ${goakt_root}

@@ -68,17 +68,12 @@ std::string reason_to_skip(const Exchange& exchange) {
   for (const json& request : exchange.requests)
     if (text(request, "frame_hex").empty()) return "too long for the file";
   if (exchange.name == "ask.reply_nil") return "of a value that only Go has";
+  if (exchange.name == "grain.ask_unhandled") return "of an error that names a Go type";
   if (exchange.name == "ask.bad_receiver_three_segments") return "of an address that 4.6 accepts";
   const std::string type = text(exchange.requests[0], "type_name");
   const json answer =
       exchange.responses.empty() ? json() : exchange.responses[0].value("proto_json", json());
   const std::string error = answer.is_object() ? text(answer, "message") : "";
-  if (type.find("Grain") != type.npos) {
-    const std::string code = error.empty() ? "" : text(answer, "code");
-    const bool is_refused = code == "CODE_INVALID_ARGUMENT" || code == "CODE_FAILED_PRECONDITION" ||
-                            error == "grain type is not registered";
-    return is_refused || exchange.responses.empty() ? "" : "of grains";
-  }
   const bool is_cluster =
       type.ends_with("PersistPeerStateRequest") || type.ends_with("RelocateBatchRequest") ||
       type.ends_with("GetNodeMetricRequest") || type.ends_with("GetKindsRequest");

@@ -1,6 +1,7 @@
 #include "tests/golden/remoting_nodes.h"
 
 #include "goakt/actor/extension.h"
+#include "goakt/actor/held_message.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/topics/remote_topics.h"
@@ -15,6 +16,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <functional>
+#include <list>
 #include <mutex>
 #include <stdexcept>
 #include <thread>
@@ -100,6 +102,20 @@ class Echo final : public Actor {
 class Sink final : public Actor {
  public:
   void receive(ReceiveContext&) override {}
+};
+
+class CounterGrain final : public Actor {
+ public:
+  void receive(ReceiveContext& ctx) override {
+    const auto* text = ctx.message<StringValue>();
+    if (text == nullptr || text->value() == "tell") return;
+    if (text->value() == "fail") return ctx.reject(Error::user("errorString", "grain failure"));
+    if (text->value() == "silent") return static_cast<void>(unanswered_.emplace_back(ctx));
+    ctx.response(copy_of(ctx));
+  }
+
+ private:
+  std::list<HeldMessage> unanswered_;
 };
 
 class BadInit final : public Actor {
@@ -223,6 +239,7 @@ void Node::spawn_actors() {
   add("sink", "main.sink");
   if (port_ == 21507) add("watcher", "main.sink");
   if (port_ != 21501) return;
+  REQUIRE(system_->register_grain<CounterGrain>("main.counter", {}));
   SpawnOptions with_dependency;
   with_dependency.dependencies = {std::make_shared<Dep>("db-conn", "v1")};
   with_dependency.role = "api";

@@ -40,6 +40,7 @@ unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)
 
 unit_tests(test_unit_network CONCURRENT FOLDERS net duplex remoting gossip_io dmap_io discovery
            LINK adapters node protobuf::libprotobuf OpenSSL::SSL)
+unit_tests(test_unit_client CONCURRENT FOLDERS client LINK client protobuf::libprotobuf)
 
 unit_tests(test_unit_cluster_core FOLDERS cluster_core LINK cluster/placement protobuf::libprotobuf)
 unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster
@@ -55,7 +56,7 @@ if(NOT GOAKT_SANITIZE)
   set(compiler ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR}/lib -I${PROJECT_BINARY_DIR}/include)
   set(docs ${PROJECT_SOURCE_DIR}/docs)
   file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/README.md ${docs}/*-actors.md ${docs}/actors/*.md ${docs}/clustering.md
-       ${docs}/datacenters.md ${docs}/using-the-library.md)
+       ${docs}/applications/cpp-client.md ${docs}/datacenters.md ${docs}/using-the-library.md)
   goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
                      -- ${compiler} -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
   set(refused ${CMAKE_CURRENT_SOURCE_DIR}/actor/refused/refused)

@@ -18,6 +18,11 @@ const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
   return found == nullptr ? nullptr : &found->recipe.options;
 }
 
+bool GrainAccess::is_durable(std::string_view kind) const {
+  const GrainKind* const found = grains_.find_kind(kind);
+  return found != nullptr && found->recipe.make().durable;
+}
+
 Pid GrainAccess::find(const GrainId& id) const {
   return grains_.find(id);
 }

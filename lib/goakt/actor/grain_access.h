@@ -44,6 +44,8 @@ class GOAKT_API GrainAccess {
 
   // Returns null if this node does not have the kind.
   const GrainOptions* options_of(std::string_view kind) const;
+  // Returns true if this node has the kind, and its class is durable.
+  bool is_durable(std::string_view kind) const;
   // Returns the grain's actor in any state, or an empty handle.
   Pid find(const GrainId& id) const;
   // As ActorSystem::scan_actors.

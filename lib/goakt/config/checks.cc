@@ -203,6 +203,11 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   checks.requires_value("tls.cert", "tls.ca");
   checks.requires_value("tls.key", "tls.cert");
   checks.requires_value("tls.ca", "tls.cert");
+  checks.requires_value("tls.client-ca", "tls.cert");
+  // Otherwise, a client could join the cluster by omitting its certificate.
+  if (checks.are_valid("tls.client-ca", "tls.client-auth") &&
+      !settings.text("tls.client-ca").empty() && !settings.flag("tls.client-auth"))
+    checks.report("tls.client-ca", "requires tls.client-auth = true");
   for (const std::string server :
        {"cluster.etcd", "datacenter", "discovery.consul", "discovery.etcd"}) {
     checks.requires_value(server + ".tls.cert", server + ".tls.key");

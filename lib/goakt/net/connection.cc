@@ -105,6 +105,10 @@ std::string Connection::peer_subject() const {
   return core_->peer_subject;
 }
 
+bool Connection::is_guest() const noexcept {
+  return core_->is_guest;
+}
+
 std::uint64_t Connection::bytes_read() const noexcept {
   return core_->bytes_read;
 }

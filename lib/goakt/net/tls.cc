@@ -23,6 +23,20 @@ constexpr std::size_t kMaxSessions = 32;  // like GoAkt's client
 
 }  // namespace
 
+bool TlsState::is_guest(const SSL* ssl) const {
+  if (!without_guests) return false;
+  // A resumed session has no verified chain, so the peer's certificates are verified again.
+  X509* const certificate = SSL_get0_peer_certificate(ssl);
+  const TlsPtr<X509_STORE_CTX> verification(X509_STORE_CTX_new());
+  const bool is_trusted = certificate != nullptr && verification &&
+                          X509_STORE_CTX_init(verification.get(), without_guests.get(), certificate,
+                                              SSL_get_peer_cert_chain(ssl)) == 1 &&
+                          X509_STORE_CTX_set_default(verification.get(), "ssl_client") == 1 &&
+                          X509_verify_cert(verification.get()) == 1;
+  ERR_clear_error();
+  return !is_trusted;
+}
+
 void TlsState::remember(const std::string& peer, TlsPtr<SSL_SESSION> session) {
   MutexLock lock(sessions_mutex);
   if (sessions.size() >= kMaxSessions && !sessions.contains(peer)) sessions.erase(sessions.begin());
@@ -120,6 +134,8 @@ class TlsLoader {
     else
       prepare_client();
     state->expiry = expiry_;
+    if (is_server_ && !options_.guest_authorities.empty())
+      state->without_guests = std::move(authorities_);
     return state;
   }
 
@@ -194,14 +210,27 @@ class TlsLoader {
                     : "contains no private key, or an encrypted one");
   }
 
-  void load_authorities() {
-    const TlsPtr<BIO> text = open_pem(Source::authorities, options_.authorities);
+  // Returns true if `authorities_` has this authority, or has signed it.
+  bool is_trusted(X509* authority) const {
+    const TlsPtr<X509_STORE_CTX> verification(X509_STORE_CTX_new());
+    if (X509_STORE_CTX_init(verification.get(), authorities_.get(), authority, nullptr) != 1)
+      return false;
+    X509_STORE_CTX_set_flags(verification.get(), X509_V_FLAG_NO_CHECK_TIME);
+    return X509_verify_cert(verification.get()) == 1;
+  }
+
+  void load_authorities(Source source, const std::string& file) {
+    const TlsPtr<BIO> text = open_pem(source, file);
     if (!text) return;
     std::size_t count = 0;
     std::size_t valid = 0;
     std::string problem;
     while (X509* const read = PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)) {
       const TlsPtr<X509> certificate(read);
+      if (source == Source::authorities)
+        X509_STORE_add_cert(authorities_.get(), read);
+      else if (is_trusted(read))
+        add_problem(source, file, "must not be an authority of the nodes, or be signed by one");
       X509_STORE_add_cert(SSL_CTX_get_cert_store(context_), read);
       if (is_server_) SSL_CTX_add_client_CA(context_, read);
       ++count;
@@ -212,9 +241,9 @@ class TlsLoader {
     }
     ERR_clear_error();
     if (count == 0)
-      add_problem(Source::authorities, options_.authorities, "contains no certificate");
+      add_problem(source, file, "contains no certificate");
     else if (valid == 0)
-      add_warning(Source::authorities, options_.authorities, "the authority " + problem);
+      add_warning(source, file, "the authority " + problem);
   }
 
   void prepare_server() {
@@ -228,7 +257,9 @@ class TlsLoader {
     SSL_CTX_set_num_tickets(context_, 1);
     SSL_CTX_sess_set_cache_size(context_, kMaxServerSessions);
     if (options_.authorities.empty()) return;
-    load_authorities();
+    load_authorities(Source::authorities, options_.authorities);
+    if (!options_.guest_authorities.empty())
+      load_authorities(Source::guest_authorities, options_.guest_authorities);
     const int required = options_.require_client_certificate ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
     SSL_CTX_set_verify(context_, SSL_VERIFY_PEER | required, nullptr);
   }
@@ -237,7 +268,8 @@ class TlsLoader {
     SSL_CTX_set_session_cache_mode(context_, SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
     SSL_CTX_sess_set_new_cb(context_, on_new_session);
     SSL_CTX_set_verify(context_, options_.verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nullptr);
-    if (!options_.authorities.empty()) return load_authorities();
+    if (!options_.authorities.empty())
+      return load_authorities(Source::authorities, options_.authorities);
     if (SSL_CTX_set_default_verify_paths(context_) != 1)
       add_problem(Source::options, "", internal::take_tls_error());
   }
@@ -245,6 +277,7 @@ class TlsLoader {
   const TlsOptions& options_;
   const bool is_server_;
   SSL_CTX* context_ = nullptr;
+  TlsPtr<X509_STORE> authorities_{X509_STORE_new()};  // without those of guests
   bool has_certificate_ = false;
   std::optional<std::chrono::sys_seconds> expiry_;
   std::vector<TlsProblem> problems_;
@@ -259,6 +292,7 @@ std::string to_text(const TlsProblem& problem) {
     case Source::key:
       return "key" + where + problem.reason;
     case Source::authorities:
+    case Source::guest_authorities:
       return "authorities" + where + problem.reason;
     case Source::options:
       break;

@@ -23,6 +23,9 @@ struct TlsOptions {
   // Trusted authorities. Without them, a client trusts the system's, and a server does not request
   // client certificates.
   std::string authorities = {};
+  // For a server with authorities: further ones, whose holders it accepts as guests
+  // (Connection::is_guest).
+  std::string guest_authorities = {};
   // For a server with authorities: rejects clients without a certificate.
   bool require_client_certificate = true;
   // For a client: the name or IP address that the server's certificate must be valid for; names are
@@ -34,7 +37,7 @@ struct TlsOptions {
 
 // A certificate, key or authority that cannot be used.
 struct TlsProblem {
-  enum class Source : std::uint8_t { options, certificate, key, authorities };
+  enum class Source : std::uint8_t { options, certificate, key, authorities, guest_authorities };
 
   Source source = Source::options;
   std::string file;  // empty if the option has PEM text

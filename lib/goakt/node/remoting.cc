@@ -63,7 +63,7 @@ remoting::ServerOptions server_options(const config::Settings& settings, const P
   options.read_timeout = settings.duration("remoting.read-idle-timeout");
   options.write_timeout = settings.duration("remoting.write-timeout");
   options.compression = compression_of(settings);
-  options.tls = tls.server;
+  options.tls = tls.remoting_server;
   options.logger = log;
   return options;
 }
@@ -224,8 +224,9 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
                              const auto& node, const auto& actors, const auto& grains) {
       nodes->add(cluster::NodeAddress(node), actors, grains);
     };
-  if (auto directory =
-          std::static_pointer_cast<cluster::ActorDirectory>(RemoteAccess(system).ports().directory))
+  if (auto directory = std::static_pointer_cast<cluster::ActorDirectory>(
+          RemoteAccess(system).ports().directory)) {
+    options.has_joined = [directory] { return directory->store() != nullptr; };
     options.release_go_records = [directory](const auto& node, const auto& actors,
                                              const auto& grains) -> Status {
       const auto store = directory->store();
@@ -235,6 +236,7 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
                                            grains);
       });
     };
+  }
   options.on_change = [&audit_log](const remoting::ChangeRecord& change) {
     write_audit_line(audit_log, change);
   };

@@ -22,6 +22,7 @@ constexpr std::string_view kLongestAddress = "255.255.255.255";
 const char* key_of(net::TlsProblem::Source source) {
   if (source == net::TlsProblem::Source::key) return "tls.key";
   if (source == net::TlsProblem::Source::authorities) return "tls.ca";
+  if (source == net::TlsProblem::Source::guest_authorities) return "tls.client-ca";
   return "tls.cert";
 }
 
@@ -61,10 +62,11 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
 std::vector<config::Diagnostic> find_warnings(const config::Settings& settings) {
   std::vector<config::Diagnostic> warnings;
   if (!config::is_remoting_enabled(settings) || settings.text("tls.cert").empty()) return warnings;
-  const net::TlsOptions options = tls_options(settings);
+  net::TlsOptions options = tls_options(settings);
   for (const net::TlsProblem& problem : net::TlsContext::server_warnings(options))
     warnings.push_back(
         settings.diagnostic(key_of(problem.source), problem.file + ": " + problem.reason));
+  options.guest_authorities.clear();
   if (const auto reason = net::TlsContext::trust_problem(options))
     warnings.push_back(settings.diagnostic(
         "tls.cert", options.certificate + ": the certificate is not signed by an authority in " +

@@ -52,7 +52,8 @@ Result<Server> Server::open(net::Loops& loops, const ServerOptions& options) {
     const auto service = slot->get();
     if (!service) return;
     const net::Endpoint peer = connection.remote();
-    service->accept(socket_transport(std::move(connection), codec), peer);
+    const PeerIdentity identity = connection.is_guest() ? PeerIdentity::client : PeerIdentity::node;
+    service->accept(socket_transport(std::move(connection), codec), peer, identity);
   };
   const auto failure = [logger = options.logger](const Error& error) {
     logger.warn("cannot accept a remoting connection", {{"reason", error.message()}});

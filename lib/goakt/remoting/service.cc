@@ -1,6 +1,7 @@
 #include "goakt/remoting/service.h"
 
 #include "goakt/remoting/internal/acceptor.h"
+#include "goakt/remoting/internal/client_permissions.h"
 #include "goakt/remoting/internal/local_node.h"
 
 #include <utility>
@@ -10,11 +11,13 @@ namespace goakt::remoting {
 Service::Service(ActorSystem& system, ServiceOptions options)
     : node_(std::make_shared<LocalNode>(system, std::move(options))),
       // Sessions may outlive the service. They share the handlers, whose deleter keeps the node.
-      handlers_(new Handlers, [node = node_](const Handlers* handlers) { delete handlers; }) {
+      handlers_(new Handlers, [node = node_](const Handlers* handlers) { delete handlers; }),
+      handlers_of_clients_(handlers_of_clients(handlers_)) {
   add_message_requests(*handlers_, *node_);
   add_actor_requests(*handlers_, *node_);
   add_grain_requests(*handlers_, *node_);
   add_spawn_requests(*handlers_, *node_);
+  add_client_requests(*handlers_, *node_);
   add_member_requests(*handlers_, *node_);
   add_placement_requests(*handlers_, *node_);
   add_unsupported_requests(*handlers_, *node_);
@@ -28,14 +31,18 @@ Handlers& Service::handlers() {
   return *handlers_;
 }
 
-void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer) {
+void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer,
+                     PeerIdentity identity) {
   const ServiceOptions& options = node_->options;
+  std::shared_ptr<const Handlers> handlers = handlers_of_clients_;
+  if (identity == PeerIdentity::node) handlers = handlers_;
   if (options.protocols.protocol != Protocol::legacy)
-    return Acceptor::start(node_->runtime, handlers_, std::move(transport),
+    return Acceptor::start(node_->runtime, std::move(handlers), std::move(transport),
                            {options.protocols, {options.max_frame_size, peer}});
   Transport& started = *transport;
   started.start_compression(started.compression());
-  started.start(open(std::move(transport), peer));
+  started.start(std::make_shared<Session>(std::move(handlers), std::move(transport),
+                                          node_->runtime.clock(), options.max_frame_size, peer));
 }
 
 std::shared_ptr<Session> Service::open(std::unique_ptr<Transport> transport,

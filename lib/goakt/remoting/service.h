@@ -35,6 +35,10 @@ struct ChangeRecord {
   Duration took;
 };
 
+// What the other end of a connection has been authenticated as. A client may only send messages of
+// applications and spawn actors, whatever it claims in the protocol.
+enum class PeerIdentity : std::uint8_t { node, client };
+
 struct ServiceOptions {
   // Serializers of CBOR and JSON messages. Null: only protobuf messages are supported.
   std::shared_ptr<const wire::Serializers> serializers = {};
@@ -45,6 +49,9 @@ struct ServiceOptions {
   // Returns the kinds that other members of the cluster may spawn here. Empty: this node is not a
   // member of a cluster.
   std::function<std::vector<std::string>()> kinds = {};
+  // Until it returns true, a goakt::Client is sent to other nodes. Thread-safe. Empty: this node
+  // does not join a cluster.
+  std::function<bool()> has_joined = {};
   // Called when a GoAkt node that is about to leave the cluster has sent the encoded records of its
   // relocatable actors and of its grains. `node` is HOST:PORT of its remoting. Thread-safe. Empty:
   // this node cannot relocate actors.
@@ -85,7 +92,8 @@ class GOAKT_API Service {
   // For the request handlers of other folders. Set them before the first session.
   Handlers& handlers();
   // Serves a connection that `peer` has opened, in the protocol that its first byte selects.
-  void accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer = {});
+  void accept(std::unique_ptr<Transport> transport, const net::Endpoint& peer = {},
+              PeerIdentity identity = PeerIdentity::node);
   // Creates the session of a legacy connection, without starting the transport.
   std::shared_ptr<Session> open(std::unique_ptr<Transport> transport,
                                 const net::Endpoint& peer = {});
@@ -95,6 +103,7 @@ class GOAKT_API Service {
  private:
   std::shared_ptr<LocalNode> node_;
   std::shared_ptr<Handlers> handlers_;
+  std::shared_ptr<const Handlers> handlers_of_clients_;
 };
 
 }  // namespace goakt::remoting

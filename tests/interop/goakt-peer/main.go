@@ -319,8 +319,8 @@ func clusterOf(system, text string) actor.Option {
 	gossip, _ := strconv.Atoi(words[0])
 	peers, _ := strconv.Atoi(words[1])
 	return actor.WithCluster(newClusterConfig().WithKinds(&Echo{}, &Watcher{}).WithGrains(&EchoGrain{}, &SharedGrain{}).
-		// GoAkt panics at its start if a busy machine exceeds the default of one second.
-		WithReadTimeout(patience / 3).WithClusterStateSyncInterval(*syncInterval).
+		// If a busy machine exceeds the defaults of one second, GoAkt panics at its start, and activations fail.
+		WithReadTimeout(patience / 3).WithWriteTimeout(patience / 3).WithClusterStateSyncInterval(*syncInterval).
 		WithDiscoveryPort(gossip).WithPeersPort(peers).WithDiscovery(recorder{providerOf(system, gossip, words[2:])}))
 }
 

@@ -66,13 +66,35 @@ class Watcher final : public goakt::Actor {
       goakt::handlers(&Watcher::order, &Watcher::ended, &Watcher::report);
 };
 
-// Executes commands for a name of the cluster, like "ask NAME". Replies with the result or the
-// error.
+// Behaves like the grain of the Go peer: counts the tells "note", and replies to other texts with
+// the address of its node and that number.
+class SharedGrain final : public goakt::Actor {
+  void say(const StringValue& message, goakt::ReceiveContext& ctx) {
+    if (message.value() == "note") return static_cast<void>(++notes_);
+    const std::string path = ctx.self().path();
+    const std::size_t host = path.find('@') + 1;
+    ctx.response(
+        text(path.substr(host, path.find('/', host) - host) + ' ' + std::to_string(notes_)));
+  }
+
+  int notes_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&SharedGrain::say);
+};
+
+// Executes commands for a name or a grain of the cluster, like "ask NAME". Replies with the result
+// or the error.
 class Caller final : public goakt::Actor {
   goakt::Task<StringValue> order(const StringValue& message, goakt::ReceiveContext& ctx) {
     const auto space = message.value().find(' ');
     const std::string word = message.value().substr(0, space);
     const std::string name = message.value().substr(space + 1);
+    if (word == "ask-grain") {
+      auto of_grain = ctx.ask<StringValue>(goakt::GrainId(name), text("hi"), kTimeout);
+      const auto reply = co_await std::move(of_grain);
+      co_return text(outcome(reply));
+    }
     if (word != "ask") co_return text(run(word, name, ctx));
     auto pending = ctx.ask<StringValue>(name, text("hi"), kTimeout);
     const auto reply = co_await std::move(pending);
@@ -88,6 +110,7 @@ class Caller final : public goakt::Actor {
       return actor ? actor->path() : actor.error().message();
     }
     if (word == "tell") ctx.tell(name, text("told"));
+    if (word == "tell-grain") ctx.tell(goakt::GrainId(name), text("note"));
     // These take a prefix of names or of addresses.
     for (int i = 0; word == "tell-many" && i < kMany; ++i)
       ctx.tell(name + std::to_string(i), Empty());
@@ -116,4 +139,5 @@ GOAKT_PLUGIN("interop", plugin) {
   plugin.actor<Echo>("main.echo");  // GoAkt's name for the type Echo of package main
   plugin.actor<Watcher>("interop.watcher");
   plugin.actor<Caller>("interop.caller");
+  plugin.grain<SharedGrain>("main.sharedgrain", {});
 }

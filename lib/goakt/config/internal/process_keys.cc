@@ -23,6 +23,12 @@ constexpr Key kProcessKeys[] = {
      .default_value = "",
      .reload = true,
      .doc = "certificate authorities of the nodes, a PEM file"},
+    {.name = "tls.client-ca",
+     .type = KeyType::text,
+     .default_value = "",
+     .reload = true,
+     .doc = "certificate authorities of clients, which can call and spawn actors but not act as "
+            "nodes, a PEM file"},
     {.name = "tls.client-auth",
      .type = KeyType::flag,
      .default_value = "true",

@@ -160,6 +160,7 @@ void ConnectionCore::handshake() {
   phase_ = Phase::open;
   phase_deadline_.reset();
   peer_subject = stream_->peer_subject();
+  is_guest = stream_->is_guest();
   loop->defer([opened = std::move(on_opened_)]() mutable {
     if (opened) opened({});
   });

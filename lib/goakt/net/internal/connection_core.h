@@ -74,6 +74,7 @@ class ConnectionCore final : public LoopResource,
   const Endpoint remote;
   std::uint64_t bytes_read = 0;
   std::string peer_subject;
+  bool is_guest = false;
 
  private:
   enum class Phase : std::uint8_t { handshaking, open, closing, lingering, closed };

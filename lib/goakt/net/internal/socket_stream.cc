@@ -121,6 +121,8 @@ class TlsStream final : public SocketStream {
     return {text, static_cast<std::size_t>(std::max(size, 0L))};
   }
 
+  bool is_guest() const override { return state_->is_guest(ssl_.get()); }
+
  private:
   static int limited(std::size_t size) {
     return static_cast<int>(std::min<std::size_t>(size, INT_MAX));

@@ -43,6 +43,9 @@ class SocketStream {
   virtual void end_writing() = 0;
   // Returns the subject of the peer's certificate as in RFC 2253, or "" without a certificate.
   virtual std::string peer_subject() const = 0;
+
+  // See Connection::is_guest.
+  virtual bool is_guest() const { return false; }
 };
 
 std::unique_ptr<SocketStream> plain_stream(int descriptor);

@@ -27,6 +27,8 @@ struct FreeTls {
 
   void operator()(BIO* bio) const { BIO_free(bio); }
 
+  void operator()(X509_STORE* store) const { X509_STORE_free(store); }
+
   void operator()(X509_STORE_CTX* verification) const { X509_STORE_CTX_free(verification); }
 };
 
@@ -39,6 +41,8 @@ struct TlsState {
   TlsOptions options;
   bool is_server = false;
   TlsPtr<SSL_CTX> context;
+  // TlsOptions::authorities alone. Null unless the context also has those of guests.
+  TlsPtr<X509_STORE> without_guests;
   // When the first certificate of the chain expires.
   std::optional<std::chrono::sys_seconds> expiry;
 
@@ -48,6 +52,8 @@ struct TlsState {
   void remember(const std::string& peer, TlsPtr<SSL_SESSION> session);
   // Resumes the latest session with the peer, if there is one.
   void resume(SSL* ssl, const std::string& peer);
+  // See Connection::is_guest. Call it after the handshake.
+  bool is_guest(const SSL* ssl) const;
 };
 
 // Returns the last OpenSSL error of this thread, like "unable to get local issuer certificate", and

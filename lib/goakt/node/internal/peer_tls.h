@@ -9,14 +9,15 @@
 
 namespace goakt::node {
 
-// The TLS settings of connections between nodes. Requires: tls.cert is set.
+// The TLS settings of the remoting port. Requires: tls.cert is set.
 net::TlsOptions tls_options(const config::Settings& settings);
 
-// The TLS contexts of connections between nodes, which remoting and gossip share. Both are null if
+// The TLS contexts of connections between nodes, which remoting and gossip share. All are null if
 // tls.cert is not set. Copies refer to the same contexts. Thread-safe.
 struct PeerTls {
   net::TlsOptions options;
-  std::shared_ptr<net::TlsContext> server;
+  std::shared_ptr<net::TlsContext> server;           // accepts only nodes
+  std::shared_ptr<net::TlsContext> remoting_server;  // also accepts tls.client-ca, as guests
   std::shared_ptr<net::TlsContext> client;
 
   // Error: invalid_tls_configuration.

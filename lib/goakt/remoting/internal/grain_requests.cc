@@ -6,14 +6,13 @@
 #include "goakt/base/names.h"
 #include "goakt/remoting/internal/async_request.h"
 #include "goakt/remoting/internal/payloads.h"
+#include "goakt/remoting/internal/pending_ask.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 #include "goakt/wire/durations.h"
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <internal/remoting.pb.h>
-#include <memory>
 #include <utility>
 
 // GoAkt's requests for grains, which Go nodes and clients send to any node. This one passes them on
@@ -26,36 +25,6 @@ namespace {
 // How long GoAkt waits for the handler of a tell.
 constexpr Duration kGrainTellTimeout = std::chrono::seconds(5);
 constexpr Duration kActivationRequestTimeout = std::chrono::seconds(30);
-
-// Responds to a request with the result of an ask. Is owned by that ask.
-class GrainCall final : public RemoteAskHandler {
- public:
-  // Sends the response for a reply, or returns the error to send.
-  using Respond = std::function<Status(Result<Message> reply, Responder&)>;
-
-  GrainCall(LocalNode& node, Responder responder, bool is_from_goaktd, Respond respond)
-      : node_(node.shared_from_this()),
-        responder_(std::move(responder)),
-        is_from_goaktd_(is_from_goaktd),
-        respond_(std::move(respond)) {}
-
-  void on_started(std::uint64_t origin) override { node_->ask_opened(*this, origin); }
-
-  void on_reply(Result<Message> reply) override {
-    const std::unique_ptr<GrainCall> self(this);
-    node_->ask_closed(*this);
-    const Status sent = respond_(std::move(reply), responder_);
-    if (sent) return;
-    responder_.fail(is_from_goaktd_ ? wire::to_remote_whole(sent.error())
-                                    : wire::to_remote(RemoteCode::internal_error, sent.error()));
-  }
-
- private:
-  const std::shared_ptr<LocalNode> node_;
-  Responder responder_;
-  const bool is_from_goaktd_;
-  const Respond respond_;
-};
 
 // For requests whose responses have no content.
 template <class Response>
@@ -155,7 +124,7 @@ void ask_grain(LocalNode& node, const internalpb::RemoteAskGrainRequest& query,
   };
   node.runtime.ask(call.id, std::move(call.message), {},
                    limit_of(node, request, wire::to_nanoseconds(query.request_timeout())),
-                   *new GrainCall(node, std::move(responder), request.is_from_goaktd, respond));
+                   *new PendingAsk(node, std::move(responder), request.is_from_goaktd, respond));
 }
 
 // GoAkt acknowledges a tell when the grain has handled it, unless it is one-way.
@@ -169,9 +138,10 @@ void tell_grain(LocalNode& node, const internalpb::RemoteTellGrainRequest& query
   } else if (query.one_way()) {
     node.runtime.tell(call.id, std::move(call.message), {});
   } else {
-    return node.runtime.ask(
-        call.id, std::move(call.message), {}, limit_of(node, request, kGrainTellTimeout),
-        *new GrainCall(node, std::move(responder), request.is_from_goaktd, &acknowledge<Response>));
+    return node.runtime.ask(call.id, std::move(call.message), {},
+                            limit_of(node, request, kGrainTellTimeout),
+                            *new PendingAsk(node, std::move(responder), request.is_from_goaktd,
+                                            &acknowledge<Response>));
   }
   responder.send(Response());
 }
@@ -183,7 +153,7 @@ void activate_grain(LocalNode& node, const internalpb::RemoteActivateGrainReques
   if (GrainAccess(node.system).find(call.id).is_running()) return responder.send(Response());
   const TimePoint limit = limit_of(node, request, kActivationRequestTimeout);
   auto* const handler =
-      new GrainCall(node, std::move(responder), query.only_here(), &acknowledge<Response>);
+      new PendingAsk(node, std::move(responder), query.only_here(), &acknowledge<Response>);
   const auto& directory = node.runtime.ports().grains;
   if (directory) directory->forget(call.id);
   if (!directory || !query.only_here())

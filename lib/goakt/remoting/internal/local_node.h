@@ -102,6 +102,7 @@ void add_message_requests(Handlers& handlers, LocalNode& node);
 void add_actor_requests(Handlers& handlers, LocalNode& node);
 void add_grain_requests(Handlers& handlers, LocalNode& node);
 void add_spawn_requests(Handlers& handlers, LocalNode& node);
+void add_client_requests(Handlers& handlers, LocalNode& node);
 void add_member_requests(Handlers& handlers, LocalNode& node);
 void add_placement_requests(Handlers& handlers, LocalNode& node);
 

@@ -1,0 +1,78 @@
+#include "goakt/remoting/client_call.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/internal/payloads.h"
+#include "goakt/remoting/internal/response.h"
+#include "goakt/wire/frame.h"
+#include "goakt/wire/remote_error.h"
+
+#include <chrono>
+#include <internal/client.pb.h>
+#include <utility>
+
+namespace goakt::remoting {
+
+namespace {
+
+// The node reports the timeout of an ask itself, so that a slow actor is not taken for a silent
+// node.
+constexpr Duration kTimeToReportTimeout = std::chrono::seconds(1);
+
+ClientAttempt read_refusal(std::string_view body) {
+  using enum ClientAttempt::Outcome;
+  auto error = wire::parse_error(body);
+  if (!error) return {completed, unexpected(std::move(error).error())};
+  ClientAttempt attempt{not_begun, unexpected(wire::from_remote(*error))};
+  if (error->code == wire::RemoteCode::internal_error) attempt.outcome = completed;
+  if (error->code == wire::RemoteCode::failed_precondition) attempt.outcome = not_repeatable;
+  return attempt;
+}
+
+ClientAttempt read_attempt(const wire::Serializers& serializers, const Result<std::string>& bytes) {
+  using enum ClientAttempt::Outcome;
+  if (!bytes)
+    return {bytes.error().code() == ErrorCode::unreachable ? not_begun : unanswered,
+            unexpected(bytes.error().clone())};
+  const auto frame = wire::parse_frame(*bytes, wire::FrameKind::response);
+  if (frame && frame->type_name == wire::kErrorType) return read_refusal(frame->body);
+  goaktd::v1::ClientResponse response;
+  if (Status read = read_response(bytes, response); !read)
+    return {completed, unexpected(std::move(read).error())};
+  ClientAttempt attempt{.is_cordoned = response.is_cordoned()};
+  if (!response.address().empty()) attempt.result = Message::of(response.address());
+  if (!response.reply().empty())
+    attempt.result = decode(serializers, response.reply(), wire::UnknownTypes::keep);
+  return attempt;
+}
+
+}  // namespace
+
+void attempt_call(Client& client, const HostPort& node, const ClientCall& call, Duration timeout,
+                  std::function<void(ClientAttempt)> done) {
+  const auto send = [&](const google::protobuf::MessageLite& request) {
+    client.send(
+        node.host, node.port, request, saturated_sum(timeout, kTimeToReportTimeout),
+        [&serializers = client.serializers(), done = std::move(done)](
+            const Result<std::string>& bytes) { done(read_attempt(serializers, bytes)); },
+        call.message ? call.message.get()->context : nullptr);
+  };
+  if (call.type == ClientCall::Type::spawn) {
+    goaktd::v1::ClientSpawnRequest request;
+    request.set_actor_name(call.actor);
+    request.set_kind(call.kind);
+    return send(request);
+  }
+  goaktd::v1::ClientMessageRequest request;
+  if (call.type == ClientCall::Type::probe) return send(request);
+  auto payload = encode(client.serializers(), call.message);
+  if (!payload) return done({.result = unexpected(std::move(payload).error())});
+  request.set_actor(call.actor);
+  if (call.grain) request.set_grain(call.grain->escaped());
+  request.set_message(payload->to_string());
+  if (call.type == ClientCall::Type::ask) request.set_ask_timeout(timeout.count());
+  request.set_is_repeated(call.is_repeated);
+  send(request);
+}
+
+}  // namespace goakt::remoting

@@ -1,0 +1,19 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/remoting/request.h"
+
+#include <memory>
+#include <string_view>
+
+// What a peer may do that is authenticated as a client, not as a node (docs/security.md).
+namespace goakt::remoting {
+
+// Returns the handlers for the connections of clients. They pass the requests that goakt::Client
+// and GoAkt's client need to `all`, and have none for the others.
+std::shared_ptr<const Handlers> handlers_of_clients(std::shared_ptr<const Handlers> all);
+
+// Error: permission_denied, unless the payload is a message of an application.
+Status check_client_payload(std::string_view payload);
+
+}  // namespace goakt::remoting
