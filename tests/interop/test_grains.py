@@ -41,7 +41,8 @@ class Cpp(Node):
         peers, remoting = free_ports(2)
         self.place, self.caller = f"127.0.0.1:{remoting}", f"caller{remoting}"
         super().__init__(folder, "--system.name=mixed", PLUGIN, "--cluster.enabled=true", GO_REPLICAS, f"--discovery.static.hosts={seed}",
-                         f"--cluster.discovery-port={gossip}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}")
+                         f"--cluster.discovery-port={gossip}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}",
+                         "--cluster.roles=cpp")
 
     def activate(self, grain):
         self.ask(grain)
@@ -100,6 +101,8 @@ def test_members_of_both_kinds_call_and_place_each_others_grains(folder):
             caller, grain = (go, other_go)[number // 6], f"main.echograin/{strategy}{number}"
             caller.activate(grain, strategy)
             assert caller.ask(grain) == "hi"
+        go.activate("main.echograin/with-options", "marked")
+        assert go.ask("main.echograin/with-options") == "marked"
         assert cpp.ask("main.echograin/random0") == cpp.ask("main.echograin/user@example.com") == "hi"
         assert go.does("client-ask-grain", cpp.place, "main.echograin/new", "hi", event="answer")["text"] == "hi"
         assert cpp.ask("main.ghost/1") == "grain type is not registered"

@@ -3,6 +3,7 @@
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/handler_error.h"
 #include "goakt/base/names.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/client/internal/node_list.h"
@@ -48,20 +49,19 @@ class ClientDialer final : public remoting::Dialer {
   remoting::SocketDialer sockets_;
 };
 
-// Returns true for the errors of a node or a database that has failed during a call. The error of
-// an actor may wrap any other, so only the outermost counts.
+// Returns true for the errors of a node or a database that has failed during a call.
 bool leaves_outcome_unknown(const Error& error) {
   using enum ErrorCode;
   constexpr std::array kCodes = {connection_lost, remote_send_failure, remoting_disabled,
                                  system_shutting_down, state_outcome_unknown};
-  return std::ranges::count(kCodes, error.code()) != 0;
+  return std::ranges::count(kCodes, error.code()) != 0 && !is_handler_error(error);
 }
 
 // Returns true for the errors that may follow until the cluster has recovered from that failure.
 bool lasts_until_recovery(const Error& error) {
   using enum ErrorCode;
   constexpr std::array kCodes = {cluster_quorum, state_conflict, state_unavailable};
-  return std::ranges::count(kCodes, error.code()) != 0;
+  return std::ranges::count(kCodes, error.code()) != 0 && !is_handler_error(error);
 }
 
 Status check_call(const ClientCall& call, Duration timeout) {

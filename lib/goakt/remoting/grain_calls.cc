@@ -136,10 +136,10 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
 
 }  // namespace
 
-void request_activation(Client& client, const Address& grain, Duration timeout,
-                        std::function<void(Status)> done) {
+void request_activation(Client& client, const Address& grain, const std::string& record,
+                        Duration timeout, std::function<void(Status)> done) {
   internalpb::RemoteActivateGrainRequest request;
-  wire::write_grain(grain, *request.mutable_grain());
+  request.mutable_grain()->ParseFromString(record);
   request.set_only_here(!wire::is_go_grain(grain));
   client.send(std::string(grain.host()), port_of(grain), request, timeout,
               [done = std::move(done)](const Result<std::string>& frame) {

@@ -24,4 +24,12 @@ void write_grain(const Address& grain, internalpb::Grain& to) {
   to.set_mailbox_capacity(0);
 }
 
+std::string encode_grain_like(const Address& grain, const std::string& former) {
+  internalpb::Grain message;
+  if (former.empty() || !message.ParseFromString(former)) write_grain(grain, message);
+  message.set_host(std::string(grain.host()));
+  message.set_port(grain.port());
+  return message.SerializeAsString();
+}
+
 }  // namespace goakt::wire

@@ -5,6 +5,7 @@
 #include "goakt/base/grain_id.h"
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace internalpb {
@@ -25,5 +26,8 @@ inline bool is_go_grain(const Address& grain) {
 
 // Sets the id, the node, and GoAkt's default options.
 GOAKT_API void write_grain(const Address& grain, internalpb::Grain& to);
+// Returns the encoded message with the options of `former`, a record of the same grain. If that is
+// empty, they are the defaults.
+GOAKT_API std::string encode_grain_like(const Address& grain, const std::string& former);
 
 }  // namespace goakt::wire

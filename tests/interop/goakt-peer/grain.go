@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
-// EchoGrain replies with the message that it gets.
+// EchoGrain replies with the message that it gets, or with "marked" if it has a dependency.
 type EchoGrain struct{}
 
 func (*EchoGrain) OnActivate(_ context.Context, props *actor.GrainProps) error {
@@ -18,7 +18,21 @@ func (*EchoGrain) OnActivate(_ context.Context, props *actor.GrainProps) error {
 }
 
 func (*EchoGrain) OnDeactivate(context.Context, *actor.GrainProps) error { return nil }
-func (*EchoGrain) OnReceive(ctx *actor.GrainContext)                     { ctx.Response(ctx.Message()) }
+
+func (*EchoGrain) OnReceive(ctx *actor.GrainContext) {
+	if len(ctx.Dependencies()) != 0 {
+		ctx.Response(wrapperspb.String("marked"))
+		return
+	}
+	ctx.Response(ctx.Message())
+}
+
+// Mark is a dependency without content.
+type Mark struct{}
+
+func (*Mark) ID() string                     { return "mark" }
+func (*Mark) MarshalBinary() ([]byte, error) { return []byte("mark"), nil }
+func (*Mark) UnmarshalBinary([]byte) error   { return nil }
 
 // eager.go replaces it.
 var grainOptions = func(name string) []actor.GrainOption { return nil }
@@ -51,19 +65,23 @@ func (g *SharedGrain) OnReceive(ctx *actor.GrainContext) {
 	ctx.Response(wrapperspb.String(fmt.Sprintf("%s:%d %d", ctx.ActorSystem().Host(), ctx.ActorSystem().Port(), g.notes)))
 }
 
-var strategies = map[string]actor.ActivationStrategy{
-	"local": actor.LocalActivation, "round-robin": actor.RoundRobinActivation, "random": actor.RandomActivation,
+var activations = map[string][]actor.GrainOption{
+	"local":       nil,
+	"round-robin": {actor.WithActivationStrategy(actor.RoundRobinActivation)},
+	"random":      {actor.WithActivationStrategy(actor.RandomActivation)},
+	"marked": {actor.WithActivationStrategy(actor.RandomActivation), actor.WithActivationRole("cpp"),
+		actor.WithGrainDependencies(&Mark{})},
 }
 
 // Calls GrainIdentity for KIND/NAME.
-func (n *node) activate(ctx context.Context, id, strategy string) (err error) {
+func (n *node) activate(ctx context.Context, id, how string) (err error) {
 	kind, name, _ := strings.Cut(id, "/")
 	var grain actor.Grain = &EchoGrain{}
 	if kind == "main.sharedgrain" {
 		grain = &SharedGrain{}
 	}
 	n.grains[id], err = n.system.GrainIdentity(ctx, name, func(context.Context) (actor.Grain, error) { return grain, nil },
-		actor.WithActivationStrategy(strategies[strategy]))
+		activations[how]...)
 	return err
 }
 

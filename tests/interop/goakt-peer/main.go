@@ -365,6 +365,9 @@ func start(name, compression, cluster string, port int) (*node, error) {
 	if err := system.Register(ctx, &Echo{}); err != nil {
 		return nil, err
 	}
+	if err := system.Inject(&Mark{}); err != nil {
+		return nil, err
+	}
 	suffix := "" // names are unique in a cluster
 	if cluster != "" {
 		suffix = "-" + strconv.Itoa(port)

@@ -111,12 +111,13 @@ coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std:
   co_return std::move(started);
 }
 
-coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, GoSpawn request) {
-  const ActorRecord record{.address = std::move(grain), .kind = {}};
-  const std::string key = actor_key(record.name());
+coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, std::string record,
+                                       GoSpawn request) {
+  const std::string name(grain.qualified_name());
+  const std::string key = actor_key(name);
   GOAKT_CO_TRY(const StoreWrite written,
-               co_await store.create(key, record.encode(), Duration::zero()));
-  if (!written.applied) co_return unexpected(errors::actor_already_exists(record.name()));
+               co_await store.create(key, std::move(record), Duration::zero()));
+  if (!written.applied) co_return unexpected(errors::actor_already_exists(name));
   auto response = store.strand().call<void>(std::move(request));
   Status activated = co_await response;
   // A node that has activated the grain after all has written the record again.
@@ -124,12 +125,13 @@ coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, GoSpawn
   co_return std::move(activated);
 }
 
-coro::Task<Status> remove_go_grain(StoreClient store, Address grain) {
+coro::Task<Result<std::string>> remove_go_grain(StoreClient store, Address grain) {
   const std::string key = actor_key(std::string(grain.qualified_name()));
   GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
-  if (stored && DepartedGoNodes::owner_of(*stored) == NodeAddress::of(grain))
-    GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
-  co_return Status();
+  if (!stored || DepartedGoNodes::owner_of(*stored) != NodeAddress::of(grain))
+    co_return std::string();
+  GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
+  co_return stored->value;
 }
 
 coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::string spec) {

@@ -50,10 +50,12 @@ coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std:
 
 // Activates a grain on the Go node of its address, and returns the result of `request`. GoAkt
 // expects the caller to have written the record. Error: also actor_already_exists.
-coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, GoSpawn request);
+coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, std::string record,
+                                       GoSpawn request);
 
-// Removes the record of a grain if a Go node has written it for the node of that address.
-coro::Task<Status> remove_go_grain(StoreClient store, Address grain);
+// Removes the record of a grain if a Go node has written it for the node of that address. Returns
+// that record, or an empty text.
+coro::Task<Result<std::string>> remove_go_grain(StoreClient store, Address grain);
 
 // Adds an encoded internalpb.SingletonSpec to the record of an actor that a Go node has just
 // started as an ordinary one. Spawns and relocations then treat it as a singleton, until that node

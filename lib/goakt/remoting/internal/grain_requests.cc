@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/handler_error.h"
 #include "goakt/base/names.h"
 #include "goakt/remoting/internal/async_request.h"
 #include "goakt/remoting/internal/payloads.h"
@@ -29,7 +30,7 @@ constexpr Duration kActivationRequestTimeout = std::chrono::seconds(30);
 // For requests whose responses have no content.
 template <class Response>
 Status acknowledge(Result<Message> reply, Responder& responder) {
-  if (!reply && reply.error().code() != ErrorCode::no_reply)
+  if (!reply && (reply.error().code() != ErrorCode::no_reply || is_handler_error(reply.error())))
     return unexpected(std::move(reply).error());
   responder.send(Response());
   return {};

@@ -95,8 +95,9 @@ class GrainPlacer::Protocol {
                      "invalid id of a grain: in a cluster, KIND/NAME has at most " +
                          std::to_string(Registry::kMaxName) + " bytes in its escaped form");
     const TimePoint deadline = strand->now() + kGrainWait;
+    std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
-      Result<Owner> owner = co_await find_or_activate(id);
+      Result<Owner> owner = co_await find_or_activate(id, go_record);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       if (strand->now() >= deadline) co_return unexpected(explain(std::move(owner).error()));
       auto pause = strand->sleep(delay, [this](Duration time, std::function<void()> task) {
@@ -135,7 +136,9 @@ class GrainPlacer::Protocol {
     std::optional<Error> refusal = {};
   };
 
-  coro::Task<Result<Owner>> find_or_activate(const GrainId& id) {
+  // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
+  // options for the member that activates the grain instead.
+  coro::Task<Result<Owner>> find_or_activate(const GrainId& id, std::string& go_record) {
     auto lookup =
         strand->call<Address>(std::bind_front(&Registry::resolve, cluster.registry, id.path()));
     const Result<Address> known = co_await lookup;
@@ -149,7 +152,10 @@ class GrainPlacer::Protocol {
       GOAKT_CO_CHECK(co_await activate_here(id));
       co_return Owner();
     }
-    if (known) GOAKT_CO_CHECK(co_await remove_go_grain(store_, *known));
+    if (known) {
+      GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
+      if (!removed.empty()) go_record = std::move(removed);
+    }
     auto question = strand->call<std::vector<KnownMember>>([this](auto done) {
       runtime_.run_blocking([membership = cluster.membership, states = cluster.states, done] {
         done(known_members(*membership, states.get()));
@@ -160,17 +166,18 @@ class GrainPlacer::Protocol {
         members.begin(), members.end(), [](const KnownMember& one) { return one.host.is_goaktd; });
     std::vector<KnownMember> go_nodes(of_go, members.end());
     members.erase(of_go, members.end());
-    Result<Owner> owner = co_await place(id, std::move(members));
+    Result<Owner> owner = co_await place(id, go_record, std::move(members));
     // A Go node is asked only for a kind that no goaktd has, because it gets the record first.
     if (!owner && lacks_kind(owner.error()) &&
         std::ranges::count(go_nodes, true, &KnownMember::is_present) != 0)
-      owner = co_await place(id, std::move(go_nodes));
+      owner = co_await place(id, go_record, std::move(go_nodes));
     if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
     co_return unexpected(Error(ErrorCode::grain_not_registered)
                              .with_hint("no active member has the kind " + std::string(id.kind())));
   }
 
-  coro::Task<Result<Owner>> place(const GrainId& id, std::vector<KnownMember> members) {
+  coro::Task<Result<Owner>> place(const GrainId& id, const std::string& go_record,
+                                  std::vector<KnownMember> members) {
     NewActor grain;
     grain.name = id.path();
     grain.kind = id.kind();
@@ -180,6 +187,8 @@ class GrainPlacer::Protocol {
       if (options->placement == Placement::round_robin) grain.placement = Strategy::round_robin;
       if (options->placement == Placement::least_load) grain.placement = Strategy::least_load;
     }
+    if (const auto chosen = ActorRecord::decode(go_record); chosen && grain.role.empty())
+      grain.role = chosen->role.value_or("");
     const auto attempts = std::make_shared<Attempts>();
     SpawnEnvironment environment{
         .store = cluster.store.get(),
@@ -189,9 +198,9 @@ class GrainPlacer::Protocol {
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
-            [this, id, attempts](const KnownMember& member, Peers::Callback<void> done) {
+            [this, id, go_record, attempts](const KnownMember& member, Peers::Callback<void> done) {
               strand->serve<void>(std::move(done),
-                                  [&] { return try_member(id, member, attempts); });
+                                  [&] { return try_member(id, go_record, member, attempts); });
             },
         .use_existing = nullptr,
         .wait = nullptr};
@@ -202,13 +211,14 @@ class GrainPlacer::Protocol {
     co_return unexpected(std::move(placed).error());
   }
 
-  coro::Task<Status> try_member(GrainId id, KnownMember member,
+  coro::Task<Status> try_member(GrainId id, std::string go_record, KnownMember member,
                                 std::shared_ptr<Attempts> attempts) {
     const HostPort node = parse_host_port(member.address().text()).value_or(HostPort());
     const std::string_view system = member.host.is_goaktd ? runtime_.system().name() : "";
     const Address grain = wire::grain_address(id, system, node.host, node.port);
-    const GoSpawn request = [this, grain](Store::Callback<void> done) {
-      remoting::request_activation(*cluster.client, grain, kRemoteActivationTimeout,
+    const std::string record = wire::encode_grain_like(grain, go_record);
+    const GoSpawn request = [this, grain, record](Store::Callback<void> done) {
+      remoting::request_activation(*cluster.client, grain, record, kRemoteActivationTimeout,
                                    std::move(done));
     };
     Status started;
@@ -219,7 +229,7 @@ class GrainPlacer::Protocol {
       auto response = strand->call<void>(request);
       started = co_await response;
     } else {
-      started = co_await activate_on_go_node(store_, grain, request);
+      started = co_await activate_on_go_node(store_, grain, record, request);
     }
     if (started) {
       if (!member.is_self) {
