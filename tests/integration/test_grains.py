@@ -115,11 +115,11 @@ def test_the_grains_of_a_killed_node_are_activated_again(folder, store):
 
 
 def test_a_frozen_owner_gives_up_its_grain(folder):
-    with cluster_with("etcd", folder) as (cluster, _), three_nodes(cluster) as nodes:
+    with Etcd(folder) as etcd, three_nodes(cluster := Cluster(folder, 3, *FLAGS, *etcd.store_flags, SHORT_LEASE)) as nodes:
         first, frozen = Caller(nodes[0]), Caller(nodes[2])
         assert frozen.port("counter/1") == cluster.remoting[2]
         nodes[2].send(signal.SIGSTOP)
-        wait_for_members(nodes[0], [cluster.id(0), cluster.id(1)])
+        eventually("its session has ended", lambda: not etcd.sessions(f"127.0.0.1:{cluster.remoting[2]}"))
         first.wait_for_port("counter/1", cluster.remoting[0])
         nodes[2].send(signal.SIGCONT)
         eventually("the former activation ends", lambda: activations(nodes[2], "counter/1", "deactivated"))
