@@ -55,7 +55,9 @@ coro::Task<Result<NameCache::Entry>> Lookup::find(const std::string& name, Reque
     const bool was_open = session_.is_store_open();
     GOAKT_CO_TRY(auto found, co_await read(name, request));
     if (found) co_return *std::move(found);
-    // A missing record proves nothing if the store has lost its data.
+    // A missing record proves nothing if the store has lost its data. For a grain, the claim that
+    // follows finds that out.
+    if (name.starts_with(GrainId::kPathPrefix)) co_return unexpected(errors::actor_not_found(name));
     GOAKT_CO_TRY(const NodeSession held, co_await session_.check());
     if (was_open && held == session) co_return unexpected(errors::actor_not_found(name));
     co_await strand_.next_tick();

@@ -29,6 +29,7 @@ coro::Task<Status> remove_grain_records(StoreClient store, std::vector<const Sto
 coro::Task<Result<std::size_t>> clear_orphaned_grains(
     StoreClient store, std::vector<NodeAddress> present, bool has_go_nodes,
     std::function<void(const GrainId&)> activate) {
+  constexpr std::size_t kRecordsAtOnce = 10'000;
   GOAKT_CO_TRY(const auto grains, co_await store.list(kGrainPrefix));
   if (grains.empty()) co_return 0;
   // Afterwards, because an owner's session may have begun during the first list.
@@ -50,7 +51,10 @@ coro::Task<Result<std::size_t>> clear_orphaned_grains(
 
   std::vector<GrainId> eager;
   std::vector<const StoreEntry*> eager_of_go, others;
+  std::size_t decoded = 0;
   for (const StoreEntry& entry : grains) {
+    // The relocation of actors shares the strand.
+    if (++decoded % kRecordsAtOnce == 0) co_await store.strand().sleep(Duration::zero());
     const auto record = ActorRecord::decode(entry.value);
     if (!record || !record->is_grain() || !has_failed(record->owner)) continue;
     // The record of an eager grain remains until its claim replaces it, so that it is not
