@@ -2,7 +2,6 @@
 
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 #include "goakt/state/client.h"
@@ -113,13 +112,9 @@ OrProblem<std::vector<Feed::Event>> Feed::read(Position after, std::size_t limit
 
 Feed::Event Feed::describe(const state::EventRow& row) const {
   std::string kind = row.id.substr(0, row.id.find('/'));
-  // The store has the escaped names of grains.
-  const Kind* const known = node_.kinds().find(kind);
-  const GrainId grain = GrainId::from_escaped(row.id);
-  const bool is_grain = (known == nullptr || known->grain) && grain.validate();
   Json head;
   head.set("position", row.position).set("time", admin::time_text(row.at));
-  head.set("actor", is_grain ? grain.to_string() : row.id).set("messageType", row.event.type);
+  head.set("actor", row.id).set("messageType", row.event.type);
   std::string json = head.dump();
   json.back() = ',';
   json.append(R"("message":)")
