@@ -16,7 +16,7 @@ from faults.runs import RECOVERY, keeping_evidence, wait_for_none
 from support import build, ledger
 from support.admin import NO_RESPONSE, NOT_SENT, request
 from support.api import grain_path
-from support.cluster import Cluster
+from support.cluster import PATIENT_MAP, Cluster
 from support.ledger import Call, Outcome
 from support.ports import free_ports
 from support.postgres import Postgres
@@ -27,7 +27,7 @@ SLOTS = range(3)
 CLIENTS = 128
 RETRY_PAUSE = 0.05
 # The clients saturate the machine, and a request that times out for that reason would cause a retry.
-LONG_TIMEOUTS = "--cluster.read-timeout=20s", "--cluster.write-timeout=20s", "--state.timeout=20s"
+LONG_TIMEOUTS = *PATIENT_MAP, "--state.timeout=20s"
 
 
 class Retry(typing.NamedTuple):

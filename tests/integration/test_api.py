@@ -15,7 +15,7 @@ from support import build
 from support.admin import create_actor, metric
 from support.api import Api, grain_path, response_on
 from support.certificates import issue_certificate, make_authority, make_loopback_certificate
-from support.cluster import Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.node import Node, run_goaktd
 from support.ports import free_ports, listens
 from support.waiting import DEADLINE, eventually
@@ -33,7 +33,7 @@ def serving(folder, *flags):
 
 @contextlib.contextmanager
 def two_nodes(folder):
-    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true")
+    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true", *PATIENT_MAP)
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
     with cluster.start(0, f"--api.listen=127.0.0.1:{ports[0]}") as first:
@@ -141,6 +141,13 @@ def test_bad_input(folder):
         assert api.get(path).headers["Allow"] == "POST"
         assert add(api, "tally/a") == 0
         node.stop()
+
+
+def test_a_failed_activation_has_applied_nothing(folder):
+    with serving(folder, f"--plugin={build.plugin('grain_plugin')}") as (_, api):
+        response = api.ask("grains.counter/broken", "grains.Add")
+        assert response.problem() == (503, "cluster-unavailable")
+        assert "it is broken" in response.json()["detail"]
 
 
 def test_limits_and_timeouts(folder):
@@ -276,6 +283,22 @@ def test_feed(folder):
         eventually("a follower has gone", lambda: metric(node, "goakt_api_followers") == 2)
         node.stop()
         assert [list(follower) for follower in followers] == [[], []]
+
+
+def test_a_page_of_the_feed_ends_at_its_limit_or_its_size(folder):
+    with serving(folder) as (_, api):
+        def positions(query):
+            return [event["position"] for event in api.get(f"/v1/state/events?{query}").json()["items"]]
+
+        assert positions("after=0") == positions("after=0") == []
+        # More than one query reads.
+        for _ in range(70):
+            assert api.ask("ledger/a", "api.Bump").status == 204
+        assert (positions("after=0"), positions("limit=66")) == (list(range(1, 71)), list(range(1, 67)))
+        with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE, isolation_level=None)) as database:
+            database.execute("UPDATE events SET type = 'google.protobuf.StringValue', body = ? WHERE rowid IN (2, 3)",
+                             [b"\x0a\x80\x80\x20" + b"a" * (1 << 19)])
+        assert positions("after=0") == [1, 2, 3]
 
 
 def test_roles_and_tls(folder):

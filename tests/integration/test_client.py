@@ -12,7 +12,7 @@ import threading
 
 from support import build
 from support.certificates import issue_certificate, make_certificate, tls_flags
-from support.cluster import Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.frames import field, frame
 from support.node import Node, run_goaktd
 from support.waiting import DEADLINE, eventually
@@ -44,7 +44,7 @@ def make_certificates(folder):
 
 
 def test_a_client_calls_a_cluster_through_any_node_while_one_is_replaced(folder):
-    cluster = Cluster(folder, 2, *FLAGS, *make_certificates(folder))
+    cluster = Cluster(folder, 2, *FLAGS, *PATIENT_MAP, *make_certificates(folder))
     cluster.seeds = cluster.gossip[:1]
     ids, places = [cluster.id(0), cluster.id(1)], [f"127.0.0.1:{port}" for port in cluster.remoting]
     with cluster.start(0) as first, first.ready() and cluster.start(1) as second, client_of(places, folder) as run:
@@ -80,13 +80,16 @@ def test_a_client_calls_a_cluster_through_any_node_while_one_is_replaced(folder)
 
 
 class LossyProxy(socketserver.ThreadingTCPServer):
-    """Forwards connections to a node. For each release of `losses`, it closes one instead of forwarding a reply."""
+    """Forwards connections to a node. For each release of `losses`, it closes one instead of forwarding a reply.
+
+    The next of `aliases` replaces the name of the grain durable/d in a request.
+    """
 
     daemon_threads = True
 
-    def __init__(self, target, losses):
+    def __init__(self, target, losses, aliases):
         super().__init__(("127.0.0.1", 0), None)
-        self.target, self.losses = target, losses
+        self.target, self.losses, self.aliases = target, losses, aliases
         self.place = f"127.0.0.1:{self.server_address[1]}"
         threading.Thread(target=self.serve_forever, args=(0.05,)).start()
 
@@ -101,16 +104,21 @@ class LossyProxy(socketserver.ThreadingTCPServer):
                 data = source.recv(65536)
                 if not data or (b"grains.Total" in data and self.losses.acquire(blocking=False)):
                     return
+                if source is request and b"durable/d" in data:
+                    data = data.replace(b"durable/d", next(self.aliases, b"durable/d"))
                 (node if source is request else request).sendall(data)
 
 
 def test_a_call_whose_reply_is_lost_is_repeated_only_with_a_key_and_a_durable_grain(folder):
     losses = threading.Semaphore(0)
+    # The node refuses the first repetition, which must not pass for the outcome of the call.
+    aliases = iter([b"durable/d", b"durable/\0"])
     with Node(folder, *FLAGS, "--remoting.port=0", environment={"GRAINS_DURABLE": "1"}) as node:
         place = node.said("goaktd ready")[0]["node"]
-        with LossyProxy(place, losses) as one, LossyProxy(place, losses) as two, client_of([one.place, two.place]) as run:
+        with (LossyProxy(place, losses, aliases) as one, LossyProxy(place, losses, aliases) as two,
+              client_of([one.place, two.place]) as run):
             for grain, key, lost, result in (("durable/a", "key", 3, "ok"), ("durable/b", "", 1, "connection_lost"),
-                                             ("counter/c", "key", 1, "connection_lost")):
+                                             ("counter/c", "key", 1, "connection_lost"), ("durable/d", "key", 1, "ok")):
                 losses.release(lost)
                 assert run(f"ask grains.{grain} 1 {key}")[0] == result, grain
                 assert run(f"ask grains.{grain} 0")[:2] == ["ok", "1"], f"{grain} has got the amount once"
@@ -167,7 +175,7 @@ class Holder:
 
 
 def test_a_client_certificate_permits_only_the_calls_of_applications(folder):
-    cluster = Cluster(folder, 1, *FLAGS, *make_certificates(folder), "--system.name=s")
+    cluster = Cluster(folder, 1, *FLAGS, *PATIENT_MAP, *make_certificates(folder), "--system.name=s")
     port = cluster.remoting[0]
     member, client = Holder(folder / "node"), Holder(folder / "clients/app")
     at_node = field(1, b"127.0.0.1") + bytes([2 << 3, port & 127 | 128, port >> 7 & 127 | 128, port >> 14])

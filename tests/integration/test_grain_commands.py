@@ -5,7 +5,7 @@ import jsonschema
 import yaml
 
 from support import build
-from support.cluster import Cluster, members, rows, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, members, rows, wait_for_members
 
 PLAIN, DURABLE = "grains.counter/ada@example.com/cart 1", "grains.durable/ada@example.com/cart 1"
 
@@ -26,7 +26,7 @@ def check_schema(name, value):
 
 def test_any_member_serves_the_grains_of_all(folder):
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('grain_plugin')}", f"--state.sqlite.path={folder}/state.db",
-                      "--remoting.insecure=true")
+                      "--remoting.insecure=true", *PATIENT_MAP)
     cluster.environment = {"GRAINS_DURABLE": "1"}
     ids = [cluster.id(0), cluster.id(1)]
     with cluster.start(0) as first, cluster.start(1) as second:

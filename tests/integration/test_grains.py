@@ -8,14 +8,14 @@ import pytest
 
 from support import build
 from support.admin import create_actor, request
-from support.cluster import CRASH_DETECTION, Cluster, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE, Etcd
 from support.map_client import MapClient
 from support.waiting import eventually
 
 PLUGIN = f"--plugin={build.plugin('grain_plugin')}"
 BACKEND = "--cluster.roles=backend"
-FLAGS = (PLUGIN, "--remoting.insecure=true")
+FLAGS = (PLUGIN, "--remoting.insecure=true", *PATIENT_MAP)
 
 
 class Caller:
@@ -51,7 +51,7 @@ def activations(node, grain, what="activated"):
 
 
 @contextlib.contextmanager
-def cluster_with(store, folder):
+def cluster_with(store, folder, *etcd_flags):
     """Yields a cluster of three, and a function that tells whether a grain has a record."""
     if store == "map":
         cluster = Cluster(folder, 3, *FLAGS)
@@ -64,7 +64,7 @@ def cluster_with(store, folder):
         yield cluster, is_in_map
         return
     with Etcd(folder) as etcd:
-        yield (Cluster(folder, 3, *FLAGS, *etcd.store_flags, SHORT_LEASE),
+        yield (Cluster(folder, 3, *FLAGS, *etcd.store_flags, *etcd_flags),
                lambda grain: any(key.endswith(f"grains::grains.{grain}") for key in etcd.keys("")))
 
 
@@ -103,7 +103,7 @@ def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
 
 @pytest.mark.parametrize("store", ["map", "etcd"])
 def test_the_grains_of_a_killed_node_are_activated_again(folder, store):
-    with cluster_with(store, folder) as (cluster, has_record), three_nodes(cluster, [], [BACKEND], [BACKEND]) as nodes:
+    with cluster_with(store, folder, SHORT_LEASE) as (cluster, has_record), three_nodes(cluster, [], [BACKEND], [BACKEND]) as nodes:
         first, doomed = Caller(nodes[0]), Caller(nodes[2])
         for grain in ("counter/called", "counter/forgotten", "eager/1"):
             assert doomed.port(grain) == first.port(grain) == cluster.remoting[2]

@@ -8,7 +8,7 @@ import itertools
 import pytest
 
 from support import build
-from support.cluster import CRASH_DETECTION, Cluster, members, wait_for_members
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, members, wait_for_members
 from support.go_peers import GO_REPLICAS, GoMember, Peer, report, string
 from support.node import Node
 from support.ports import free_ports
@@ -42,7 +42,7 @@ class Cpp(Node):
         self.place, self.caller = f"127.0.0.1:{remoting}", f"caller{remoting}"
         super().__init__(folder, "--system.name=mixed", PLUGIN, "--cluster.enabled=true", GO_REPLICAS, f"--discovery.static.hosts={seed}",
                          f"--cluster.discovery-port={gossip}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}",
-                         "--cluster.roles=cpp")
+                         "--cluster.roles=cpp", *PATIENT_MAP)
 
     def activate(self, grain):
         self.ask(grain)
@@ -127,7 +127,7 @@ def test_grains_of_killed_members_are_activated_by_their_next_call(folder):
 
 
 def test_the_client_of_goakt_calls_a_cluster_of_goaktd_nodes(folder):
-    cluster = Cluster(folder, 2, PLUGIN)
+    cluster = Cluster(folder, 2, PLUGIN, *PATIENT_MAP)
     cluster.seeds = cluster.gossip[:1]
     places = [f"127.0.0.1:{port}" for port in cluster.remoting]
     with Peer() as go, cluster.start(0) as first, first.ready() and cluster.start(1) as second:

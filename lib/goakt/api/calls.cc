@@ -6,9 +6,10 @@
 #include "goakt/admin/router.h"
 #include "goakt/api/body.h"
 #include "goakt/api/outcome.h"
-#include "goakt/base/handler_error.h"
 #include "goakt/base/names.h"
+#include "goakt/message/idempotency_key.h"
 #include "goakt/node/node.h"
+#include "goakt/problem/ask_outcome.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -21,8 +22,6 @@ using admin::problem;
 using admin::ProblemDetails;
 
 namespace {
-
-constexpr std::size_t kMaxKeyLength = 128;
 
 // A call's share of the limits, for as long as this object exists.
 class InFlight {
@@ -66,7 +65,7 @@ struct PendingCall final : RemoteAskHandler {
   }
 
   OrProblem<httpd::Response> response_to(const Result<Message>& reply) const {
-    if (!reply && (reply.error().code() != ErrorCode::no_reply || is_handler_error(reply.error())))
+    if (!reply && !is_success_without_reply(reply.error()))
       return problem(problem_of_ask(reply.error()));
     if (!reply || !reply_format || reply->is<Ack>()) return httpd::Response{.status = 204};
     return write_reply(*reply, *reply_format, *types);
@@ -141,10 +140,7 @@ OrProblem<Calls::Ask> Calls::prepare(const httpd::Request& request, const Target
   const auto age = milliseconds_of(request, "idempotency-age", 0, UINT32_MAX);
   if (!age) return problem(age.error());
   const std::string_view key = request.header("idempotency-key");
-  if (key.size() > kMaxKeyLength ||
-      !std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; }))
-    return problem(Problem::invalid_argument,
-                   "an Idempotency-Key must have at most 128 printable ASCII characters");
+  if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
   if (*age && **age > (key.empty() ? Duration::zero() : key_retention(target)))
     return problem(ProblemDetails(Problem::idempotency_mismatch,
                                   "the receiver would not recognize a repetition of this age, so "

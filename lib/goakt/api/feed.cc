@@ -1,5 +1,6 @@
 #include "goakt/api/feed.h"
 
+#include "goakt/actor/state_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/node/message_json.h"
@@ -20,6 +21,8 @@ namespace {
 
 constexpr std::int64_t kMaxEventsPerPage = 1'000;
 constexpr std::size_t kEventsPerPoll = 256;
+// Bounds what is loaded in vain if the events are large.
+constexpr std::size_t kEventsPerQuery = 64;
 // A page or a write ends with the event that exceeds this size.
 constexpr std::size_t kMaxEventBytes = 1 << 20;
 constexpr std::chrono::seconds kHeartbeatInterval{15};
@@ -50,16 +53,31 @@ OrProblem<Feed::Query> Feed::parse_query(std::string_view text) {
   return query;
 }
 
+Status Feed::database_health() const {
+  const state::Client* const client = state_client(node_.system());
+  return client != nullptr ? client->health() : Status();
+}
+
 void Feed::serve(Exchange exchange, admin::Grant grant) {
   const auto query = parse_query(exchange.request.query());
   if (!query) return exchange.fail(query.error());
+  if (const Status health = database_health(); !health)
+    return exchange.fail(ProblemDetails::from_error(health.error()));
+  if (++waiting_ > kMaxWaiting) {
+    --waiting_;
+    return exchange.fail({Problem::rate_limited, "too many requests wait for the feed"});
+  }
   thread_.post(
       [this, exchange = std::move(exchange), grant = std::move(grant), query = *query]() mutable {
+        --waiting_;
         answer(std::move(exchange), std::move(grant), query);
       });
 }
 
 void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
+  // The requests that were queued before the database failed do not wait for it one by one.
+  if (const Status health = database_health(); !health)
+    return exchange.fail(ProblemDetails::from_error(health.error()));
   if (query.follows && followers_.size() == kMaxFollowers)
     return exchange.fail({Problem::too_many_streams,
                           "this node has " + std::to_string(kMaxFollowers) + " followers already"});
@@ -76,7 +94,6 @@ void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
   std::string items;
   std::int64_t next = query.after.value_or(0);
   for (const Event& event : *events) {
-    if (items.size() > kMaxEventBytes) break;
     if (grant.allows(event.kind)) items.append(items.empty() ? "" : ",").append(event.json);
     next = event.position;
   }
@@ -85,15 +102,35 @@ void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
 }
 
 OrProblem<std::vector<Feed::Event>> Feed::read(Position after, std::size_t limit, bool is_first) {
+  std::vector<Event> events;
+  for (std::size_t bytes = 0; events.size() < limit; after = events.back().position) {
+    const std::size_t wanted = std::min(limit - events.size(), kEventsPerQuery);
+    auto rows = read_rows(after, wanted, is_first && events.empty());
+    if (!rows) return problem(std::move(rows).error());
+    for (const state::EventRow& row : *rows) {
+      events.push_back(describe(row));
+      bytes += events.back().json.size();
+      if (bytes > kMaxEventBytes) return events;
+    }
+    if (rows->size() < wanted) break;
+  }
+  return events;
+}
+
+OrProblem<std::vector<state::EventRow>> Feed::read_rows(Position after, std::size_t limit,
+                                                        bool is_first) {
   if (!store_) {
     auto opened = admin::StateStore::of(node_);
     if (!opened) return problem(std::move(opened).error());
     store_.emplace(*std::move(opened));
   }
-  const auto page =
-      (is_first ? state::read_feed : state::continue_feed)(*store_->database, after, limit);
+  // Checking a position without events counts the rows of the store, so pollers do not repeat it.
+  const bool must_check = is_first && after != accepted_end_;
+  auto page =
+      (must_check ? state::read_feed : state::continue_feed)(*store_->database, after, limit);
   if (!page) {
     store_.reset();
+    accepted_end_.reset();
     return problem(Problem::state_unavailable, page.error().message());
   }
   if (page->nearest) {
@@ -105,9 +142,8 @@ OrProblem<std::vector<Feed::Event>> Feed::read(Position after, std::size_t limit
                                             "; the store may have been restored")
                        .with_hint("to continue nevertheless, use after=" + nearest));
   }
-  std::vector<Event> events;
-  for (const state::EventRow& row : page->events) events.push_back(describe(row));
-  return events;
+  if (must_check && page->events.empty()) accepted_end_ = after;
+  return std::move(page->events);
 }
 
 Feed::Event Feed::describe(const state::EventRow& row) const {
@@ -157,12 +193,13 @@ void Feed::poll() {
 
 void Feed::send(Follower& follower, const std::vector<Event>& events) {
   std::string lines;
+  std::size_t bytes = 0;
   for (const Event& event : events) {
-    if (lines.size() > kMaxEventBytes) break;
+    bytes += event.json.size();
     if (follower.grant.allows(event.kind)) lines.append(event.json).append("\n");
     follower.after = event.position;
   }
-  follower.is_behind = events.size() == kEventsPerPoll || lines.size() > kMaxEventBytes;
+  follower.is_behind = events.size() == kEventsPerPoll || bytes > kMaxEventBytes;
   const TimePoint now = SystemClock::instance().now();
   if (lines.empty() && now - follower.last_write < kHeartbeatInterval) return;
   if (lines.empty()) lines = "{\"type\":\"heartbeat\"}\n";

@@ -21,6 +21,7 @@ namespace goakt::api {
 class Feed {
  public:
   static constexpr std::size_t kMaxFollowers = 256;
+  static constexpr std::size_t kMaxWaiting = 512;  // requests that wait for the thread
 
   explicit Feed(node::Node& node) : node_(node) {}
 
@@ -56,15 +57,20 @@ class Feed {
   };
 
   static OrProblem<Query> parse_query(std::string_view text);
+  Status database_health() const;
 
   // The others run on the thread.
   void answer(Exchange exchange, admin::Grant grant, const Query& query);
   OrProblem<std::vector<Event>> read(Position after, std::size_t limit, bool is_first);
+  OrProblem<std::vector<state::EventRow>> read_rows(Position after, std::size_t limit,
+                                                    bool is_first);
   Event describe(const state::EventRow& row) const;
   void poll();
   static void send(Follower& follower, const std::vector<Event>& events);
 
   node::Node& node_;
+  std::atomic<std::size_t> waiting_ = 0;
+  Position accepted_end_;  // the last valid position after which a reader has found no event
   std::optional<admin::StateStore> store_;    // opened by the first request, and after an error
   std::list<Follower> followers_;             // poll() is scheduled unless it is empty
   net::Loop thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block

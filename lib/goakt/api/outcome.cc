@@ -1,6 +1,7 @@
 #include "goakt/api/outcome.h"
 
 #include "goakt/base/handler_error.h"
+#include "goakt/problem/ask_outcome.h"
 
 #include <string>
 
@@ -8,55 +9,44 @@ namespace goakt::api {
 
 namespace {
 
-Problem classify(const Error& error) {
+Problem problem_of_answer(const Error& error) {
+  // The request was valid, so invalid_message is about the reply.
+  if (is_handler_error(error) || error.code() == ErrorCode::invalid_message)
+    return Problem::actor_error;
+  return problem_of(error.code());
+}
+
+Problem problem_of_refusal(const Error& error) {
   using enum ErrorCode;
-  if (is_handler_error(error)) return Problem::actor_error;
   switch (error.code()) {
-    case user:
-    case panic:
-    case unhandled:
-    case invalid_response:
-    case invalid_argument:
-    case idempotency_mismatch:
-    case actor_not_found:
-    case suspended:
-    case quarantined:
-    case mailbox_full:
-    case remote_send_backpressure:
-    case no_eligible_node:
-    case cluster_quorum:
-    case read_quorum:
-    case write_quorum:
-    case grain_activation_barrier_timeout:
-    case state_conflict:
-    case state_unavailable:
-    case state_too_large:
-    case state_unreadable:
-    case state_outcome_unknown:
-    case request_timeout:
-      return problem_of(error.code());
     case grain_not_registered:
       return Problem::kind_not_found;
+    case remote_send_failure:
+      return Problem::mailbox_full;
+    case permission_denied:
+      return Problem::forbidden;
     case relocation_in_progress:
-    case remoting_disabled:  // from a node that has stopped; its open asks get remote_send_failure
+    case peer_not_found:
       return Problem::cluster_unavailable;
-    case invalid_message:  // The request was valid, so this is about the reply.
-      return Problem::actor_error;
+    case state_unreadable:
     case init_failure:
     case grain_activation_failure:
-      // No handler has run, so the message can be sent again.
       if (error.is(state_unavailable) || error.is(state_outcome_unknown) ||
-          error.is(state_conflict))
+          error.is(state_conflict) || error.is(state_unreadable))
         return Problem::state_unavailable;
-      return error.is(state_unreadable) ? Problem::state_unreadable : Problem::actor_error;
-    case remote_send_failure:
-      // Only a connection that was never established has certainly not carried the message.
-      if (error.is(unreachable)) return Problem::cluster_unavailable;
-      return error.is(remote_send_backpressure) ? Problem::mailbox_full : Problem::node_timeout;
+      return Problem::cluster_unavailable;
     default:
-      // Includes `dead` and `system_shutting_down`, which also end a handler that is waiting.
-      return Problem::node_timeout;
+      return problem_of(error.code());
   }
+}
+
+Problem classify(const Error& error) {
+  const AskOutcome outcome = outcome_of(error);
+  if (outcome == AskOutcome::answered) return problem_of_answer(error);
+  if (outcome == AskOutcome::refused) return problem_of_refusal(error);
+  if (outcome == AskOutcome::undelivered) return Problem::cluster_unavailable;
+  const Problem usual = problem_of(error.code());
+  return http_status(usual) == 504 ? usual : Problem::node_timeout;
 }
 
 }  // namespace

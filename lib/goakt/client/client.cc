@@ -3,18 +3,17 @@
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/base/handler_error.h"
 #include "goakt/base/names.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/client/internal/node_list.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/tls.h"
+#include "goakt/problem/ask_outcome.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/client_call.h"
 #include "goakt/remoting/socket_dialer.h"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <cstddef>
 
@@ -48,21 +47,6 @@ class ClientDialer final : public remoting::Dialer {
  private:
   remoting::SocketDialer sockets_;
 };
-
-// Returns true for the errors of a node or a database that has failed during a call.
-bool leaves_outcome_unknown(const Error& error) {
-  using enum ErrorCode;
-  constexpr std::array kCodes = {connection_lost, remote_send_failure, remoting_disabled,
-                                 system_shutting_down, state_outcome_unknown};
-  return std::ranges::count(kCodes, error.code()) != 0 && !is_handler_error(error);
-}
-
-// Returns true for the errors that may follow until the cluster has recovered from that failure.
-bool lasts_until_recovery(const Error& error) {
-  using enum ErrorCode;
-  constexpr std::array kCodes = {cluster_quorum, state_conflict, state_unavailable};
-  return std::ranges::count(kCodes, error.code()) != 0 && !is_handler_error(error);
-}
 
 Status check_call(const ClientCall& call, Duration timeout) {
   GOAKT_CHECK(call.grain ? call.grain->validate() : names::check_user_actor(call.actor));
@@ -148,7 +132,8 @@ class Client::Core {
 };
 
 // One call, which tries the nodes in turn while it has certainly had no effect. Once it may have
-// had one, it continues only with an idempotency key, and then until its deadline.
+// had one, it continues only with an idempotency key, and then until the receiver answers or its
+// deadline has passed: a refusal of a repetition says nothing about the earlier attempts.
 class Client::Call : public std::enable_shared_from_this<Call> {
  public:
   Call(Core& core, ClientCall request, Duration timeout, Callback<Message> done)
@@ -196,16 +181,20 @@ class Client::Call : public std::enable_shared_from_this<Call> {
     if (attempt.outcome != completed || attempt.is_cordoned) node.is_avoided = true;
     if (attempt.result) return finish(std::move(attempt.result));
     Error error = std::move(attempt.result).error();
-    // The next node checks that the grain is durable.
-    const bool has_key = request_.grain && !request_.message.idempotency_key().empty();
-    const bool must_repeat = attempt.outcome != not_begun;
-    if (must_repeat && !(has_key && leaves_outcome_unknown(error)) &&
-        !(request_.is_repeated && lasts_until_recovery(error)))
-      return finish(unexpected(std::move(error)));
-    // The error of an attempt that may have had an effect remains.
-    if (!request_.is_repeated) error_ = std::move(error);
-    request_.is_repeated |= must_repeat;
+    const bool has_begun = attempt.outcome != not_begun;
+    const AskOutcome outcome = has_begun ? outcome_of(error) : AskOutcome::undelivered;
+    if (has_begun && !repeats_after(outcome)) return finish(unexpected(std::move(error)));
+    if (!may_be_applied_) error_ = std::move(error);
+    may_be_applied_ |= outcome == AskOutcome::unknown;
+    request_.is_repeated |= has_begun;
     try_next_node();
+  }
+
+  bool repeats_after(AskOutcome outcome) const {
+    if (outcome == AskOutcome::answered) return false;
+    if (outcome == AskOutcome::refused) return request_.is_repeated;
+    // The next node checks that the grain is durable.
+    return request_.grain && !request_.message.idempotency_key().empty();
   }
 
   void give_up() { finish(unexpected(std::move(error_))); }
@@ -222,6 +211,7 @@ class Client::Call : public std::enable_shared_from_this<Call> {
   std::vector<NodeList::Node*> order_;
   std::size_t next_ = 0;
   Error error_{ErrorCode::request_timeout};  // the result if no further attempt is made
+  bool may_be_applied_ = false;              // then error_ says so, and remains
 };
 
 void Client::Core::begin(ClientCall call, Duration limit, Callback<Message> done) {

@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/msgpack.h"
+#include "goakt/message/idempotency_key.h"
 #include "goakt/problem/problem.h"
 
 #include <google/protobuf/io/coded_stream.h>
@@ -21,7 +22,6 @@ namespace goakt::internal {
 
 namespace {
 
-constexpr std::size_t kMaxKeyLength = 128;
 // Errors are copied and destroyed recursively.
 constexpr std::uint64_t kMaxStoredErrors = 32;
 
@@ -105,11 +105,7 @@ Error next_error(msgpack::Reader& reader) {
 }  // namespace
 
 Result<std::uint64_t> digest_of_keyed(const Message& request) {
-  const std::string_view key = request.idempotency_key();
-  if (key.size() > kMaxKeyLength ||
-      !std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; }))
-    return fail(ErrorCode::invalid_argument,
-                "an idempotency key must have at most 128 printable ASCII characters");
+  GOAKT_CHECK(check_idempotency_key(request.idempotency_key()));
   const Result<std::string> bytes = deterministic_bytes(request);
   if (!bytes)
     return fail(ErrorCode::invalid_message,

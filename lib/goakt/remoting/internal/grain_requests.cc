@@ -3,8 +3,8 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/handler_error.h"
 #include "goakt/base/names.h"
+#include "goakt/problem/ask_outcome.h"
 #include "goakt/remoting/internal/async_request.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/pending_ask.h"
@@ -30,7 +30,7 @@ constexpr Duration kActivationRequestTimeout = std::chrono::seconds(30);
 // For requests whose responses have no content.
 template <class Response>
 Status acknowledge(Result<Message> reply, Responder& responder) {
-  if (!reply && (reply.error().code() != ErrorCode::no_reply || is_handler_error(reply.error())))
+  if (!reply && !is_success_without_reply(reply.error()))
     return unexpected(std::move(reply).error());
   responder.send(Response());
   return {};
