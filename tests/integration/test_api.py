@@ -290,8 +290,8 @@ def test_a_page_of_the_feed_ends_at_its_limit_or_its_size(folder):
         def positions(query):
             return [event["position"] for event in api.get(f"/v1/state/events?{query}").json()["items"]]
 
-        assert positions("after=0") == positions("after=0") == []
-        # More than one query reads.
+        assert positions("after=0") == []
+        # These take more than one query.
         for _ in range(70):
             assert api.ask("ledger/a", "api.Bump").status == 204
         assert (positions("after=0"), positions("limit=66")) == (list(range(1, 71)), list(range(1, 67)))

@@ -122,6 +122,7 @@ def test_a_call_whose_reply_is_lost_is_repeated_only_with_a_key_and_a_durable_gr
                 losses.release(lost)
                 assert run(f"ask grains.{grain} 1 {key}")[0] == result, grain
                 assert run(f"ask grains.{grain} 0")[:2] == ["ok", "1"], f"{grain} has got the amount once"
+            assert not list(aliases)
 
 
 class Holder:

@@ -124,13 +124,9 @@ OrProblem<std::vector<state::EventRow>> Feed::read_rows(Position after, std::siz
     if (!opened) return problem(std::move(opened).error());
     store_.emplace(*std::move(opened));
   }
-  // Checking a position without events counts the rows of the store, so pollers do not repeat it.
-  const bool must_check = is_first && after != accepted_end_;
-  auto page =
-      (must_check ? state::read_feed : state::continue_feed)(*store_->database, after, limit);
+  auto page = (is_first ? state::read_feed : state::continue_feed)(*store_->database, after, limit);
   if (!page) {
     store_.reset();
-    accepted_end_.reset();
     return problem(Problem::state_unavailable, page.error().message());
   }
   if (page->nearest) {
@@ -142,7 +138,6 @@ OrProblem<std::vector<state::EventRow>> Feed::read_rows(Position after, std::siz
                                             "; the store may have been restored")
                        .with_hint("to continue nevertheless, use after=" + nearest));
   }
-  if (must_check && page->events.empty()) accepted_end_ = after;
   return std::move(page->events);
 }
 

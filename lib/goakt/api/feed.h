@@ -70,7 +70,6 @@ class Feed {
 
   node::Node& node_;
   std::atomic<std::size_t> waiting_ = 0;
-  Position accepted_end_;  // the last valid position after which a reader has found no event
   std::optional<admin::StateStore> store_;    // opened by the first request, and after an error
   std::list<Follower> followers_;             // poll() is scheduled unless it is empty
   net::Loop thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block

@@ -239,6 +239,8 @@ class Connection {
   // Returns the first events behind a position. Those that have expired or were deleted are
   // missing.
   virtual Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) = 0;
+  // Returns StoreStatus::last_event, without counting rows.
+  virtual Result<std::int64_t> last_event() = 0;
   // Removes the events of an actor. Returns their number.
   virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
   // Removes the rows without a state, which fences their activations. Returns their number.

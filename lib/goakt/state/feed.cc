@@ -20,14 +20,11 @@ Result<FeedPage> read_feed(Connection& database, std::optional<std::int64_t> aft
                            std::size_t limit) {
   GOAKT_TRY(FeedPage page, continue_feed(database, after, limit));
   if (!after || page.nearest || !page.events.empty()) return page;
-  // The usual reason for an empty page is that the reader has the newest event.
-  GOAKT_TRY(const auto newest, database.list_events(*after - 1, 1));
-  if (!newest.empty()) return page;
-  GOAKT_TRY(const StoreStatus status, database.status());
-  // Read after the status, so that an event which was just recorded does not count as expired.
+  GOAKT_TRY(const std::int64_t last, database.last_event());
+  if (last == *after) return page;
+  // Read afterwards, so that an event which was just recorded does not count as expired.
   GOAKT_TRY(const auto oldest, database.list_events(0, 1));
-  if (status.last_event < *after || (status.last_event > *after && oldest.empty()))
-    page.nearest = status.last_event;
+  if (last < *after || oldest.empty()) page.nearest = last;
   return page;
 }
 

@@ -24,8 +24,8 @@ struct FeedPage {
 // deleted behind an older one are skipped; others cannot be told from expired events.
 GOAKT_API Result<FeedPage> read_feed(Connection& database, std::optional<std::int64_t> after,
                                      std::size_t limit);
-// The same for a reader that polls after read_feed() has accepted a position. It never counts the
-// rows of the store, and so notices expired events only when there is a later one.
+// The same for a reader that polls after read_feed() has accepted a position. It saves a query,
+// and so notices expired events only when there is a later one.
 GOAKT_API Result<FeedPage> continue_feed(Connection& database, std::optional<std::int64_t> after,
                                          std::size_t limit);
 

@@ -187,6 +187,11 @@ class MemoryConnection final : public Connection {
     return true;
   }
 
+  Result<std::int64_t> last_event() override {
+    MutexLock lock(db_->mutex);
+    return db_->last_event;
+  }
+
   Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
     MutexLock lock(db_->mutex);
     std::vector<EventRow> rows;

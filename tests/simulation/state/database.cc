@@ -82,6 +82,8 @@ class Database::Attempt final : public db::Connection {
 
   Result<db::StoreStatus> status() override { return not_for_nodes(); }
 
+  Result<std::int64_t> last_event() override { return not_for_nodes(); }
+
   Result<std::vector<db::ActorRow>> list_actors(std::string_view, std::string_view,
                                                 std::size_t) override {
     return not_for_nodes();

@@ -431,6 +431,7 @@ ON_EACH_ENGINE("events are listed by position") {
 
   CHECK(value_of(db.delete_events("a/1")) == 1);
   CHECK(value_of(db.status()).last_event == 3);
+  CHECK(value_of(db.last_event()) == 3);
   Writer(db, "a/1").commit({event("w")});
   CHECK(feed(db) == "1=x 2=y 4=w");
 }

@@ -258,6 +258,12 @@ class ServerConnection final : public Connection {
     return rows.rows() != 0;
   }
 
+  Result<std::int64_t> last_event() override {
+    GOAKT_TRY(const Table row, execute("SELECT last_event FROM goakt.meta WHERE goakt.guard($1)"));
+    GOAKT_CHECK(check_rows(row, 1));
+    return row.number(0, 0);
+  }
+
   Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
     GOAKT_TRY(const Table rows, execute(R"(
       SELECT position, id, type, body, at FROM goakt.events

@@ -299,7 +299,7 @@ class FileConnection final : public Connection {
         status.messages = row.number(0);
         status.reminders = row.number(1);
       }
-      status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
+      status.last_event = last_event_in(db);
       status.keys = db.number("SELECT count(*) FROM replies");
       return status;
     });
@@ -359,6 +359,8 @@ class FileConnection final : public Connection {
     });
   }
 
+  Result<std::int64_t> last_event() override { return read<std::int64_t>(last_event_in); }
+
   Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
     return read<std::vector<EventRow>>([&](Database& db) {
       std::vector<EventRow> rows;
@@ -407,6 +409,10 @@ class FileConnection final : public Connection {
   }
 
  private:
+  static std::int64_t last_event_in(Database& db) {
+    return db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
+  }
+
   template <class T, class Body>
   Result<T> read(Body body) {
     return transact<T>("BEGIN", deadline_of(store_->options), body);
