@@ -130,6 +130,7 @@ def test_bad_input(folder):
             ({"Content-Type": f"{PROTOBUF}; type=goakt::WakeUp"}, b"", (400, "invalid-message")),
             ({"Content-Type": f"{PROTOBUF}; type=api.Nothing"}, b"", (424, "unhandled-message")),
             ({"Idempotency-Key": "k" * 129}, text, (400, "invalid-argument")),
+            ({"Idempotency-Key": ""}, text, (400, "invalid-argument")),
             ({"Request-Timeout": "60001"}, text, (400, "invalid-argument")),
             ({"Origin": "http://evil.example"}, text, (403, "forbidden")),
             ({"Host": "evil.example"}, text, (403, "forbidden")),

@@ -37,7 +37,7 @@ def test_any_member_serves_the_grains_of_all(folder):
         assert add(second, PLAIN) == 3
         assert document(second, "grain", "activate", PLAIN)["node"] == ids[0]
         assert document(first, "grain", "activate", "grains.counter/b", "--node", ids[1])["node"] == ids[1]
-        assert "no active member has the kind cart" in second.ctl("grain", "send", "cart/1", "--string", "x", code=3)
+        assert "no member has the kind cart" in second.ctl("grain", "send", "cart/1", "--string", "x", code=3)
 
         grain = document(second, "grain", "get", PLAIN)
         assert (grain["id"], grain["node"], grain["source"]) == (PLAIN, ids[0], "live")
@@ -45,6 +45,8 @@ def test_any_member_serves_the_grains_of_all(folder):
         listed = rows(second, "grain", "list")[0]
         assert {one["id"]: one["node"] for one in listed} == {PLAIN: ids[0], "grains.counter/b": ids[1]}
         check_schema("GrainList", {"items": [grain, *listed]})
+        for column in rows(second, "schema", "Grain", "--table")[0]:
+            assert column["path"].split(".")[0] in grain, column
         assert [one["grains"] for one in members(second).values()] == [1, 1]
         assert f"is active on {ids[0]}" in second.ctl("trace", f"grain/{PLAIN}", code=3)
         assert document(first, "api", "GET", "/v1/cluster/names?cursor=" + document(first, "api", "GET", "/v1/cluster/names")["next"])[

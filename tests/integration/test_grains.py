@@ -160,6 +160,10 @@ def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_qu
         here, there = Caller(owner), Caller(gateway)
         assert there.ask("counter/1", 0, tells=10)["value"] == 55
         assert "backend" in here.call("backend/1")["detail"]
+        owner.ctl("cordon", "self")
+        assert there.call("counter/3")["code"] == "no-eligible-node"
+        assert there.call("unknown/1")["code"] == "kind-not-registered"
+        owner.ctl("uncordon", "self")
         gateway.stop()
         wait_for_members(owner, [cluster.id(0)])
         assert here.call("counter/2")["detail"] == "grain activation barrier timeout"

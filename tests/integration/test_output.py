@@ -42,6 +42,8 @@ OWN = {"Context", "Count", "Condition"}
 AFTER_CRASHES = {"QuarantinedActor"}
 # These objects need durable actors; test_state_commands.py checks their columns.
 DURABLE = {"StateStore", "StoredState", "StoredMessage", "StoredEvent"}
+# These objects need a kind of grain; test_grain_commands.py checks their columns.
+OF_GRAINS = {"Grain"}
 # Columns that this node cannot fill.
 NOT_HERE = {("Node", "problem"),          # of a member with invalid metadata
             ("Partition", "backups"),     # of several members
@@ -131,7 +133,7 @@ def test_every_column_of_every_table_is_filled(folder):
         node.ready()
         make_objects(node)
         schemas = {each["name"] for each in objects(node.ctl("schema", "-o", "json"))}
-        assert schemas == set(SHOWN_BY) | OWN | AFTER_CRASHES | DURABLE
+        assert schemas == set(SHOWN_BY) | OWN | AFTER_CRASHES | DURABLE | OF_GRAINS
         of_topics = topic(node)
         empty = []
         for schema, commands in SHOWN_BY.items():

@@ -140,6 +140,9 @@ OrProblem<Calls::Ask> Calls::prepare(const httpd::Request& request, const Target
   const auto age = milliseconds_of(request, "idempotency-age", 0, UINT32_MAX);
   if (!age) return problem(age.error());
   const std::string_view key = request.header("idempotency-key");
+  // It is probably a variable that was not set, and the caller relies on it.
+  if (key.empty() && request.count("idempotency-key") != 0)
+    return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
   if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
   if (*age && **age > (key.empty() ? Duration::zero() : key_retention(target)))
     return problem(ProblemDetails(Problem::idempotency_mismatch,

@@ -62,9 +62,7 @@ GrainId::GrainId(std::string_view kind, std::string_view name) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   escaped_ += '/';
   kind_size_ = static_cast<std::uint32_t>(kind.size());
-  fault_ = name.empty()                      ? Fault::empty
-           : name.size() > names::kMaxLength ? Fault::length
-                                             : Fault::none;
+  fault_ = name.empty() ? Fault::empty : name.size() > kMaxSize ? Fault::length : Fault::none;
   if (fault_ != Fault::none) return;
 
   if (names::is_word(name, true) && !names::is_reserved(name) && !name.starts_with(kEscapeMark)) {
@@ -73,10 +71,10 @@ GrainId::GrainId(std::string_view kind, std::string_view name) {
     escaped_ += kEscapeMark;
     for (const char& c : name)
       escaped_ += is_unescaped(c) ? std::string(1, c) : "_" + hex_encode({&c, 1});
-    if (escaped_name().size() > names::kMaxLength) fault_ = Fault::length;
   } else {
     fault_ = Fault::characters;
   }
+  if (escaped_.size() > kMaxSize) fault_ = Fault::length;
   hash_ = std::hash<std::string>()(escaped_);
 }
 
@@ -114,7 +112,7 @@ Status GrainId::validate() const {
     case Fault::empty:
       return invalid("the name is empty");
     case Fault::length:
-      return invalid("the name has more than 255 bytes in its escaped form");
+      return invalid("KIND/NAME has more than 247 bytes in its escaped form");
     case Fault::characters:
       return invalid("the name must be UTF-8 text without control characters");
     case Fault::escaping:

@@ -16,14 +16,16 @@ namespace goakt {
 // The kind consists of letters, digits, '.', '-' and '_', and its case does not matter. The name is
 // any UTF-8 text without control characters, such as "user@example.com". Records and requests have
 // the name in an escaped form, which GoAkt accepts: a name that is valid there stays as it is, and
-// any other becomes "x--" and its bytes, with "_HH" for all but letters, digits, '.' and '-'. That
-// form has at most 255 bytes.
+// any other becomes "x--" and its bytes, with "_HH" for all but letters, digits, '.' and '-'. In
+// that form, KIND/NAME has at most kMaxSize bytes.
 //
 // Constructors accept any text. A message to an invalid id fails with the error of validate().
 class GOAKT_API GrainId {
  public:
   // The path of each grain in the tree of actors begins with this text, which the kind follows.
   static constexpr std::string_view kPathPrefix = "GoAktGrain.";
+  // The key of a grain's record, "grains::KIND/NAME", has at most 255 bytes.
+  static constexpr std::size_t kMaxSize = 247;
 
   // An invalid id.
   GrainId() = default;

@@ -41,10 +41,10 @@ TEST_CASE("invalid ids of grains") {
     CAPTURE(id);
     CHECK_FALSE(GrainId(id).validate());
   }
-  CHECK(GrainId("cart", std::string(255, 'a')).validate());
-  CHECK_FALSE(GrainId("cart", std::string(256, 'a')).validate());
-  CHECK(GrainId("cart", std::string(84, '@')).validate());
-  CHECK_FALSE(GrainId("cart", std::string(85, '@')).validate());
+  CHECK(GrainId("cart", std::string(242, 'a')).validate());
+  CHECK_FALSE(GrainId("cart", std::string(243, 'a')).validate());
+  CHECK(GrainId("cart", std::string(79, '@')).validate());
+  CHECK_FALSE(GrainId("cart", std::string(80, '@')).validate());
   // Each of these would be a second record of another grain.
   for (const char* text :
        {"cart/x--a", "cart/x--_41", "cart/x--a_3Fb", "cart/x--_", "cart/x--_4", "cart/a@b"})

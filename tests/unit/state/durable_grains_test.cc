@@ -78,6 +78,14 @@ TEST_CASE("a durable grain keeps its state, and durable messages and reminders a
   });
 }
 
+TEST_CASE("a durable message to an id that no grain can have is not stored") {
+  TestKit kit;
+  kit.allow_failures();
+  REQUIRE(kit.system().register_grain<Purse>());
+  const auto given = kit.system().ask(GrainOf<Purse>("ann"), Give{std::string(245, 'x')}, 1s);
+  CHECK(given.error().is(ErrorCode::invalid_grain_identity));
+}
+
 TEST_CASE("a durable class that is a grain cannot be spawned, or have another kind") {
   TestKit kit;
   CHECK_FALSE(kit.system().register_grain<Purse>("wallet", {}));

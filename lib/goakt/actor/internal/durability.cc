@@ -92,8 +92,8 @@ Status Durability::check_spawn(const Cell& parent, const DurableKind& kind,
                 "the durable actor of kind \"" + std::string(kind.name) + "\" " + why);
   };
   if (!parent.system->state_client) return refuse("needs an engine in SystemOptions::state");
-  if (kind.name.empty() || kind.name.find('/') != std::string_view::npos)
-    return refuse("needs a kind that is not empty and has no slash");
+  if (!GrainId(kind.name, "0").validate())
+    return refuse("needs a kind of letters, digits, '.', '-' and '_'");
   if (&parent != parent.system->user) return refuse("must be a top-level actor");
   if (parent.system->grains.find_kind(kind.name) != nullptr)
     return refuse("is a grain, and cannot be spawned");
@@ -136,6 +136,9 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   // The node may have lost the name, and a load would fence the actor that has it now.
   if ((cell_.masked & kMaskPaused) != 0)
     co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
+  // The callers of a grain should learn of an outage at once, as those of a running actor do.
+  if (cell_.has(kGrain))
+    if (Status health = client_->health(); !health) co_return health;
   PendingLoad pending(ctx, *client_, id_);
   Result<state::Loaded> row = co_await pending;
   if (!row) co_return unexpected(std::move(row).error());

@@ -83,8 +83,7 @@ struct Registry::Parts {
 
   void acquire(ActorRecord record, Claims::Mode mode, const MovingName& former,
                Callback<void> done) {
-    if (const std::size_t size = actor_key(record.name()).size() - kActorPrefix.size();
-        size > kMaxName)
+    if (const std::size_t size = record.address.name().size(); size > kMaxName)
       return done(fail(ErrorCode::invalid_argument,
                        "the name has " + std::to_string(size) +
                            " bytes; in a cluster, names have at most " + std::to_string(kMaxName)));

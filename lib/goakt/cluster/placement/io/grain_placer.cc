@@ -90,10 +90,6 @@ class GrainPlacer::Protocol {
   }
 
   coro::Task<Result<Owner>> locate(GrainId id) {
-    if (id.escaped().size() > Registry::kMaxName)
-      co_return fail(ErrorCode::invalid_grain_identity,
-                     "invalid id of a grain: in a cluster, KIND/NAME has at most " +
-                         std::to_string(Registry::kMaxName) + " bytes in its escaped form");
     const TimePoint deadline = strand->now() + kGrainWait;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
@@ -173,7 +169,7 @@ class GrainPlacer::Protocol {
       owner = co_await place(id, go_record, std::move(go_nodes));
     if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
     co_return unexpected(Error(ErrorCode::grain_not_registered)
-                             .with_hint("no active member has the kind " + std::string(id.kind())));
+                             .with_hint("no member has the kind " + std::string(id.kind())));
   }
 
   coro::Task<Result<Owner>> place(const GrainId& id, const std::string& go_record,
@@ -205,6 +201,11 @@ class GrainPlacer::Protocol {
         .use_existing = nullptr,
         .wait = nullptr};
     Status placed = co_await spawn_actor(*strand, std::move(environment), std::move(grain));
+    // Members that are out of service refuse in any case, but their errors tell whether the kind
+    // exists.
+    for (const KnownMember& member : members)
+      if (!placed && lacks_kind(placed.error()) && member.is_present && !member.host.is_active())
+        placed = co_await try_member(id, member, attempts);
     if (placed) co_return attempts->owner;
     if (lacks_kind(placed.error()) && attempts->refusal)
       co_return unexpected(std::move(*attempts->refusal));
