@@ -205,7 +205,7 @@ class GrainPlacer::Protocol {
     // exists.
     for (const KnownMember& member : members)
       if (!placed && lacks_kind(placed.error()) && member.is_present && !member.host.is_active())
-        placed = co_await try_member(id, member, attempts);
+        placed = co_await try_member(id, go_record, member, attempts);
     if (placed) co_return attempts->owner;
     if (lacks_kind(placed.error()) && attempts->refusal)
       co_return unexpected(std::move(*attempts->refusal));
