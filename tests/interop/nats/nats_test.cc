@@ -188,8 +188,14 @@ TEST_CASE("nodes use another server if theirs has failed") {
   NatsServer first_server(cluster(first_port, second_port));
   const NatsServer second_server(cluster(second_port, first_port));
   const auto first = node(1, options_for({&first_server}));
-  const auto second = node(2, options_for({&first_server, &second_server}));
   REQUIRE(is_published(*first));
+  {
+    // The servers know each other once a node of one finds a node of the other.
+    const auto other = node(2, options_for({&second_server}));
+    REQUIRE(is_published(*other));
+    REQUIRE(finds(*first, {"127.0.0.1:1", "127.0.0.1:2"}));
+  }
+  const auto second = node(2, options_for({&first_server, &second_server}));
   REQUIRE(is_published(*second));
   CHECK(finds(*first, {"127.0.0.1:1", "127.0.0.1:2"}));
   first_server.kill();
