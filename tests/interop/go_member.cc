@@ -84,8 +84,12 @@ void GoMember::read() {
   for (ssize_t count; (count = ::read(output_, buffer, sizeof buffer)) > 0;) {
     rest.append(buffer, static_cast<std::size_t>(count));
     MutexLock lock(mutex_);
-    for (std::size_t end; (end = rest.find('\n')) != std::string::npos; rest.erase(0, end + 1))
-      lines_.push_back(rest.substr(0, end));
+    for (std::size_t end; (end = rest.find('\n')) != std::string::npos; rest.erase(0, end + 1)) {
+      const std::string& line = lines_.emplace_back(rest.substr(0, end));
+      const bool is_done = line.find("\"event\":\"done\"") != std::string::npos;
+      if (is_done || line.find("\"event\":\"error\"") != std::string::npos)
+        results_.push_back(is_done);
+    }
     changed_.notify_all();
   }
 }
@@ -99,27 +103,18 @@ void GoMember::kill() {
 
 void GoMember::send_command(const std::string& command) {
   const auto line = command + "\n";
+  ++commands_sent_;
   REQUIRE(::write(commands_, line.data(), line.size()) == static_cast<ssize_t>(line.size()));
 }
 
+// The result of an earlier send_command() may still arrive, so results are matched by their number.
 bool GoMember::run_command(const std::string& command) {
-  const auto verb = command.substr(0, command.find(' '));
   forget_output();
   send_command(command);
-  std::string answer;
-  {
-    MutexLock lock(mutex_);
-    changed_.wait_for(lock, kTimeout, [&]() GOAKT_REQUIRES(mutex_) {
-      for (const auto& line : lines_) {
-        if (line.find("\"event\":\"done\"") != std::string::npos ||
-            line.find("\"event\":\"error\"") != std::string::npos)
-          answer = line;
-      }
-      return !answer.empty();
-    });
-  }
-  INFO(command, ": ", answer);
-  return answer.find("\"cmd\":\"" + verb + "\"") != std::string::npos;
+  MutexLock lock(mutex_);
+  return changed_.wait_for(lock, kTimeout, [&]() GOAKT_REQUIRES(mutex_) {
+    return results_.size() >= commands_sent_;
+  }) && results_[commands_sent_ - 1];
 }
 
 std::string GoMember::wait_for(const std::vector<std::string>& parts, Duration time) {

@@ -72,7 +72,9 @@ class GoMember {
   int commands_ = -1;
   int output_ = -1;
   net::Endpoint endpoint_;
+  std::size_t commands_sent_ = 0;
   Mutex mutex_;
+  std::vector<bool> results_ GOAKT_GUARDED_BY(mutex_);  // whether each command has succeeded
   CondVar changed_;
   std::vector<std::string> lines_ GOAKT_GUARDED_BY(mutex_);
   std::thread reader_;
