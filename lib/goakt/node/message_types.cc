@@ -39,6 +39,50 @@ std::string type_of(const FieldDescriptor& field) {
   return field.type_name();
 }
 
+// Sets the first member of each oneof to its default, because protobuf prints no member of an unset
+// oneof. A field with the label `optional` is a oneof, too. `levels` ends the recursion of types
+// that contain themselves.
+void choose_oneof_members(google::protobuf::Message& message, int levels) {
+  if (levels == 0) return;
+  const Descriptor& type = *message.GetDescriptor();
+  const google::protobuf::Reflection& reflection = *message.GetReflection();
+  for (int i = 0; i < type.oneof_decl_count(); ++i) {
+    const FieldDescriptor* field = type.oneof_decl(i)->field(0);
+    switch (field->cpp_type()) {
+      case FieldDescriptor::CPPTYPE_INT32:
+        reflection.SetInt32(&message, field, field->default_value_int32());
+        break;
+      case FieldDescriptor::CPPTYPE_INT64:
+        reflection.SetInt64(&message, field, field->default_value_int64());
+        break;
+      case FieldDescriptor::CPPTYPE_UINT32:
+        reflection.SetUInt32(&message, field, field->default_value_uint32());
+        break;
+      case FieldDescriptor::CPPTYPE_UINT64:
+        reflection.SetUInt64(&message, field, field->default_value_uint64());
+        break;
+      case FieldDescriptor::CPPTYPE_DOUBLE:
+        reflection.SetDouble(&message, field, field->default_value_double());
+        break;
+      case FieldDescriptor::CPPTYPE_FLOAT:
+        reflection.SetFloat(&message, field, field->default_value_float());
+        break;
+      case FieldDescriptor::CPPTYPE_BOOL:
+        reflection.SetBool(&message, field, field->default_value_bool());
+        break;
+      case FieldDescriptor::CPPTYPE_ENUM:
+        reflection.SetEnum(&message, field, field->default_value_enum());
+        break;
+      case FieldDescriptor::CPPTYPE_STRING:
+        reflection.SetString(&message, field, field->default_value_string());
+        break;
+      case FieldDescriptor::CPPTYPE_MESSAGE:
+        choose_oneof_members(*reflection.MutableMessage(&message, field), levels - 1);
+        break;
+    }
+  }
+}
+
 }  // namespace
 
 struct MessageTypes::Impl {
@@ -117,6 +161,8 @@ std::optional<MessageShape> MessageTypes::describe(std::string_view name) const 
     const FieldDescriptor& field = *type.field(i);
     shape.fields.push_back({field.json_name(), type_of(field), field.is_repeated()});
   }
+  constexpr int kOneofLevels = 3;
+  choose_oneof_members(*prototype, kOneofLevels);
   google::protobuf::util::JsonPrintOptions options;
   options.always_print_primitive_fields = true;
   if (!google::protobuf::util::MessageToJsonString(*prototype, &shape.skeleton, options).ok())

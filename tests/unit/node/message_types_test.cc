@@ -149,6 +149,34 @@ TEST_CASE("types of descriptor sets are listed, described and mapped to JSON and
         std::string("{\"@type\":\"shop.Order\",\"@raw\":\"Cv8=\"}"));
 }
 
+TEST_CASE("the skeleton of a type has the first member of each oneof") {
+  FileDescriptorProto proto = item_file();
+  // message Command {oneof action {Item add; bool clear} oneof target {string name; int32 id}}
+  auto& command = *proto.add_message_type();
+  command.set_name("Command");
+  command.add_oneof_decl()->set_name("action");
+  command.add_oneof_decl()->set_name("target");
+  add_field(command, "add", 1, FieldDescriptorProto::TYPE_MESSAGE, ".shop.Item");
+  add_field(command, "clear", 2, FieldDescriptorProto::TYPE_BOOL);
+  add_field(command, "name", 3, FieldDescriptorProto::TYPE_STRING);
+  add_field(command, "id", 4, FieldDescriptorProto::TYPE_INT32);
+  for (int i = 0; i < 4; ++i) command.mutable_field(i)->set_oneof_index(i / 2);
+  // message Chain {oneof link {Chain next}}
+  auto& chain = *proto.add_message_type();
+  chain.set_name("Chain");
+  chain.add_oneof_decl()->set_name("link");
+  add_field(chain, "next", 1, FieldDescriptorProto::TYPE_MESSAGE, ".shop.Chain");
+  chain.mutable_field(0)->set_oneof_index(0);
+
+  const auto types =
+      MessageTypes::with(std::make_shared<MessageTypes>(), set_of({proto}).SerializeAsString());
+  REQUIRE(types);
+  const std::string skeleton = (*types)->describe("shop.Command")->skeleton;
+  CHECK(skeleton == R"({"add":{"name":"","count":"0"},"name":""})");
+  CHECK(message_from_json(**types, "shop.Command", skeleton));
+  CHECK((*types)->describe("shop.Chain")->skeleton == R"({"next":{"next":{"next":{}}}})");
+}
+
 TEST_CASE("an Any in a compiled-in message may contain a type of a descriptor set") {
   const Folder folder;
   folder.write("shop.desc", set_of({item_file()}));
