@@ -1,0 +1,96 @@
+import { useState } from "preact/hooks";
+import type { Target } from "../api/address";
+import type { Get } from "../api/client";
+import { absentIf, Problem } from "../api/problem";
+import type { Kind, List, MessageType } from "../api/types";
+import { path } from "../api/url";
+import { Field } from "../components/Field";
+import { Notice, ProblemNotice } from "../components/Notice";
+import { usePoll } from "../state/poll";
+import { deliver, type Change } from "./change";
+import { Confirm } from "./Confirm";
+import { inputsOf, messageOf, type Entries } from "./messageForm";
+import { MessageInput } from "./MessageInput";
+
+const RARELY = { intervalMs: 30_000 };
+
+/** The types that a kind handles, or all types if it accepts any. */
+async function acceptedTypes(get: Get, kind?: string): Promise<string[]> {
+  const known = kind ? await get<Kind>(path`/v1/kinds/${kind}`).catch(absentIf(404)) : undefined;
+  if (known?.accepts.length) return known.accepts;
+  const { items } = await get<List<{ name: string }>>("/v1/types", { limit: 10_000 });
+  return [...new Set(["google.protobuf.StringValue", ...items.map(({ name }) => name)])];
+}
+
+export function MessageDialog({
+  verb,
+  target,
+  kind,
+}: {
+  verb: "Send" | "Ask";
+  target: Target;
+  kind?: string;
+}) {
+  const [form, setForm] = useState({ type: "", asJson: false, entries: {} as Entries });
+  const types = usePoll((get) => acceptedTypes(get, kind), [kind], RARELY);
+  const type = form.type || types.data?.[0];
+  const schema = usePoll(
+    async (get) => (type ? get<MessageType>(path`/v1/types/${type}`) : undefined),
+    [type],
+    RARELY,
+  );
+  const inputs = schema.data ? inputsOf(schema.data, form.asJson) : [];
+  const problem = types.problem ?? schema.problem;
+
+  let change: Change | undefined, mistake: string | undefined;
+  try {
+    change = schema.data && deliver(verb, target, schema.data.name, messageOf(inputs, form.entries));
+  } catch (error) {
+    mistake = Problem.from(error).message;
+  }
+
+  return (
+    <Confirm
+      verb={verb}
+      subject={`${verb === "Send" ? "to " : ""}${target.grain ?? target.actor}`}
+      change={change}
+      isRepeatable
+    >
+      <Field label="Type">
+        <select
+          name="@type"
+          value={type}
+          onChange={(event) => setForm({ ...form, type: event.currentTarget.value, entries: {} })}
+        >
+          {types.data?.map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </Field>
+      {inputs.map((input) => (
+        <MessageInput
+          key={input.name}
+          input={input}
+          text={form.entries[input.name]}
+          onEdit={(text) =>
+            setForm((latest) => ({ ...latest, entries: { ...latest.entries, [input.name]: text } }))
+          }
+        />
+      ))}
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={form.asJson}
+          onChange={() => setForm({ ...form, asJson: !form.asJson, entries: {} })}
+        />
+        Enter the whole message as JSON
+      </label>
+      {problem && <ProblemNotice problem={problem} />}
+      {mistake && (
+        <Notice tone="bad" title="The JSON is invalid.">
+          {mistake}
+        </Notice>
+      )}
+    </Confirm>
+  );
+}

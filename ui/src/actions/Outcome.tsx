@@ -1,0 +1,49 @@
+import type { Operation, Reply } from "../api/types";
+import { path } from "../api/url";
+import { Badge } from "../components/Badge";
+import { Json } from "../components/Json";
+import { Loaded } from "../components/Loaded";
+import { Notice } from "../components/Notice";
+import { Progress } from "../components/Progress";
+import { usePoll } from "../state/poll";
+import { duration } from "../text/format";
+
+const MAX_FAILURES = 5;
+
+function RunningOperation({ id }: { id: string }) {
+  const polled = usePoll((get) => get<Operation>(path`/v1/operations/${id}`), [id], { intervalMs: 1_000 });
+  return (
+    <Loaded from={polled}>
+      {(operation) => (
+        <div class="outcome" role="status">
+          <p>
+            <Badge text={operation.state} />{" "}
+            {!operation.finishedAt && "It continues if you close this dialog."}
+          </p>
+          <Progress operation={operation} />
+          {operation.failures.slice(0, MAX_FAILURES).map(({ id, detail }) => (
+            <small key={id}>
+              {id}: {detail}
+            </small>
+          ))}
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+const isOperation = (response: object): response is Operation => "progress" in response;
+const isReply = (response: object): response is Reply => "nanos" in response;
+
+/** The response to a change, which is missing until it arrives. */
+export function Outcome({ response }: { response?: object }) {
+  if (!response) return <Notice tone="info" title="Waiting for the response…" />;
+  if (isOperation(response)) return <RunningOperation id={response.id} />;
+  if (!isReply(response)) return <Notice tone="good" title="Done." />;
+  return (
+    <>
+      <Notice tone="good" title={`Reply ${response.type} after ${duration(response.nanos / 1e9)}`} />
+      <Json value={response.message} />
+    </>
+  );
+}

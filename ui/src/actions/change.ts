@@ -1,0 +1,74 @@
+import { splitGrainId, type Target } from "../api/address";
+import { path, type Query } from "../api/url";
+import type { DeadLetter, Operation, Schedule } from "../api/types";
+import { flag, type Words } from "../text/shell";
+
+/** A POST that supports dry runs, and the command that does the same. */
+export interface Change {
+  path: string;
+  query?: Query;
+  body?: object;
+  command: Words;
+}
+
+export function maintain(action: "cordon" | "uncordon" | "drain", node: string, reason?: string): Change {
+  return {
+    path: path`/v1/nodes/${node}/${action}`,
+    body: { reason: reason || undefined },
+    command: [action, node, ...flag("reason", reason)],
+  };
+}
+
+export function move(actor: string, to?: string): Change {
+  return {
+    path: path`/v1/actors/${actor}/move`,
+    body: { to: to || undefined },
+    command: ["actor", "move", actor, ...flag("to", to)],
+  };
+}
+
+export function release(actor: string): Change {
+  return { path: path`/v1/quarantine/${actor}/release`, command: ["quarantine", "release", actor] };
+}
+
+export function replay({ id, node }: DeadLetter): Change {
+  return {
+    path: "/v1/deadletters/replay",
+    query: { node },
+    body: { ids: [id] },
+    command: ["deadletter", "replay", id, "--node", node],
+  };
+}
+
+export function toggleSchedule({ ref, node, paused }: Schedule): Change {
+  const action = paused ? "resume" : "pause";
+  return {
+    path: path`/v1/schedules/${ref}/${action}`,
+    query: { node },
+    command: ["schedule", action, ref, "--node", node],
+  };
+}
+
+export function cancel({ id }: Operation): Change {
+  return { path: path`/v1/operations/${id}/cancel`, command: ["op", "cancel", id] };
+}
+
+export function deliver(verb: "Send" | "Ask", target: Target, type: string, message: unknown): Change {
+  const [resource, word] = verb === "Ask" ? ["ask", "ask"] : ["messages", "send"];
+  const body = { type, message };
+  const flags = ["--type", type, "--json", JSON.stringify(message)];
+  if (target.grain !== undefined) {
+    const [kind, name] = splitGrainId(target.grain);
+    return {
+      path: path`/v1/grains/${kind}/${name}/${resource}`,
+      body,
+      command: ["grain", word, target.grain, ...flags],
+    };
+  }
+  return {
+    path: path`/v1/actors/${target.actor}/${resource}`,
+    query: { node: target.node },
+    body,
+    command: [word, target.actor, ...flags, ...flag("node", target.node)],
+  };
+}

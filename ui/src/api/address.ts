@@ -1,0 +1,29 @@
+const GRAIN_PREFIX = "GoAktGrain.";
+const ESCAPE_MARK = "x--";
+
+/** A grain by KIND/NAME, or an actor by NAME or PARENT/NAME. Only top-level actors can be found without their node. */
+export type Target = { grain: string; actor?: never } | { actor: string; node?: string; grain?: never };
+
+/** The inverse of the escaping that lib/goakt/base/grain_id.h describes. */
+function grainName(escaped: string): string {
+  if (!escaped.startsWith(ESCAPE_MARK)) return escaped;
+  try {
+    return decodeURIComponent(escaped.slice(ESCAPE_MARK.length).replaceAll("_", "%"));
+  } catch {
+    return escaped;
+  }
+}
+
+/** Parses "goakt://SYSTEM@HOST:PORT/PATH". Returns nothing for other texts. */
+export function targetOf(address: string): Target | undefined {
+  const [, node, parent, name] = /^goakt:\/\/[^@]*@([^/]*)\/(?:([^/]+)\/)?([^/]+)$/.exec(address) ?? [];
+  if (!name) return undefined;
+  if (parent?.startsWith(GRAIN_PREFIX))
+    return { grain: `${parent.slice(GRAIN_PREFIX.length)}/${grainName(name)}` };
+  return parent ? { actor: `${parent}/${name}`, node } : { actor: name };
+}
+
+export function splitGrainId(id: string): [kind: string, name: string] {
+  const [kind = "", ...name] = id.split("/");
+  return [kind, name.join("/")];
+}

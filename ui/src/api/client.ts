@@ -1,0 +1,77 @@
+import { rejectToken, session } from "../state/session";
+import { Problem } from "./problem";
+import { withQuery, type Query } from "./url";
+
+// A little more than the minute for which a node waits for another member.
+const TIMEOUT_MS = 70_000;
+const RATE_LIMIT_PAUSE_MS = 1_000;
+
+interface Options {
+  query?: Query;
+  /** Makes the request a POST. */
+  body?: object;
+  signal?: AbortSignal;
+  timeoutMs?: number;
+  token?: string;
+}
+
+/** Sends one request to the node that has served the page. Fails with a Problem. */
+export async function request<T>(path: string, options: Options = {}): Promise<T> {
+  const { query, body, signal, timeoutMs = TIMEOUT_MS, token = session.get().token } = options;
+  if (/\/\.\.?(\/|$)/.test(path)) {
+    throw new Problem({
+      status: 400,
+      code: "invalid-argument",
+      detail: 'Browsers cannot request the names "." and "..".',
+      hint: "Use goaktctl.",
+    });
+  }
+
+  const headers = new Headers();
+  if (token) headers.set("Authorization", `Bearer ${token}`);
+  if (body) {
+    headers.set("Content-Type", "application/json");
+    // Browsers repeat a request by themselves if a connection that they have reused is closed.
+    headers.set("Idempotency-Key", crypto.getRandomValues(new Uint32Array(4)).join("-"));
+  }
+
+  let response: Response, text: string;
+  try {
+    response = await fetch(withQuery(path, query), {
+      method: body ? "POST" : "GET",
+      headers,
+      body: body && JSON.stringify(body),
+      cache: "no-store",
+      signal: AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(signal ? [signal] : [])]),
+    });
+    text = await response.text();
+  } catch {
+    throw Problem.noResponse(body !== undefined && !query?.dryRun);
+  }
+
+  if (response.ok) return JSON.parse(text || "{}");
+  if (response.status === 401 && token) rejectToken(token);
+  if (response.headers.get("Content-Type") === "application/problem+json")
+    throw new Problem(JSON.parse(text));
+  throw new Problem({
+    status: response.status,
+    code: "internal",
+    detail: `The response has the status ${response.status}.`,
+  });
+}
+
+export type Get = <T>(path: string, query?: Query) => Promise<T>;
+
+/** Returns a function for reads that end with `signal`, and that wait if they exceed the caller's rate limit. */
+export function reader(signal: AbortSignal): Get {
+  return async <T>(path: string, query?: Query) => {
+    for (;;) {
+      try {
+        return await request<T>(path, { query, signal });
+      } catch (error) {
+        if (Problem.from(error).status !== 429) throw error;
+        await new Promise((resolve) => setTimeout(resolve, RATE_LIMIT_PAUSE_MS));
+      }
+    }
+  };
+}

@@ -1,0 +1,221 @@
+// The parts of the schemas in docs/openapi.yaml that the console reads. GoAkt (Go) members omit the optional ones.
+
+export type Role = "none" | "viewer" | "operator" | "admin";
+
+export interface List<T> {
+  items: T[];
+  next?: string;
+}
+
+export interface Index {
+  version: string;
+  caller: string;
+  role: Role;
+}
+
+export interface Version {
+  system: string;
+  node: string;
+  version: string;
+}
+
+export interface ProblemDocument {
+  status: number;
+  code: string;
+  detail: string;
+  hint?: string;
+}
+
+export interface Member {
+  id: string;
+  host: string;
+  adminPort?: number;
+  state: string;
+  leader: boolean;
+  impl: string;
+  roles: string[];
+  ready?: boolean;
+  problem?: string;
+  version?: string;
+  uptimeSeconds?: number;
+  actors?: number;
+  grains?: number;
+  mailbox?: number;
+  load?: number;
+  cordon?: { reason?: string };
+}
+
+export interface Finding {
+  check: string;
+  subject: string;
+  detail: string;
+  remedy: string;
+  nodes?: string[];
+}
+
+export interface Datacenter {
+  id: string;
+  name: string;
+  region: string;
+  zone: string;
+  state: string;
+  nodes: number;
+  local: boolean;
+  stale: boolean;
+}
+
+export interface Metrics {
+  uptimeSeconds: number;
+  processed: number;
+  failures: number;
+  restarts: number;
+  children: number;
+  mailbox?: number;
+  ratePerSecond?: number;
+}
+
+export interface Actor {
+  name: string;
+  address: string;
+  actorKind?: string;
+  node: string;
+  parent?: string;
+  state: string;
+  stateReason?: string;
+  relocatable: boolean;
+  singleton?: boolean;
+  passivation?: { type: string };
+  supervisor?: { strategy?: string };
+  metrics: Metrics;
+}
+
+export interface Grain {
+  id: string;
+  state: string;
+  node?: string;
+  address?: string;
+  deactivateAfterMs?: number;
+  metrics?: Metrics;
+}
+
+export interface TopRow extends Actor {
+  ratePerSecond: number;
+  waitSeconds?: number;
+}
+
+export interface TreeNode {
+  name: string;
+  kind?: string;
+  state?: string;
+  childCount?: number;
+  mailbox?: number;
+  processed?: number;
+  children?: TreeNode[];
+  more?: number;
+}
+
+export interface QuarantinedActor {
+  name: string;
+  actorKind: string;
+  crashedAt: string;
+  crashedOn: string;
+  cause: string;
+}
+
+export interface Kind {
+  name: string;
+  type: "actor" | "grain";
+  accepts: string[];
+}
+
+export interface MessageType {
+  name: string;
+  fields: { name: string; type: string; repeated: boolean }[];
+  skeleton: unknown;
+}
+
+export interface StoredState {
+  version: number;
+  type: string;
+  state: unknown;
+}
+
+export interface StoredMessage {
+  id: string;
+  due?: string;
+  attempts: number;
+  reminder?: string;
+  error?: string;
+  messageType?: string;
+  message?: unknown;
+}
+
+export interface Partition {
+  id: number;
+  owner: string;
+  backups: string[];
+  movingFrom: string[];
+}
+
+export interface NodeEvent {
+  id: string;
+  time: string;
+  node: string;
+  type: string;
+  actor?: string;
+  reason?: string;
+}
+
+export interface EventList extends List<NodeEvent> {
+  last: string;
+  missed?: number;
+}
+
+export interface DeadLetter {
+  id: string;
+  time: string;
+  node: string;
+  to: string;
+  type: string;
+  reason: string;
+  replayable: boolean;
+  message?: unknown;
+}
+
+export interface Schedule {
+  ref: string;
+  target: string;
+  kind: string;
+  node: string;
+  expression?: string;
+  everyMs?: number;
+  paused: boolean;
+  dueInMs: number;
+}
+
+export interface Operation {
+  kind: "Operation";
+  id: string;
+  type: string;
+  target: string;
+  state: string;
+  phase?: string;
+  by: string;
+  createdAt: string;
+  finishedAt?: string;
+  cancellable: boolean;
+  progress: { total: number; done: number; failed: number; skipped: number; etaSeconds?: number };
+  failures: { id: string; detail: string }[];
+  problem?: ProblemDocument;
+}
+
+export interface Plan {
+  summary: string;
+  detail?: { moves?: { name: string; to: string; reason: string }[]; movesTruncated?: number };
+}
+
+export interface Reply {
+  type: string;
+  message: unknown;
+  nanos: number;
+}

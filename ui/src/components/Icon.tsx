@@ -1,0 +1,26 @@
+const SHAPES = {
+  overview: "M4 4h7v9H4zM15 4h5v5h-5zM15 13h5v7h-5zM4 17h7v3H4z",
+  members: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01",
+  actors: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",
+  top: "M3 12h4l3-8 4 16 3-8h4",
+  partitions: "M4 4h16v16H4zM4 9.3h16M4 14.7h16M9.3 4v16M14.7 4v16",
+  events: "M13 3 5 14h6l-1 7 8-11h-6z",
+  letters: "M3 6h18v13H3zM3 7l9 7 9-7",
+  schedules: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 7v5l3 2",
+  operations: "m4 7 2 2 3-4M4 17l2 2 3-4M13 7h7M13 17h7",
+  good: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM8 12l3 3 5-6",
+  info: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 11v5M12 8h.01",
+  warning: "M12 4 2.5 20h19zM12 10v4M12 17h.01",
+  bad: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM12 8v5M12 16h.01",
+  copy: "M9 9h11v11H9zM5 15H4V4h11v1",
+};
+
+export type IconName = keyof typeof SHAPES;
+
+export function Icon({ name }: { name: IconName }) {
+  return (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={SHAPES[name]} />
+    </svg>
+  );
+}

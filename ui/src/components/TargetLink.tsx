@@ -1,0 +1,20 @@
+import { targetOf, type Target } from "../api/address";
+import { href } from "../state/route";
+
+export function TargetLink({ target, text }: { target: Target; text?: string }) {
+  const link =
+    target.grain === undefined
+      ? href("actor", { name: target.actor, node: target.node })
+      : href("grain", { id: target.grain });
+  return (
+    <a class="name" href={link}>
+      {text ?? target.grain ?? target.actor}
+    </a>
+  );
+}
+
+/** A link to the actor or grain with an address. Other texts are shown as they are. */
+export function AddressLink({ address = "" }: { address?: string }) {
+  const target = targetOf(address);
+  return target ? <TargetLink target={target} /> : <span class="name">{address}</span>;
+}

@@ -1,0 +1,86 @@
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { reader, type Get } from "../api/client";
+import { Problem } from "../api/problem";
+import { pauseAfterScan } from "./pace";
+
+const TICK_MS = 250;
+
+export interface Polled<T> {
+  /** The last result. It stays while later requests fail. */
+  data?: T;
+  problem?: Problem;
+  /** The time of the result, if the next one will take longer than usual because there are many actors. */
+  slowSince?: number;
+}
+
+interface Options {
+  intervalMs?: number;
+  /** The cost of the requests grows with the number of actors. */
+  isScan?: boolean;
+  isPaused?: boolean;
+}
+
+let refreshes = 0;
+
+/** Makes all polls of the page read again now. */
+export function refreshAll(): void {
+  refreshes++;
+}
+
+/** Refreshes the page when `value` changes from one known value to another. */
+export function useRefreshOnChange(value?: string): void {
+  const previous = useRef(value);
+  useEffect(() => {
+    if (previous.current && value) refreshAll();
+    previous.current = value;
+  }, [value]);
+}
+
+/** Calls `load` repeatedly while the tab is visible, never twice at a time. Starts afresh if `inputs` change. */
+export function usePoll<T>(
+  load: (get: Get) => Promise<T>,
+  inputs: unknown[],
+  options: Options = {},
+): Polled<T> {
+  const { intervalMs = 2_000, isScan = false } = options;
+  const isPaused = useRef(false);
+  isPaused.current = options.isPaused ?? false;
+  // A new object for new inputs, so that the results for the old ones are never shown.
+  const latest = useMemo<{ result: Polled<T> }>(() => ({ result: {} }), inputs);
+  const [, update] = useState({});
+
+  useEffect(() => {
+    const controller = new AbortController();
+    let timer: number;
+
+    async function poll() {
+      const refreshesBefore = refreshes;
+      const start = performance.now();
+      const result: Polled<T> = await load(reader(controller.signal)).then(
+        (data) => ({ data }),
+        (error) => ({ data: latest.result.data, problem: Problem.from(error) }),
+      );
+      if (controller.signal.aborted) return;
+
+      const end = performance.now();
+      const pauseMs = () => Math.max(intervalMs, isScan ? pauseAfterScan(end - start) : 0);
+      latest.result = { ...result, slowSince: pauseMs() > 2 * intervalMs ? Date.now() : undefined };
+      update({});
+
+      timer = setInterval(() => {
+        const isDue = refreshes !== refreshesBefore || performance.now() - end >= pauseMs();
+        if (!isDue || document.hidden || isPaused.current) return;
+        clearInterval(timer);
+        void poll();
+      }, TICK_MS);
+    }
+
+    void poll();
+    return () => {
+      controller.abort();
+      clearInterval(timer);
+    };
+  }, [latest]);
+
+  return latest.result;
+}

@@ -1,0 +1,51 @@
+export const UNKNOWN = "–";
+
+const numbers = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
+
+export function count(value?: number): string {
+  return value === undefined ? UNKNOWN : numbers.format(value);
+}
+
+export function plural(value: number, noun: string): string {
+  return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+}
+
+/** Two units at most: "250 ms", "42 s", "3 min 20 s", "2 d 5 h". */
+export function duration(seconds?: number): string {
+  if (seconds === undefined) return UNKNOWN;
+  if (seconds < 1) return `${count(seconds * 1000)} ms`;
+  const whole = Math.floor(seconds);
+  const parts = [
+    [Math.floor(whole / 86_400), "d"],
+    [Math.floor(whole / 3_600) % 24, "h"],
+    [Math.floor(whole / 60) % 60, "min"],
+    [whole % 60, "s"],
+  ];
+  const first = parts.findIndex(([amount]) => amount);
+  return parts
+    .slice(first, first + 2)
+    .filter(([amount]) => amount)
+    .flat()
+    .join(" ");
+}
+
+/** The local time, with the date unless it is today. */
+export function clock(time: string | number): string {
+  const date = new Date(time);
+  const day = date.toLocaleDateString("en", { month: "short", day: "numeric" });
+  const hours = date.toLocaleTimeString("en", { hourCycle: "h23" });
+  return date.toDateString() === new Date().toDateString() ? hours : `${day}, ${hours}`;
+}
+
+const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** The details of the API are fragments. A first word that may be a name keeps its case. */
+export function sentence(fragment: string): string {
+  const text = /^(the|an?|this|no|credentials) /.test(fragment) ? capitalized(fragment) : fragment;
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}
+
+/** Hints and remedies begin with a verb, or are a command. */
+export function advice(fragment: string): string {
+  return fragment.startsWith("goakt") ? fragment : sentence(capitalized(fragment));
+}

@@ -1,0 +1,66 @@
+import { ActionButton } from "../../actions/ActionButton";
+import { MessageButtons } from "../../actions/MessageButtons";
+import { MoveDialog } from "../../actions/MoveDialog";
+import type { Actor } from "../../api/types";
+import { path } from "../../api/url";
+import { Badge } from "../../components/Badge";
+import { Card } from "../../components/Card";
+import { Facts } from "../../components/Facts";
+import { Loaded } from "../../components/Loaded";
+import { Page } from "../../components/Page";
+import { usePoll } from "../../state/poll";
+import { href, type Parameters } from "../../state/route";
+import { count, duration } from "../../text/format";
+import { flag } from "../../text/shell";
+import { Activity } from "./Activity";
+import { StoredMessagesCard, StoredStateCard } from "./Durable";
+
+function ActorFacts({ actor, name }: { actor: Actor; name: string }) {
+  const { children, uptimeSeconds } = actor.metrics;
+  return (
+    <Facts
+      facts={{
+        State: (
+          <span>
+            <Badge text={actor.state} /> {actor.stateReason}
+          </span>
+        ),
+        Kind: actor.actorKind,
+        Member: actor.node,
+        Uptime: duration(uptimeSeconds),
+        Parent: actor.parent,
+        Children: children > 0 && (
+          <a href={href("actors", { parent: name, node: actor.node })}>{count(children)}</a>
+        ),
+        Placement: actor.singleton ? "singleton" : actor.relocatable ? "relocatable" : "not relocatable",
+        Passivation: actor.passivation?.type,
+        Supervisor: actor.supervisor?.strategy,
+        Address: <code>{actor.address}</code>,
+      }}
+    />
+  );
+}
+
+export function ActorView({ name = "", node }: Parameters) {
+  const polled = usePoll((get) => get<Actor>(path`/v1/actors/${name}`, { node }), [name, node]);
+  const actor = polled.data;
+  const storedId = actor?.actorKind && `${actor.actorKind}/${actor.name}`;
+  const actions = actor && (
+    <>
+      {actor.relocatable && <ActionButton label="Move" opens={<MoveDialog actor={actor} />} />}
+      <MessageButtons target={{ actor: name, node }} kind={actor.actorKind} />
+    </>
+  );
+  return (
+    <Page title={name} summary="Actor" actions={actions}>
+      {actor && !polled.problem && <Activity key={name} metrics={actor.metrics} />}
+      <div class="columns">
+        <Card title="Details" command={["get", name, ...flag("node", node)]}>
+          <Loaded from={polled}>{(actor) => <ActorFacts actor={actor} name={name} />}</Loaded>
+        </Card>
+        {storedId && <StoredStateCard id={storedId} />}
+      </div>
+      {storedId && <StoredMessagesCard id={storedId} />}
+    </Page>
+  );
+}

@@ -1,0 +1,56 @@
+import { MessageButtons } from "../../actions/MessageButtons";
+import { splitGrainId } from "../../api/address";
+import { absentIf } from "../../api/problem";
+import type { Grain } from "../../api/types";
+import { path } from "../../api/url";
+import { Badge } from "../../components/Badge";
+import { Card } from "../../components/Card";
+import { Facts } from "../../components/Facts";
+import { Loaded } from "../../components/Loaded";
+import { Page } from "../../components/Page";
+import { usePoll } from "../../state/poll";
+import type { Parameters } from "../../state/route";
+import { duration } from "../../text/format";
+import { Activity } from "./Activity";
+import { StoredMessagesCard, StoredStateCard } from "./Durable";
+
+function GrainFacts({ grain, kind }: { grain: Grain; kind: string }) {
+  return (
+    <Facts
+      facts={{
+        State: (
+          <span>
+            <Badge text={grain.state} /> {grain.state === "inactive" && "Its next message activates it."}
+          </span>
+        ),
+        Kind: kind,
+        Member: grain.node,
+        "Active for": grain.metrics && duration(grain.metrics.uptimeSeconds),
+        "Idle timeout": grain.deactivateAfterMs && duration(grain.deactivateAfterMs / 1000),
+        Address: grain.address && <code>{grain.address}</code>,
+      }}
+    />
+  );
+}
+
+export function GrainView({ id = "" }: Parameters) {
+  const [kind, name] = splitGrainId(id);
+  const polled = usePoll<Grain>(
+    async (get) =>
+      (await get<Grain>(path`/v1/grains/${kind}/${name}`).catch(absentIf(404))) ?? { id, state: "inactive" },
+    [id],
+  );
+  const metrics = polled.data?.metrics;
+  return (
+    <Page title={id} summary="Grain" actions={<MessageButtons target={{ grain: id }} kind={kind} />}>
+      {metrics && !polled.problem && <Activity key={id} metrics={metrics} />}
+      <div class="columns">
+        <Card title="Details" command={["grain", "get", id]}>
+          <Loaded from={polled}>{(grain) => <GrainFacts grain={grain} kind={kind} />}</Loaded>
+        </Card>
+        <StoredStateCard id={id} />
+      </div>
+      <StoredMessagesCard id={id} />
+    </Page>
+  );
+}

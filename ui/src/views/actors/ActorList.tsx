@@ -1,0 +1,64 @@
+import type { Actor } from "../../api/types";
+import { Badge } from "../../components/Badge";
+import { Card } from "../../components/Card";
+import { ChoiceFilter, TextFilter } from "../../components/Filters";
+import { Loaded } from "../../components/Loaded";
+import { Pager } from "../../components/Pager";
+import { Table, type Column } from "../../components/Table";
+import { AddressLink } from "../../components/TargetLink";
+import { useKinds } from "../../state/kinds";
+import { setParameters, type Parameters } from "../../state/route";
+import { useSearch } from "../../state/search";
+import { count } from "../../text/format";
+import { byText } from "../../text/order";
+import { flag } from "../../text/shell";
+import { ActorsPage, MemberFilter } from "./ActorsPage";
+
+const STATES = ["running", "paused", "suspended", "stopping"];
+
+const COLUMNS: Column<Actor>[] = [
+  { title: "Name", kind: "prose", cell: (actor) => <AddressLink address={actor.address} /> },
+  { title: "Kind", cell: (actor) => actor.actorKind },
+  { title: "State", cell: (actor) => <Badge text={actor.state} /> },
+  { title: "Member", cell: (actor) => actor.node },
+  { title: "Mailbox", kind: "number", cell: (actor) => count(actor.metrics.mailbox) },
+  { title: "Processed", kind: "number", cell: (actor) => count(actor.metrics.processed) },
+  { title: "Restarts", kind: "number", cell: (actor) => count(actor.metrics.restarts) },
+];
+
+export function ActorList({ prefix, kind, state, parent, node }: Parameters) {
+  const kinds = useKinds().data?.filter(({ type }) => type === "actor") ?? [];
+  const search = useSearch<Actor>("/v1/actors", { prefix, kind, state, parent, node });
+  const flags = Object.entries({ kind, state, parent, node }).flatMap(([name, value]) => flag(name, value));
+  return (
+    <ActorsPage>
+      <Card title={parent ? `Children of ${parent}` : "Actors"} command={["ls", prefix, ...flags]}>
+        <div class="filters" role="search">
+          <TextFilter name="prefix" label="Name begins with" />
+          <ChoiceFilter
+            name="kind"
+            label="Kind"
+            choices={[["", "All kinds"], ...kinds.map(({ name }) => name)]}
+          />
+          <ChoiceFilter name="state" label="State" choices={[["", "All states"], ...STATES]} />
+          {parent ? (
+            <button onClick={() => setParameters({ parent: "", node: "" })}>All actors</button>
+          ) : (
+            <MemberFilter />
+          )}
+        </div>
+        <Loaded from={search.page}>
+          {({ items }) => (
+            <Table
+              rows={items.toSorted(byText(({ parent, name }) => (parent ? `${parent}/${name}` : name)))}
+              rowKey={(actor) => actor.address}
+              columns={COLUMNS}
+              empty="No actor matches."
+            />
+          )}
+        </Loaded>
+        <Pager search={search} />
+      </Card>
+    </ActorsPage>
+  );
+}

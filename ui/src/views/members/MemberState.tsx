@@ -1,0 +1,25 @@
+import type { Member } from "../../api/types";
+import { Badge } from "../../components/Badge";
+
+export function MemberState({ member }: { member: Member }) {
+  return (
+    <span class="badges">
+      <Badge text={member.state} />
+      {member.leader && <Badge text="leader" tone="info" />}
+      {member.ready === false && member.state === "active" && <Badge text="not ready" />}
+      {member.impl === "go" && <Badge text="Go" />}
+    </span>
+  );
+}
+
+/** The share of the worker threads that are running actors. */
+export function Load({ share, label }: { share?: number; label?: string }) {
+  if (share === undefined) return null;
+  return (
+    <span class="load" title="The share of the worker threads that are running actors">
+      {label}
+      <progress value={share} aria-label="Load" />
+      {Math.round(100 * share)} %
+    </span>
+  );
+}
