@@ -1,0 +1,360 @@
+# Alert rules for goaktd; see docs/operations/monitoring.md.
+#
+# The rules assume one job for each cluster, whose name begins with "goakt", and a scrape interval of at most 30 seconds.
+# critical: actors do not run or data is at risk, or a node is down. warning: the cause needs attention soon.
+# Each runbook_url is relative to the source tree. Prefix it with the address of your copy of the documentation.
+groups:
+  - name: goakt-nodes
+    rules:
+      - alert: GoaktNodeDown
+        expr: up{job=~"goakt.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is down, or cannot be scraped."
+          description: Read the error of the target in Prometheus, and the log of the node.
+          runbook_url: docs/operations/troubleshooting.md#a-node-is-down
+
+      - alert: GoaktNoTargets
+        expr: absent(up{job=~"goakt.*"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no target in a job whose name begins with goakt."
+          description: All nodes are gone, or the job has another name.
+          runbook_url: docs/operations/troubleshooting.md#a-node-is-down
+
+      - alert: GoaktNodeRestarting
+        expr: resets(goakt_uptime_seconds[30m]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes."
+          description: Look for crash reports in its log.
+          runbook_url: docs/operations/troubleshooting.md#a-node-keeps-restarting
+
+      - alert: GoaktFileDescriptorsLow
+        expr: process_open_fds{job=~"goakt.*"} / process_max_fds > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
+          description: At the limit, it can neither accept nor open connections.
+          runbook_url: docs/operations/troubleshooting.md#file-descriptors-run-out
+
+      - alert: GoaktCertificateExpiring
+        expr: goakt_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days, or has expired."
+          description: Replace the file, and reload the node.
+          runbook_url: docs/operations/troubleshooting.md#a-certificate-expires
+
+      - alert: GoaktLogLinesLost
+        expr: sum by (job, instance, log) (increase(goakt_log_lines_lost_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} loses lines of its log ({{ $labels.log }})."
+          description: Its disk is full or slow, or the log level is too verbose.
+          runbook_url: docs/operations/troubleshooting.md#log-lines-or-spans-are-lost
+
+      - alert: GoaktSpansDropped
+        expr: rate(goakt_spans_total{result="dropped"}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops {{ $value | humanize }} spans per second."
+          description: The collector is unreachable, or rejects them.
+          runbook_url: docs/operations/troubleshooting.md#log-lines-or-spans-are-lost
+
+  # One alert for each kind of finding that nodes check periodically. Where a finding has a metric of its own, the rule
+  # uses it, because nodes without a cluster export no goakt_findings.
+  - name: goakt-findings
+    rules:
+      - alert: GoaktSettingsDiffer
+        expr: count by (job) (goakt_findings{check="settings"} > 0)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Members of {{ $labels.job }} have conflicting settings, so actors can run twice."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#settings
+
+      - alert: GoaktQuorumLost
+        expr: count by (job) (goakt_findings{check="quorum"} > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Members of {{ $labels.job }} lack their quorum."
+          description: They spawn and relocate no actors. Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#quorum
+
+      - alert: GoaktNoLeader
+        expr: count by (job) (goakt_findings{check="leader"} > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has no leader."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#leader
+
+      - alert: GoaktMemberUnresponsive
+        expr: count by (job) (goakt_findings{check="responds"} > 0)
+        # The finding about a crashed member can end within a minute.
+        for: 15s
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.job }} has failed, or does not respond."
+          description: Run goaktctl members.
+          runbook_url: docs/operations/troubleshooting.md#responds
+
+      - alert: GoaktPortUnreachable
+        expr: count by (job) (goakt_findings{check="port"} > 0)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Members of {{ $labels.job }} cannot reach a port of another member."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#port
+
+      - alert: GoaktSplitBrain
+        expr: goakt_split_brain == 1 or goakt_split_brain_unreachable > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is cut off from other members of {{ $labels.job }}."
+          description: Run goaktctl cluster check on each side.
+          runbook_url: docs/operations/troubleshooting.md#split-brain
+
+      - alert: GoaktRegistryFailing
+        expr: count by (job) (goakt_findings{check="store"} > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The actor registry of {{ $labels.job }} fails."
+          description: Spawns and relocations may fail. Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#store
+
+      - alert: GoaktActorsPaused
+        expr: goakt_actors_paused == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The actors of {{ $labels.instance }} handle no messages."
+          description: The node has lost the registry or a split. Run goaktctl health against it.
+          runbook_url: docs/operations/troubleshooting.md#paused
+
+      - alert: GoaktDatabaseDown
+        expr: goakt_state_up == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The database of durable actors does not serve {{ $labels.instance }}."
+          description: Restore the database. Restarting nodes does not help, and loses waiting tells.
+          runbook_url: docs/operations/troubleshooting.md#state-store
+
+      - alert: GoaktApplicationNotReady
+        expr: goakt_findings{check="application"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A readiness check of the application fails on {{ $labels.instance }}."
+          description: Run goaktctl health against that node.
+          runbook_url: docs/operations/troubleshooting.md#application
+
+      - alert: GoaktDurableMessagesFailed
+        expr: max by (job) (goakt_state_messages_failed) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} durable messages or reminders of {{ $labels.job }} have failed."
+          description: Run goaktctl state messages --failed.
+          runbook_url: docs/operations/troubleshooting.md#messages-failed
+
+      - alert: GoaktDurableMessagesDelayed
+        expr: max by (job) (goakt_state_message_delay_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A durable message or reminder of {{ $labels.job }} has been due for {{ $value | humanizeDuration }}."
+          description: Run goaktctl state messages.
+          runbook_url: docs/operations/troubleshooting.md#messages-delayed
+
+      - alert: GoaktAllMembersCordoned
+        expr: count by (job) (goakt_findings{check="cordoned"} > 0)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "All members of {{ $labels.job }} are cordoned or drained."
+          description: No actor can be placed or relocated. Uncordon a member, or add a node.
+          runbook_url: docs/operations/troubleshooting.md#cordoned
+
+      - alert: GoaktActorsWaiting
+        expr: count by (job) (goakt_findings{check="waiting"} > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Actors of {{ $labels.job }} have no node."
+          description: Run goaktctl cluster check for their names and the reasons.
+          runbook_url: docs/operations/troubleshooting.md#waiting
+
+      - alert: GoaktPartitionsLost
+        expr: count by (job) (goakt_findings{check="partitions"} > 0)
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has lost partitions of its registry, and possibly actors."
+          description: Spawn the missing actors again. This alert ends after ten minutes, even if they are still missing.
+          runbook_url: docs/operations/troubleshooting.md#partitions
+
+      - alert: GoaktSingletonSuspended
+        expr: count by (job) (goakt_findings{check="singleton"} > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A singleton of {{ $labels.job }} is suspended."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#singleton
+
+      - alert: GoaktDiscoveryFailing
+        expr: count by (job) (goakt_findings{check="discovery"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A discovery provider of {{ $labels.job }} fails."
+          description: New nodes may not find the cluster. Run goaktctl discovery status.
+          runbook_url: docs/operations/troubleshooting.md#discovery
+
+      - alert: GoaktDatacenterControlPlaneFailing
+        expr: count by (job) (goakt_findings{check="datacenter"} > 0)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The control plane of {{ $labels.job }} fails, or its records are stale or conflict."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#datacenter
+
+      - alert: GoaktDatacenterUnreachable
+        expr: count by (job) (goakt_findings{check="datacenter-link"} > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} cannot reach another datacenter."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#datacenter-link
+
+  # Conditions that appear only over time, or when nodes are compared.
+  - name: goakt-cluster
+    rules:
+      - alert: GoaktSeveralLeaders
+        expr: sum by (job) (goakt_cluster_leader) > 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} leaders, so its nodes form separate clusters."
+          description: Compare goaktctl members on all nodes.
+          runbook_url: docs/operations/troubleshooting.md#members-disagree
+
+      - alert: GoaktPartitionOwnersDiffer
+        expr: min by (job) (goakt_map_epoch) != max by (job) (goakt_map_epoch)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Members of {{ $labels.job }} disagree about the owners of partitions."
+          description: Compare goaktctl members on all nodes.
+          runbook_url: docs/operations/troubleshooting.md#members-disagree
+
+      - alert: GoaktDuplicateActors
+        expr: increase(goakt_duplicates_stopped_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has stopped an actor that also ran on another node."
+          description: Run goaktctl events --type actor.duplicate, and check the data that both instances may have written.
+          runbook_url: docs/operations/troubleshooting.md#duplicate
+
+      - alert: GoaktStateConflicts
+        expr: sum by (job) (rate(goakt_state_conflicts_total[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A durable actor of {{ $labels.job }} keeps running on two nodes."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#duplicate
+
+  # Adjust these thresholds to your application.
+  - name: goakt-traffic
+    rules:
+      - alert: GoaktDeadLetters
+        expr: sum by (job) (rate(goakt_dead_letters_total[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value | humanize }} dead letters per second."
+          description: Run goaktctl dead-letters.
+          runbook_url: docs/operations/troubleshooting.md#messages-become-dead-letters
+
+      - alert: GoaktHandlersFailing
+        expr: |-
+          sum by (job, kind) (rate(goakt_message_failures_total[5m]))
+            / sum by (job, kind) (rate(goakt_messages_processed_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the handlers of {{ $labels.kind }} in {{ $labels.job }} fail."
+          description: The logs of the nodes have the errors.
+          runbook_url: docs/operations/troubleshooting.md#handlers-fail
+
+      - alert: GoaktMailboxBacklog
+        expr: goakt_mailbox_depth_max > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A mailbox on {{ $labels.instance }} has {{ $value | humanize }} messages."
+          description: Run goaktctl top.
+          runbook_url: docs/operations/troubleshooting.md#a-mailbox-keeps-growing
+
+      - alert: GoaktGrainActivationsFailing
+        expr: sum by (job, kind) (rate(goakt_grain_activation_failures_total[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Grains of the kind {{ $labels.kind }} in {{ $labels.job }} cannot be activated."
+          description: Their callers get the errors.
+          runbook_url: docs/operations/troubleshooting.md#grains-cannot-be-activated
+
+      - alert: GoaktDatabaseSlow
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(goakt_state_request_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One in 100 requests of {{ $labels.job }} to its database takes more than {{ $value | humanizeDuration }}."
+          description: The replies of durable actors wait for these requests.
+          runbook_url: docs/operations/troubleshooting.md#the-database-is-slow
+
+      - alert: GoaktApiErrors
+        expr: |-
+          sum by (job) (rate(goakt_api_requests_total{code=~"429|5.."}[2m]))
+            / sum by (job) (rate(goakt_api_requests_total[2m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the HTTP calls to {{ $labels.job }} are refused or time out."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#http-calls-fail
+
+      - alert: GoaktRemotingFailing
+        expr: rate(goakt_remoting_tells_failed_total[2m]) + rate(goakt_remoting_requests_failed_total[2m]) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanize }} messages per second from {{ $labels.instance }} to other nodes fail."
+          description: Run goaktctl cluster check.
+          runbook_url: docs/operations/troubleshooting.md#messages-to-other-nodes-fail
+
+      - alert: GoaktRemotingBacklog
+        expr: goakt_remoting_tells_pending > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanize }} tells of {{ $labels.instance }} wait for other nodes."
+          description: Another node or the network cannot keep up.
+          runbook_url: docs/operations/troubleshooting.md#messages-to-other-nodes-fail
