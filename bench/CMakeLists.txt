@@ -28,7 +28,7 @@ goakt_warnings(goakt_bench)
 # The peers are measured at -O3 too. It brings false alarms about std::string.
 target_compile_options(goakt_bench PRIVATE $<$<CONFIG:Release>:-O3 -Wno-restrict>)
 target_include_directories(goakt_bench PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
-# What users link: the adapters and libgoakt.so, and nothing of its inside.
+# The runtime comes from libgoakt.so, as for users.
 target_link_libraries(goakt_bench PRIVATE goakt::adapters goakt::goakt nlohmann_json::nlohmann_json
                                           protobuf::libprotobuf zstd::libzstd_shared
                                           Threads::Threads)

@@ -27,32 +27,22 @@ function(goakt_header_closure out)
 endfunction()
 
 # Plugins include these headers. The build id depends on them alone.
-set(plugin_api goakt/goakt.h goakt/discovery/cancellation.h)
+set(plugin_api goakt/goakt.h goakt/router/router.h goakt/discovery/cancellation.h)
 # Tests of actors and programs with a node of their own also include these.
-set(embedding_api goakt/node/node.h goakt/testkit/testkit.h goakt/state/memory.h
+set(embedding_api goakt/run_node.h goakt/testkit/testkit.h
+                  goakt/testkit/cluster/test_cluster.h goakt/state/memory.h
                   goakt/state/sqlite/sqlite.h goakt/state/postgres/postgres.h)
 # Programs that call a cluster from outside include this one.
 set(client_api goakt/client/client.h)
-# The headers of the adapters include these.
-set(adapter_api goakt/controlplane/control_plane.h goakt/backend/etcd/types.h
-                goakt/backend/nats/key_value.h goakt/base/goakt_version.h)
 
 goakt_header_closure(GOAKT_PLUGIN_HEADERS ${plugin_api})
-goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${client_api} ${adapter_api})
-
-# These are installed below goakt/adapters/.
-file(GLOB GOAKT_ADAPTER_HEADERS RELATIVE ${goakt_root}
-     ${goakt_root}/discovery/*/*.h ${goakt_root}/controlplane/*/*.h)
-list(FILTER GOAKT_ADAPTER_HEADERS EXCLUDE REGEX "/common/")
+goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${client_api})
 
 if(CMAKE_SCRIPT_MODE_FILE)
   set(lines "")
   foreach(file IN LISTS GOAKT_LIBRARY_HEADERS)
     file(RELATIVE_PATH header ${goakt_root}/lib ${file})
     string(APPEND lines "lib/${header} ${header}\n")
-  endforeach()
-  foreach(header IN LISTS GOAKT_ADAPTER_HEADERS)
-    string(APPEND lines "${header} goakt/adapters/${header}\n")
   endforeach()
   execute_process(COMMAND ${CMAKE_COMMAND} -E echo_append "${lines}")
 endif()

@@ -11,13 +11,8 @@ install(TARGETS goakt_shared EXPORT goakt-targets
                 COMPONENT libgoakt1 NAMELINK_COMPONENT libgoakt-dev
         ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libgoakt-dev
         FILE_SET HEADERS DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libgoakt-dev)
-install(TARGETS goakt_adapters EXPORT goakt-targets
-        ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libgoakt-dev)
-foreach(header IN LISTS GOAKT_ADAPTER_HEADERS)
-  cmake_path(GET header PARENT_PATH folder)
-  install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/goakt/adapters/${folder}
-          COMPONENT libgoakt-dev)
-endforeach()
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/starter DESTINATION ${CMAKE_INSTALL_DATADIR}/goakt
+        COMPONENT libgoakt-dev PATTERN build EXCLUDE)
 install(EXPORT goakt-targets NAMESPACE goakt:: DESTINATION ${package_folder}
         COMPONENT libgoakt-dev)
 

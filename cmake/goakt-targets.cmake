@@ -63,7 +63,6 @@ function(goakt_component)
     set(scope INTERFACE)
     add_library(${target} INTERFACE)
   endif()
-  add_library(goakt::${plain} ALIAS ${target})
 
   set(place IN_LIBRARY)
   if(arg_ON_LIBRARY)

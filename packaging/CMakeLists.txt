@@ -8,4 +8,8 @@ install(FILES ${system}/goaktd.tmpfiles RENAME goaktd.conf
 install(CODE "set(system \"${system}\")\nset(bin \"${CMAKE_INSTALL_BINDIR}\")" COMPONENT goaktd)
 install(SCRIPT ${system}/install.cmake COMPONENT goaktd)
 
+# The alert rules, the dashboard and an example configuration of Prometheus.
+install(FILES monitoring/alerts.yml monitoring/dashboard.json monitoring/prometheus.yml
+        DESTINATION share/goaktd/monitoring COMPONENT goaktd)
+
 include(packages.cmake)

@@ -51,8 +51,9 @@ set(CPACK_DEBIAN_LIBGOAKT1_PACKAGE_NAME libgoakt1)
 set(CPACK_DEBIAN_LIBGOAKT1_PACKAGE_SECTION libs)
 set(CPACK_DEBIAN_LIBGOAKT1_DESCRIPTION "GoAkt actor system - shared library
 The actor runtime for goaktd, its plugins, and programs that embed an actor
-system.")
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/shlibs "libgoakt 1 libgoakt1 (>= ${PROJECT_VERSION})\n")
+system or a whole node.")
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/shlibs "libgoakt 1 libgoakt1 (>= ${PROJECT_VERSION})\n"
+                                              "libgoakt-daemon 1 libgoakt1 (>= ${PROJECT_VERSION})\n")
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/triggers "activate-noawait ldconfig\n")
 set(CPACK_DEBIAN_LIBGOAKT1_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_BINARY_DIR}/shlibs;${CMAKE_CURRENT_BINARY_DIR}/triggers")
@@ -61,10 +62,9 @@ set(CPACK_DEBIAN_LIBGOAKT-DEV_PACKAGE_NAME libgoakt-dev)
 set(CPACK_DEBIAN_LIBGOAKT-DEV_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBGOAKT-DEV_DESCRIPTION "GoAkt actor system - development files
 Headers, CMake package and pkg-config file, for plugins of goaktd and for
-programs that embed an actor system, and a static library with the adapters for
-discovery and for control planes.")
+programs that embed an actor system or a node, and a first project to copy.")
 set(CPACK_DEBIAN_LIBGOAKT-DEV_PACKAGE_DEPENDS
-    "libgoakt1 (= ${version}), libexpected-dev, libnats-dev, libprotobuf-dev, protobuf-compiler")
+    "libgoakt1 (= ${version}), libexpected-dev, libprotobuf-dev, protobuf-compiler")
 
 set(CPACK_DEBIAN_GOAKTD-DBG_PACKAGE_NAME goaktd-dbg)
 set(CPACK_DEBIAN_GOAKTD-DBG_PACKAGE_SECTION debug)

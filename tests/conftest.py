@@ -8,6 +8,9 @@ from support import ports, processes, sanitizers
 from support.etcd import Etcd
 from support.network import Network
 
+# These tests require Selenium or Node.js, and run only if their files are named.
+collect_ignore = ["console"]
+
 
 @pytest.fixture(autouse=True)
 def folder(monkeypatch):

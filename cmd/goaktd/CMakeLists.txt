@@ -1,5 +1,22 @@
 find_package(Protobuf REQUIRED)
-goakt_program(NAME goaktd LINK adapters daemon node protobuf::libprotobuf INSTALL)
+
+# goakt::daemon, the library of run_node(): all that goaktd has beyond libgoakt.
+add_library(goakt_daemon_library run_node.cc demo_kinds.cc)
+add_library(goakt::daemon ALIAS goakt_daemon_library)
+goakt_compile(goakt_daemon_library)
+goakt_link(goakt_daemon_library adapters daemon protobuf::libprotobuf)
+target_link_libraries(goakt_daemon_library PUBLIC goakt_shared)
+target_link_options(goakt_daemon_library PRIVATE LINKER:--exclude-libs,ALL)
+set_target_properties(goakt_daemon_library PROPERTIES
+  OUTPUT_NAME goakt-daemon EXPORT_NAME daemon INSTALL_RPATH "$ORIGIN"
+  VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR})
+if(BUILD_SHARED_LIBS)
+  install(TARGETS goakt_daemon_library EXPORT goakt-targets
+          LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}
+                  COMPONENT libgoakt1 NAMELINK_COMPONENT libgoakt-dev)
+endif()
+
+goakt_program(NAME goaktd SOURCES main.cc LINK daemon_library INSTALL)
 
 # Written by the program from its own table of keys.
 set(docs ${CMAKE_CURRENT_BINARY_DIR}/docs)

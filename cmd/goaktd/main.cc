@@ -1,32 +1,5 @@
-#include "controlplane/etcd/etcd_control_plane.h"
-#include "controlplane/nats/nats_control_plane.h"
-#include "demo_kinds.h"
-#include "discovery/consul/consul_provider.h"
-#include "discovery/dns/dns_provider.h"
-#include "discovery/etcd/etcd_provider.h"
-#include "discovery/kubernetes/kubernetes_provider.h"
-#include "discovery/mdns/mdns_provider.h"
-#include "discovery/nats/nats_provider.h"
-#include "discovery/selfmanaged/selfmanaged_provider.h"
-#include "discovery/static/static_provider.h"
-#include "goakt/daemon/daemon.h"
+#include "goakt/run_node.h"
 
 int main(int argc, char** argv) {
-  using namespace goakt;
-  Adapters adapters;
-  adapters.discovery_providers = {
-      {"consul", discovery::consul_from_settings},
-      {"dns", discovery::dns_from_settings},
-      {"etcd", discovery::etcd_from_settings},
-      {"kubernetes", discovery::kubernetes_from_settings},
-      {"mdns", discovery::mdns_from_settings},
-      {"nats", discovery::nats_from_settings},
-      {"selfmanaged", discovery::selfmanaged_from_settings},
-      {"static", discovery::static_from_settings},
-  };
-  adapters.control_planes = {
-      {"etcd", controlplane::etcd_from_settings},
-      {"nats", controlplane::nats_from_settings},
-  };
-  return goakt::daemon::run(argc, argv, {.adapters = adapters, .demo_kinds = goaktd::demo_kinds});
+  return goakt::run_node(argc, argv);
 }

@@ -208,7 +208,9 @@ until ctl dead-letters | grep crasher; do sleep 0.1; done
 summary="demo ok: $transfers transfers in $took s; a killed node, whose accounts ran again after $recovery s; a node that left; a deposit that was sent twice and booked once; the sum of $accounts balances is $money as expected"
 if [ "$once" != --once ]; then
   say "$summary"
-  printf 'The cluster runs until Ctrl-C. In another terminal, try:\n\n'
+  port=$(ctl node get self -o jq=.adminPort)
+  printf 'The cluster runs until Ctrl-C. Its web console is at http://127.0.0.1:%s/ui/\n\n' "$port"
+  printf 'In another terminal, try:\n\n'
   printf '  export GOAKTCTL_ENDPOINTS=%s\n' "$GOAKTCTL_ENDPOINTS"
   printf '  %s\n' "$build/bin/goaktctl members" "$build/bin/goaktctl tree" \
     "$build/bin/goaktctl ask office --type bank.Audit --json '{}'" "kill -9 ${nodes[2]}"

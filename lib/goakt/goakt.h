@@ -18,6 +18,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/shutdown_hook.h"
+#include "goakt/actor/span.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
@@ -25,4 +26,5 @@
 #include "goakt/base/log_output.h"
 #include "goakt/base/result.h"
 #include "goakt/node/plugin.h"
+#include "goakt/observe/metrics.h"
 #include "goakt/remoting/remote_nodes.h"

@@ -18,7 +18,7 @@ def project_files(*suffixes):
     except (OSError, subprocess.CalledProcessError):
         names = []
         for folder, folders, files in os.walk(ROOT):
-            folders[:] = [f for f in folders if f not in (".git", "build", "__pycache__", ".cache")]
+            folders[:] = [f for f in folders if f not in (".git", "build", "__pycache__", ".cache", "node_modules")]
             names += [os.path.relpath(os.path.join(folder, f), ROOT) for f in files]
     return sorted(name for name in names if not suffixes or name.endswith(suffixes))
 

@@ -11,8 +11,8 @@ INTERNALS = ("docs/architecture.md", "docs/design/", "docs/protocols/", "docs/re
 PAGES = sorted(str(path.relative_to(build.SOURCE)) for pattern in ("README.md", "docs/**/*.md", "examples/**/*.md")
                for path in build.SOURCE.glob(pattern))
 # The headers of the libraries, by their path in the repository and in an #include line.
-HEADERS = {str(path.relative_to(build.SOURCE)): f"{prefix}{path.relative_to(build.SOURCE / base)}"
-           for folder, base, prefix in (("lib", "lib", ""), ("discovery", "", "goakt/adapters/"), ("controlplane", "", "goakt/adapters/"))
+HEADERS = {str(path.relative_to(build.SOURCE)): str(path.relative_to(build.SOURCE / base))
+           for folder, base in (("lib", "lib"), ("discovery", ""), ("controlplane", ""))
            for path in (build.SOURCE / folder).rglob("*.h")}
 
 
@@ -25,8 +25,7 @@ def installed_headers():
 def not_installed(text, installed):
     """Returns the headers of the libraries that the text names, in full or by the end of their path, and that are not installed."""
     def matches(name, path):
-        # NAME is a placeholder, as in goakt/adapters/discovery/NAME/NAME_provider.h.
-        return re.search("(^|/)" + re.escape(name).replace("NAME", r"\w+") + "$", path)
+        return re.search("(^|/)" + re.escape(name) + "$", path)
 
     # A page may define headers of its own, which can have the same name as one of the library.
     own = re.findall(r"^```\w+ file=(\S+)", text, re.M)
@@ -50,8 +49,6 @@ def test_recommended_headers_are_installed(installed):
 
 def test_each_way_to_name_a_header_is_checked(installed):
     text = """#include <goakt/goakt.h> <goakt/misspelt.h> <goakt/net/loop.h> <doctest/doctest.h> "account.h"
-        [a](../lib/goakt/wire/frame.h) [b](../lib/goakt/base/cron.h) `actor/tap.h` `mailbox.h` `discovery/common/lan_socket.h`
-        `goakt/adapters/discovery/NAME/NAME_provider.h` `goakt/adapters/discovery/NAME/NAME_client.h`"""
+        [a](../lib/goakt/wire/frame.h) [b](../lib/goakt/base/cron.h) `actor/tap.h` `mailbox.h` `discovery/common/lan_socket.h`"""
     assert not_installed(text, installed) == [
-        "actor/tap.h", "goakt/adapters/discovery/NAME/NAME_client.h", "goakt/adapters/discovery/common/lan_socket.h",
-        "goakt/misspelt.h", "goakt/net/loop.h", "goakt/wire/frame.h"]
+        "actor/tap.h", "discovery/common/lan_socket.h", "goakt/misspelt.h", "goakt/net/loop.h", "goakt/wire/frame.h"]

@@ -23,6 +23,7 @@ for file in share/man/man1/goaktctl.1 share/man/man1/goaktctl-actor.1 share/man/
   share/man/man8/goaktd.8 \
   share/man/man5/goaktd.toml.5 share/zsh/site-functions/_goaktctl share/zsh/site-functions/_goaktd \
   share/fish/vendor_completions.d/goaktctl.fish share/fish/vendor_completions.d/goaktd.fish \
+  share/goaktd/monitoring/alerts.yml share/goaktd/monitoring/dashboard.json \
   lib/sysusers.d/goaktd.conf lib/tmpfiles.d/goaktd.conf; do
   [ -s "$prefix/$file" ] || { echo "not installed: $file"; exit 1; }
 done
@@ -47,9 +48,8 @@ quietly "$cmake" -S "$folder/source/program" -B "$folder/build" -G Ninja -DCMAKE
 "$cmake" --build "$folder/build"
 "$folder/build/outside"
 
-# A loopback address of this process, on which the default ports are free.
-ip=127.$(($$ / 250 % 250 + 1)).$(($$ % 250)).1
-[ "$("$folder/build/member" "$ip")" = "member $ip:3320" ]
+# It has the adapters of goaktd.
+quietly "$folder/build/member" config check --cluster --discovery.providers dns --discovery.dns.domain example.org
 if find "$prefix" -name libgoakt.so -exec readelf --dynamic {} + | grep -E 'libnats|libresolv'; then
   echo "libgoakt.so links a library that only adapters use"
   exit 1
@@ -95,6 +95,13 @@ fi
 kill -TERM "$node"
 wait "$node" # a node that is asked to stop ends with 0
 node=''
+
+# The first project, as its README builds it.
+cp -r "$prefix/share/goakt/starter" "$folder/hello"
+quietly "$cmake" -S "$folder/hello" -B "$folder/hello/build" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" -DCMAKE_PREFIX_PATH="$prefix"
+quietly "$cmake" --build "$folder/hello/build"
+quietly "$folder/hello/build/greeter_test"
+(cd "$folder/hello" && quietly "$prefix/bin/goaktd" -c goaktd.toml config check)
 
 # The examples of the documentation for installed libraries.
 CXX=$compiler python3 "$here/../docs/run.py" --prefix "$prefix" "$here"/../../docs/{using-the-library,shopping-cart}.md

@@ -13,6 +13,9 @@ add_library(goakt_simulation_etcd STATIC ${sources})
 goakt_compile(goakt_simulation_etcd)
 target_link_libraries(goakt_simulation_etcd PRIVATE goakt_cluster_store)
 
+# The server behind them, which the test kit has too.
+set(etcd_model ${PROJECT_SOURCE_DIR}/lib/goakt/testkit/cluster/etcd_model.cc)
+
 # A test that runs the simulation for a number of seeds, with further options. Under sanitizers it is
 # about fifteen times slower, so it takes a tenth of the seeds. The long test TEST.fresh takes other
 # seeds in each run.

@@ -16,7 +16,7 @@ def run_goaktd(*words, **process):
 class Node:
     """A goaktd process with its socket and its log in a folder of its own."""
 
-    def __init__(self, folder, *flags, environment=None, stderr=None, **process):
+    def __init__(self, folder, *flags, environment=None, stderr=None, program=None, **process):
         folder.mkdir(parents=True, exist_ok=True)
         self.folder = folder
         self.log_path = folder / "node.log"
@@ -24,7 +24,7 @@ class Node:
                             "HOME": str(folder), "STATE_DIRECTORY": str(folder / "data"), **(environment or {})}
         with open(folder / "stderr", "w", encoding="utf-8") as file:
             self.process = subprocess.Popen(
-                [build.goaktd(), "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--log.file={self.log_path}", *flags],
+                [program or build.goaktd(), "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--log.file={self.log_path}", *flags],
                 cwd=folder, env=self.environment, stdout=subprocess.DEVNULL, stderr=file if stderr is None else stderr, **process)
 
     def __enter__(self):

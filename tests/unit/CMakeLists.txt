@@ -22,7 +22,7 @@ add_custom_command(OUTPUT ${examples} DEPENDS ${page} ${compile_docs}
                    COMMAND Python3::Interpreter ${compile_docs} ${page} -o ${examples})
 
 unit_tests(test_unit FOLDERS base config datacenter dmap observe wire node testkit
-           SOURCES ${examples} LINK node testkit protobuf::libprotobuf)
+           SOURCES ${examples} LINK node testkit/cluster protobuf::libprotobuf)
 goakt_doctest(NAME unit.testkit.examples PROGRAM test_unit FILES ${page})
 
 unit_tests(test_unit_tools FOLDERS bench goaktctl SOURCES ${harness}
@@ -34,6 +34,8 @@ set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNIT
 
 unit_tests(test_unit_state CONCURRENT FOLDERS state SOURCES ../interop/server_process.cc
            LINK testkit state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
+
+unit_tests(test_unit_router FOLDERS router LINK router testkit)
 
 # This program replaces malloc.
 unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)
@@ -56,7 +58,8 @@ if(NOT GOAKT_SANITIZE)
   set(compiler ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR}/lib -I${PROJECT_BINARY_DIR}/include)
   set(docs ${PROJECT_SOURCE_DIR}/docs)
   file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/README.md ${docs}/*-actors.md ${docs}/actors/*.md ${docs}/clustering.md
-       ${docs}/applications/cpp-client.md ${docs}/datacenters.md ${docs}/using-the-library.md)
+       ${docs}/applications/cpp-client.md ${docs}/applications/hosting.md ${docs}/applications/observability.md
+       ${docs}/datacenters.md ${docs}/using-the-library.md)
   goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
                      -- ${compiler} -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
   set(refused ${CMAKE_CURRENT_SOURCE_DIR}/actor/refused/refused)

@@ -50,6 +50,9 @@ class GOAKT_API Context {
 
   // Returns the extension of the system with that id, or null if there is none.
   std::shared_ptr<Extension> extension(std::string_view id) const;
+  // As ActorSystem::extension for a class.
+  template <class E>
+  E& extension() const;
   // Returns the dependency of this actor with that id, or null if there is none.
   std::shared_ptr<Dependency> dependency(std::string_view id) const;
 

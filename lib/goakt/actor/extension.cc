@@ -2,6 +2,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/hash.h"
 
 #include <cstdlib>
 #include <cxxabi.h>
@@ -11,6 +12,10 @@ namespace goakt {
 
 Extension::~Extension() = default;
 Dependency::~Dependency() = default;
+
+std::string Extension::id() const {
+  return "class-" + stable_hash_text(typeid(*this).name(), 12);
+}
 
 std::string Dependency::type_name() const {
   const char* raw = typeid(*this).name();

@@ -9,8 +9,9 @@
 
 namespace goakt {
 
-// A service that all actors of a system share. It is passed in SystemOptions::extensions and found
-// by its id through every context. Must be thread-safe.
+// A service that all actors of a system share, such as a pool of database connections. It is added
+// with Plugin::extension or SystemOptions::extensions, and found by its class or id through every
+// context. Must be thread-safe.
 class GOAKT_API Extension {
  public:
   Extension() = default;
@@ -18,9 +19,10 @@ class GOAKT_API Extension {
   Extension& operator=(const Extension&) = delete;
   virtual ~Extension();
 
-  // Returns the key by which actors find the extension. An invalid id, such as one with fewer than
-  // two characters, makes ActorSystem::create fail with invalid_id.
-  virtual std::string id() const = 0;
+  // Returns the key by which actors can find the extension. An invalid id, such as one with fewer
+  // than two characters, makes ActorSystem::create fail with invalid_id. By default, it is derived
+  // from the class.
+  virtual std::string id() const;
 };
 
 // An object that an actor gets with its spawn. When the actor is spawned on another node or moves

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 
 namespace goakt {
 
@@ -42,6 +43,14 @@ struct SpawnOnOptions {
   // possible. In another one, a random member runs it. Errors: datacenter_record_not_found,
   // no_eligible_node (all that match are drained), datacenter_not_ready, datacenter_stale_records.
   DatacenterSelector datacenter = {};
+};
+
+// The options of ctx.spawn_on that can be written in the call itself. Unlike SpawnOnOptions, they
+// are safe as a temporary in a co_await expression.
+struct NodeChoice {
+  Placement placement = Placement::round_robin;  // as in SpawnOnOptions
+  std::string_view node = {};                    // as in SpawnOnOptions
+  std::string_view role = {};                    // as SpawnOnOptions::actor.role
 };
 
 }  // namespace goakt

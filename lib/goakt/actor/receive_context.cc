@@ -73,6 +73,7 @@ void reject(ReceiveContext& ctx, Error error) {
   Access::outcome(ctx) |= Access::kAnswered;
   if (message == nullptr) return;
   error = mark_handler_error(std::move(error));
+  if (const auto& span = Access::span(ctx)) span->set_error(error.message());
   if (origin_kind(message->origin) == OriginKind::slot) {
     Access::answered(ctx) = sender_of(message->origin);
     if (this_thread.gate == nullptr) {
@@ -120,6 +121,12 @@ Pid ReceiveContext::sender() const {
       (outcome_ & Access::kAnswered) != 0 ? answered_ : internal::sender_of(envelope_->origin);
   // An ask from another node always has an asker, which stands in if no actor has sent it.
   return internal::PidAccess::cell(asker) == cell_of(*this).system->no_sender ? Pid() : asker;
+}
+
+Logger ReceiveContext::log() const {
+  const Logger log = Context(self_).log();
+  const auto trace = envelope_ == nullptr ? std::nullopt : TraceParent::of(envelope_->context);
+  return trace ? log.with({{"traceId", trace->trace_id_text()}}) : log;
 }
 
 bool ReceiveContext::is_ask() const {
@@ -368,14 +375,17 @@ void ReceiveContext::forward(std::string_view name) {
   forward(*to);
 }
 
-internal::PendingOffload<Pid> ReceiveContext::spawn_on(std::string_view name,
-                                                       std::string_view kind) {
-  const SpawnOnOptions options;
-  return spawn_on(name, kind, options);
+internal::PendingOffload<Pid> ReceiveContext::spawn_on(std::string_view name, std::string_view kind,
+                                                       NodeChoice choice) {
+  return spawn_with(name, kind,
+                    {.placement = choice.placement,
+                     .node = std::string(choice.node),
+                     .actor = {.role = std::string(choice.role)}});
 }
 
-internal::PendingOffload<Pid> ReceiveContext::spawn_on(std::string_view name, std::string_view kind,
-                                                       const SpawnOnOptions& options) {
+internal::PendingOffload<Pid> ReceiveContext::spawn_with(std::string_view name,
+                                                         std::string_view kind,
+                                                         const SpawnOnOptions& options) {
   return {*this,
           [&system = system(), name = std::string(name), kind = std::string(kind),
            options]() -> Result<Message> {
@@ -395,7 +405,7 @@ internal::PendingOffload<Pid> ReceiveContext::spawn_singleton(std::string_view n
                                                               const KindOptions& options) {
   SpawnOnOptions singleton{.actor = options};
   if (!options.singleton) singleton.actor.singleton.emplace();
-  return spawn_on(name, kind, std::as_const(singleton));
+  return spawn_with(name, kind, singleton);
 }
 
 void ReceiveContext::stop(const Pid& pid) {

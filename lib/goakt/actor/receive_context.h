@@ -8,6 +8,7 @@
 #include "goakt/actor/pipe.h"
 #include "goakt/actor/placement.h"
 #include "goakt/actor/request.h"
+#include "goakt/actor/span.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/topic.h"
 #include "goakt/base/clock.h"
@@ -304,6 +305,13 @@ class GOAKT_API ReceiveContext {
     return ask<R>(find(name), std::forward<M>(message), timeout);
   }
 
+  // As above, and constructs an M in place.
+  template <class R, MessageValue M, class... Args>
+  internal::PendingAsk<R> ask(std::string_view name, std::chrono::nanoseconds timeout,
+                              Args&&... args) {
+    return ask<R, M>(find(name), timeout, std::forward<Args>(args)...);
+  }
+
   // With a typed handle, the type of the reply is that of the target's handler list.
   template <class A, class M>
   auto ask(const PidOf<A>& to, M&& message, std::chrono::nanoseconds timeout) {
@@ -326,7 +334,15 @@ class GOAKT_API ReceiveContext {
         *this, grain, internal::to_message(std::forward<M>(message)).release(), timeout);
   }
 
-  // As above, with the type of the reply that A lists.
+  // As above, and constructs an M in place.
+  template <class R, MessageValue M, class... Args>
+  internal::PendingAsk<R> ask(const GrainId& grain, std::chrono::nanoseconds timeout,
+                              Args&&... args) {
+    return internal::PendingAsk<R>(
+        *this, grain, Message::make<M>(std::forward<Args>(args)...).release(), timeout);
+  }
+
+  // With a typed id, the type of the reply is that of the grain's handler list.
   template <class A, class M>
   auto ask(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout) {
     internal::check_listed<A, M>();
@@ -356,7 +372,7 @@ class GOAKT_API ReceiveContext {
   void unsubscribe(std::string_view topic);
 
   // Sends a message to all subscribers of the topic. It must be copyable; to reach other nodes, it
-  // must be a protobuf message. Otherwise it becomes a dead letter.
+  // must be serializable. Otherwise it becomes a dead letter.
   template <class M>
   void publish(std::string_view topic, M&& message, const PublishOptions& options = {}) {
     publish_message(topic, internal::to_message(std::forward<M>(message)), options);
@@ -452,15 +468,22 @@ class GOAKT_API ReceiveContext {
   template <class A, class... Args>
   Result<PidOf<A>> spawn(std::string_view name, SpawnOptions options = {}, Args&&... args);
 
-  // For coroutine handlers: Result<Pid> pid = co_await ctx.spawn_on(name, kind). As
-  // ActorSystem::spawn_on. Name the options first: g++ 12 destroys such a temporary twice in a
-  // co_await expression.
-  internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind);
-  // As above, with options for the placement and the actor.
+  // For coroutine handlers: Result<Pid> pid = co_await ctx.spawn_on(name, kind, {.role = "gpu"}).
+  // As ActorSystem::spawn_on.
   internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind,
-                                         const SpawnOnOptions& options);
-  internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind,
-                                         SpawnOnOptions&& options) = delete;
+                                         NodeChoice choice = {});
+
+  // As above, with all options.
+  template <class Options>
+  internal::PendingOffload<Pid> spawn_on(
+      std::string_view name, std::string_view kind,
+      Options&& options) requires std::same_as<std::remove_cvref_t<Options>, SpawnOnOptions> {
+    static_assert(std::is_lvalue_reference_v<Options>,
+                  "name these options first: g++ 12 destroys such a temporary twice in a co_await "
+                  "expression");
+    return spawn_with(name, kind, options);
+  }
+
   // The same for ActorSystem::spawn_singleton.
   internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind);
   // As above, with options for the actor.
@@ -524,9 +547,10 @@ class GOAKT_API ReceiveContext {
 
   // -- Environment
 
-  // Returns the logger of the system, with the name "actor" and the field `actor`. In goaktd, that
-  // is the log of the node. Each call allocates: to log often, keep the logger in a member.
-  Logger log() const { return Context(self_).log(); }
+  // Returns the logger of the system, with the name "actor" and the field `actor`, and with
+  // `traceId` if the message belongs to a trace. In goaktd, that is the log of the node. Each call
+  // allocates.
+  Logger log() const;
 
   // Returns the clock of the system, which is a FakeClock in tests.
   const Clock& clock() const { return Context(self_).clock(); }
@@ -534,6 +558,12 @@ class GOAKT_API ReceiveContext {
   // Returns the extension of the system with that id, or null if there is none.
   std::shared_ptr<Extension> extension(std::string_view id) const {
     return Context(self_).extension(id);
+  }
+
+  // As ActorSystem::extension for a class.
+  template <class E>
+  E& extension() const {
+    return Context(self_).extension<E>();
   }
 
   // Returns the dependency of this actor with that id, or null if there is none.
@@ -555,6 +585,8 @@ class GOAKT_API ReceiveContext {
   // Sets the sender and the metadata of a message that this actor sends.
   void address(Envelope& message) const;
   Task<Status> send_when_room(Pid to, Message message);
+  internal::PendingOffload<Pid> spawn_with(std::string_view name, std::string_view kind,
+                                           const SpawnOnOptions& options);
   // Returns an empty handle if there is no actor of that name.
   Pid find(std::string_view name) const;
   Result<Pid> resolve(std::string_view name) const;
@@ -606,6 +638,7 @@ class GOAKT_API ReceiveContext {
   std::unique_ptr<Error> error_;
   std::unique_ptr<Error> rejection_;         // if set, the message becomes a dead letter
   internal::AsyncReceive* async_ = nullptr;  // set in a coroutine handler
+  std::unique_ptr<Span> span_;               // of the handler, if it is recorded
   Pid forward_to_;
   Pid answered_;              // the sender of an ask that already has its reply
   std::uint8_t outcome_ = 0;  // bits of ReceiveAccess::Outcome

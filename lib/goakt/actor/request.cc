@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/request_record.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/tracing.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
 #include "goakt/base/uuid.h"
@@ -61,6 +62,7 @@ void end_request(Cell& cell, RequestRecord& record) {
   record.reply = std::exchange(slot.reply, nullptr);
   record.error = std::move(slot.error);
   release_slot(slot);
+  end_span(record.span, record.error.get());
   if (record.timer != 0) cell.system->timers.cancel(std::exchange(record.timer, 0));
   unlink(cell, *extension_or_null(cell), record);
   if (record.callback) call_back(cell, record, outcome_of(record));
@@ -149,6 +151,7 @@ RequestCall ReceiveContext::send_request(const Result<Pid>& to, Envelope* envelo
   sent->origin = record->origin;
   if (envelope_ != nullptr && envelope_->context != nullptr)
     internal::inherit_context(*envelope_->context, *sent);
+  if (sent->context != nullptr) record->span = internal::begin_ask_span(system(), *sent);
   internal::link(*x, *record);
   if (mode == ReentrancyMode::stash_non_reentrant) {
     record->holds_messages = true;

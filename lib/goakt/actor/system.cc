@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/make_dependency.h"
 #include "goakt/actor/messages.h"
@@ -93,6 +94,10 @@ Result<std::unique_ptr<ActorSystem>> RemoteAccess::create_system(std::string_vie
   GOAKT_CHECK(names::check_system(name));
   GOAKT_CHECK(names::check_host_port(options.host, options.port));
   GOAKT_CHECK(check_options(options));
+  // Of several extensions with one id, the last one counts.
+  std::map<std::string, const Extension*> last;
+  for (const auto& extension : options.extensions) last[extension->id()] = extension.get();
+  std::erase_if(options.extensions, [&](const auto& one) { return last[one->id()] != one.get(); });
   return std::unique_ptr<ActorSystem>(new ActorSystem(
       std::make_unique<System>(std::string(name), std::move(options), std::move(ports))));
 }
@@ -159,7 +164,11 @@ Result<Message> ActorSystem::ask_grain(const GrainId& grain, Message message,
   if (!message) return fail(ErrorCode::invalid_message);
   if (const Pid active = system_->grains.find_active(grain))
     return internal::ask(active, message.release(), timeout);
-  return internal::ask_inactive_grain(*system_, grain, std::move(message), timeout);
+  std::unique_ptr<Span> span;
+  if (message.get()->context != nullptr) span = internal::begin_ask_span(*this, *message.get());
+  auto reply = internal::ask_inactive_grain(*system_, grain, std::move(message), timeout);
+  internal::end_span(span, reply ? nullptr : &reply.error());
+  return reply;
 }
 
 void ActorSystem::name_kind(const std::type_info& actor_class, std::string_view kind) {
@@ -366,10 +375,8 @@ std::shared_ptr<Extension> ActorSystem::extension(std::string_view id) const {
   return it == system_->extensions.end() ? nullptr : it->second;
 }
 
-std::vector<std::shared_ptr<Extension>> ActorSystem::extensions() const {
-  std::vector<std::shared_ptr<Extension>> all;
-  for (const auto& [id, extension] : system_->extensions) all.push_back(extension);
-  return all;
+const std::vector<std::shared_ptr<Extension>>& ActorSystem::extensions() const {
+  return system_->options.extensions;
 }
 
 void ActorSystem::inject(std::string_view type_name,

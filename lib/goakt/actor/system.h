@@ -4,6 +4,7 @@
 #include "goakt/actor/dead_letter.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/event_stream.h"
+#include "goakt/actor/extension.h"
 #include "goakt/actor/factory.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
@@ -29,6 +30,7 @@
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace goakt {
@@ -136,7 +138,7 @@ class GOAKT_API ActorSystem {
   bool is_running() const;
   // Returns the time since create(). The counter has 32 bits and wraps after 49 days.
   std::chrono::milliseconds uptime() const;
-  // Number of user actors, without grains, routers, routees and system actors.
+  // Number of user actors, without grains and system actors.
   std::size_t num_actors() const;
 
   // Creates a top-level actor and calls its pre_start on this thread. If an actor of that name is
@@ -276,6 +278,22 @@ class GOAKT_API ActorSystem {
                                            std::forward<M>(message), timeout);
   }
 
+  // The receiver of ask_async(): an actor, its name, or a grain.
+  using AskTarget = std::variant<Pid, std::string_view, GrainId>;
+
+  // Asks without blocking, for threads of other event loops. Calls `callback(Result<R>)` exactly
+  // once, on any thread, possibly before this function returns. The callback must not block.
+  // Errors: those of ask(); mailbox_full instead of a wait for room; system_shutting_down.
+  template <class R = Message, class M, class Callback>
+  void ask_async(const AskTarget& to, M&& message, std::chrono::nanoseconds timeout,
+                 Callback callback) const {
+    ask_with_callback(
+        to, internal::to_message(std::forward<M>(message)), timeout,
+        [kept = std::make_shared<Callback>(std::move(callback))](Result<Message> reply) {
+          (*kept)(internal::reply_as<R>(std::move(reply)));
+        });
+  }
+
   // Sends a message once after `delay`. Returns the reference of the schedule. A schedule ends with
   // its last message, when its target stops, or with the system. Errors: scheduler_not_started,
   // undefined_actor, dead, remoting_disabled (remote target), schedule_already_exists,
@@ -335,7 +353,7 @@ class GOAKT_API ActorSystem {
 
   // Sends a message to all actors that have subscribed to the topic, on any node of the cluster.
   // Does not wait: if a mailbox or the queue to another node is full, the message becomes a dead
-  // letter there. It also does for other nodes if it is not a protobuf message. Errors:
+  // letter there. It also does for other nodes if it is not serializable. Errors:
   // actor_system_not_started, invalid_message (it cannot be copied).
   template <class M>
   Status publish(std::string_view topic, M&& message, const PublishOptions& options = {}) {
@@ -372,8 +390,20 @@ class GOAKT_API ActorSystem {
 
   // Returns the extension with that id, or null if there is none.
   std::shared_ptr<Extension> extension(std::string_view id) const;
+
+  // Returns the extension of class E, or of a class derived from it. Throws an Error if there is
+  // none, which in an actor is a failure.
+  template <class E>
+  E& extension() const {
+    for (const auto& candidate : extensions())
+      if (E* const found = dynamic_cast<E*>(candidate.get())) return *found;
+    throw Error(
+        ErrorCode::invalid_argument,
+        "no extension of class " + std::string(internal::pretty_name<E>()) + " is registered");
+  }
+
   // Returns all extensions of SystemOptions::extensions.
-  std::vector<std::shared_ptr<Extension>> extensions() const;
+  const std::vector<std::shared_ptr<Extension>>& extensions() const;
 
   // Registers a type of dependency, so that other nodes can spawn actors with it on this one.
   template <class D>
@@ -414,12 +444,19 @@ class GOAKT_API ActorSystem {
   Status tell_grain(const GrainId& grain, Message message) const;
   Result<Message> ask_grain(const GrainId& grain, Message message,
                             std::chrono::nanoseconds timeout) const;
+  void ask_with_callback(const AskTarget& to, Message message, std::chrono::nanoseconds timeout,
+                         std::function<void(Result<Message>)> callback) const;
   // As actor_of(), but these send no request while the name is cached.
   Result<Pid> receiver_of_tell(std::string_view name) const;
   Result<Pid> receiver_of_ask(std::string_view name) const;
 
   std::unique_ptr<internal::System> system_;
 };
+
+template <class E>
+E& Context::extension() const {
+  return system().extension<E>();
+}
 
 template <class A, class... Args>
 Result<PidOf<A>> ReceiveContext::spawn(std::string_view name, SpawnOptions options,

@@ -21,6 +21,7 @@ class Error;
 class Extension;
 class Pid;
 class ShutdownHook;
+class Tracer;
 
 // What happens to the children of an idle actor.
 enum class PassivationChildren : std::uint8_t {
@@ -71,13 +72,16 @@ struct SystemOptions {
   std::function<int()> memory_usage_percent = {};
   // Measures how long handlers take (GoAkt's WithMetrics). Counters are always available.
   bool metrics = false;
+  // Receives the spans of sampled traces (span.h). If it is null, messages only pass on their
+  // traces.
+  std::shared_ptr<Tracer> tracer = {};
   // Applies to actors without a supervisor of their own. If null, Supervisor() applies.
   std::shared_ptr<const Supervisor> default_supervisor = {};
   // Called with each failure of an actor before supervision handles it, for example to report it to
   // another service: exceptions, errors passed to ctx.err, and errors of post_stop and of
   // restarts. Runs in the actor's turn: it must be short, thread-safe, and must not throw.
   std::function<void(const Pid& actor, const Error& error)> on_failure = {};
-  // Services that all actors share and find by their ids.
+  // Services that all actors share and find by their classes or ids.
   std::vector<std::shared_ptr<Extension>> extensions = {};
   // Code that runs when the system stops; see ShutdownPhase for the order.
   std::vector<std::shared_ptr<ShutdownHook>> shutdown_hooks = {};

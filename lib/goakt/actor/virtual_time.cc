@@ -21,4 +21,8 @@ bool run_until(ActorSystem& system, const std::function<bool()>& done, Duration 
   }
 }
 
+TimePoint next_timer(const ActorSystem& system) {
+  return system.internals().timers.next();
+}
+
 }  // namespace goakt

@@ -17,4 +17,7 @@ class ActorSystem;
 // `done` is called before each turn and may throw.
 GOAKT_API bool run_until(ActorSystem& system, const std::function<bool()>& done, Duration limit);
 
+// Returns a time before which no timer of the system is due, or TimePoint::max() if it has none.
+GOAKT_API TimePoint next_timer(const ActorSystem& system);
+
 }  // namespace goakt

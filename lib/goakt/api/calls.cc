@@ -85,6 +85,17 @@ struct PendingCall final : RemoteAskHandler {
   std::shared_ptr<const node::MessageTypes> types;
 };
 
+void begin_span(Exchange& exchange, const ActorSystem& system) {
+  const httpd::Request& request = exchange.request;
+  exchange.span = Span::of_request(system, "POST", request.header(TraceParent::kHeader),
+                                   request.header(TraceParent::kStateHeader));
+  if (!exchange.span.is_recording()) return;
+  exchange.span.rename("POST " + std::string(exchange.route));
+  exchange.span.set("http.request.method", "POST");
+  exchange.span.set("http.route", exchange.route);
+  exchange.span.set("url.path", request.path());
+}
+
 // Returns the value of a header that is a number of milliseconds, or nothing if it is absent.
 OrProblem<std::optional<std::chrono::milliseconds>> milliseconds_of(const httpd::Request& request,
                                                                     std::string_view header,
@@ -112,6 +123,7 @@ Calls::Calls(node::Node& node, std::size_t max_calls)
     : node_(node), runtime_(node.system()), max_calls_(max_calls) {}
 
 void Calls::start(Exchange exchange, const Target& target) const {
+  begin_span(exchange, node_.system());
   auto call = std::make_unique<PendingCall>(std::move(exchange));
   if (!call->in_flight->fits(max_calls_))
     return call->finish(
@@ -122,6 +134,8 @@ void Calls::start(Exchange exchange, const Target& target) const {
   std::string().swap(call->exchange.request.body);
   if (target.wants_reply) call->reply_format = ask->body.format;
   call->types = std::move(ask->types);
+  if (const ContextRef& trace = call->exchange.span.context())
+    ask->body.message = std::move(ask->body.message).with_context(trace);
   // A call without a reply is an ask as well, which ends after the handler and its commit.
   const TimePoint limit = runtime_.clock().now() + ask->timeout;
   if (target.grain)

@@ -19,6 +19,12 @@ void Exchange::count(int status) const {
 
 void Exchange::respond(httpd::Response response) {
   count(response.status);
+  if (span.is_recording()) {
+    span.set("http.response.status_code", std::to_string(response.status));
+    // As in OpenTelemetry's conventions, 4xx is not an error of the server.
+    if (response.status >= 500) span.set_error("HTTP status " + std::to_string(response.status));
+    span.end();
+  }
   responder_.send(std::move(response));
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/span.h"
 #include "goakt/admin/problem_details.h"
 #include "goakt/admin/request_metrics.h"
 #include "goakt/base/clock.h"
@@ -37,6 +38,7 @@ class Exchange {
   Counters& counters() const { return *counters_; }
 
   httpd::Request request;
+  Span span;                        // ends with the response
   std::string_view route = "none";  // the label in metrics; must be a literal
 
  private:

@@ -50,15 +50,17 @@ inline tl::unexpected<Error> fail(std::string type_name, std::string message) {
 
 #define GOAKT_CONCAT_(a, b) a##b
 #define GOAKT_CONCAT(a, b) GOAKT_CONCAT_(a, b)
-#define GOAKT_TRY_(tmp, decl, ...)                                   \
-  auto tmp = (__VA_ARGS__);                                          \
-  if (!tmp) [[unlikely]]                                             \
-    return ::tl::unexpected<::goakt::Error>(std::move(tmp).error()); \
-  decl = *std::move(tmp)
-#define GOAKT_CO_TRY_(tmp, decl, ...)                                   \
+#define GOAKT_ERROR_OF_(tmp) ::tl::unexpected<::goakt::Error>(std::move(tmp).error())
+// The compiler quotes the line of a `return` that it rejects, and with it the comment.
+#define GOAKT_TRY_(tmp, decl, ...)                                      \
   auto tmp = (__VA_ARGS__);                                             \
   if (!tmp) [[unlikely]]                                                \
-    co_return ::tl::unexpected<::goakt::Error>(std::move(tmp).error()); \
+    return GOAKT_ERROR_OF_(tmp); /* in a coroutine, use GOAKT_CO_TRY */ \
+  decl = *std::move(tmp)
+#define GOAKT_CO_TRY_(tmp, decl, ...) \
+  auto tmp = (__VA_ARGS__);           \
+  if (!tmp) [[unlikely]]              \
+    co_return GOAKT_ERROR_OF_(tmp);   \
   decl = *std::move(tmp)
 // GOAKT_TRY(auto x, expression) returns the error of a Result, or initialises x with its value. It
 // expands to several statements, so it needs braces after `if`.
@@ -67,15 +69,15 @@ inline tl::unexpected<Error> fail(std::string type_name, std::string message) {
 #define GOAKT_CO_TRY(decl, ...) \
   GOAKT_CO_TRY_(GOAKT_CONCAT(goakt_try_, __COUNTER__), decl, __VA_ARGS__)
 // GOAKT_CHECK(expression): returns the error of a Result or Status, if it has one.
-#define GOAKT_CHECK(...)                                                         \
-  do {                                                                           \
-    if (auto goakt_status_ = (__VA_ARGS__); !goakt_status_) [[unlikely]]         \
-      return ::tl::unexpected<::goakt::Error>(std::move(goakt_status_).error()); \
+#define GOAKT_CHECK(...)                                                              \
+  do {                                                                                \
+    if (auto goakt_status_ = (__VA_ARGS__); !goakt_status_) [[unlikely]]              \
+      return GOAKT_ERROR_OF_(goakt_status_); /* in a coroutine, use GOAKT_CO_CHECK */ \
   } while (false)
 // GOAKT_CO_CHECK(expression) is GOAKT_CHECK for coroutines.
-#define GOAKT_CO_CHECK(...)                                                         \
-  do {                                                                              \
-    auto goakt_status_ = (__VA_ARGS__);                                             \
-    if (!goakt_status_) [[unlikely]]                                                \
-      co_return ::tl::unexpected<::goakt::Error>(std::move(goakt_status_).error()); \
+#define GOAKT_CO_CHECK(...)                     \
+  do {                                          \
+    auto goakt_status_ = (__VA_ARGS__);         \
+    if (!goakt_status_) [[unlikely]]            \
+      co_return GOAKT_ERROR_OF_(goakt_status_); \
   } while (false)

@@ -149,13 +149,14 @@ std::string section_doc(std::string_view section) {
                "api",
                "HTTP API for applications, with the tokens and certificates of the admin API."},
            std::pair{"log", "Log output."},
+           std::pair{"tracing", "Export of traces to an OpenTelemetry collector."},
            std::pair{"data", "Persistent data."},
            std::pair{"plugins", "Plugins with actors and message types."},
            std::pair{"demo", "Built-in actors for trying the program."},
            std::pair{"shutdown", "Shutdown of the node."},
        })
     if (section == name) return doc;
-  return "";
+  return "Settings of the application.";
 }
 
 // Returns "b.c" for the key "a.b.c", and "a" for "a".
@@ -170,9 +171,9 @@ std::string toml_head(std::string_view section) {
 
 // Calls `line(key)` for each key, and `head(section)` before the first key of each section.
 template <class Head, class Line>
-void for_each_key(const Head& head, const Line& line) {
+void for_each_key(const KeyTable& table, const Head& head, const Line& line) {
   std::string_view section;
-  for (const Key& key : keys()) {
+  for (const Key& key : table) {
     if (section_of(key.name) != section) {
       section = section_of(key.name);
       head(section);
@@ -222,7 +223,7 @@ does not start.
 
 }  // namespace
 
-std::string defaults_as_toml() {
+std::string defaults_as_toml(const KeyTable& table) {
   std::string out =
       "# Configuration of goaktd: all settings with their defaults.\n"
       "#\n"
@@ -236,6 +237,7 @@ std::string defaults_as_toml() {
       "# [secret]        The value is never printed.\n"
       "# [cluster only]  The setting has no effect unless cluster.enabled is true.\n";
   for_each_key(
+      table,
       [&](std::string_view section) {
         out += "\n# " + section_doc(section) + "\n" + toml_head(section);
       },
@@ -252,28 +254,27 @@ std::string defaults_as_toml() {
 std::string settings_as_toml(const Settings& settings, const ShowOptions& options) {
   std::string out;
   std::string pending;
-  for_each_key([&](std::string_view section) { pending = toml_head(section); },
-               [&](const Key& key) {
-                 if (options.omit_defaults && settings.is_default(key.name)) return;
-                 if (!pending.empty())
-                   out += (out.empty() ? "" : "\n") + std::exchange(pending, {});
-                 const std::string& text = settings.text(key.name);
-                 out += std::string(without_section(key.name)) + " = " +
-                        (key.secret && !text.empty() ? in_quotes(kHidden) : toml_value(key, text));
-                 if (options.origin) {
-                   const std::string& place = settings.location(key.name);
-                   out +=
-                       "  # " +
-                       (place.empty() ? std::string(to_string(settings.origin(key.name))) : place);
-                 }
-                 out += "\n";
-               });
+  for_each_key(
+      settings.keys(), [&](std::string_view section) { pending = toml_head(section); },
+      [&](const Key& key) {
+        if (options.omit_defaults && settings.is_default(key.name)) return;
+        if (!pending.empty()) out += (out.empty() ? "" : "\n") + std::exchange(pending, {});
+        const std::string& text = settings.text(key.name);
+        out += std::string(without_section(key.name)) + " = " +
+               (key.secret && !text.empty() ? in_quotes(kHidden) : toml_value(key, text));
+        if (options.origin) {
+          const std::string& place = settings.location(key.name);
+          out +=
+              "  # " + (place.empty() ? std::string(to_string(settings.origin(key.name))) : place);
+        }
+        out += "\n";
+      });
   return out;
 }
 
 std::string settings_as_json(const Settings& settings) {
   Json all = Json::object();
-  for (const Key& key : keys()) {
+  for (const Key& key : settings.keys()) {
     const std::string& text = settings.text(key.name);
     auto& one = all[key.name];
     one["value"] = key.secret && !text.empty() ? std::string(kHidden) : text;
@@ -283,7 +284,7 @@ std::string settings_as_json(const Settings& settings) {
   return all.dump(2) + "\n";
 }
 
-std::string json_schema() {
+std::string json_schema(const KeyTable& all) {
   const std::vector<std::string> string_or_number = {"string", "number"};
   const auto one_of = [&](const Key& key) {
     switch (key.type) {
@@ -318,7 +319,7 @@ std::string json_schema() {
               {"title", "Configuration of goaktd"},
               {"type", "object"},
               {"additionalProperties", false}};
-  for (const Key& key : keys()) {
+  for (const Key& key : all) {
     Json* table = &schema;
     std::string_view rest = key.name;
     for (auto dot = rest.find('.'); dot != std::string_view::npos; dot = rest.find('.')) {
@@ -386,6 +387,7 @@ Marks in the tables below:
 - ○ The setting has no effect unless `cluster.enabled` is true.
 )";
   for_each_key(
+      KeyTable(),
       [&](std::string_view section) {
         out += "\n## " + std::string(section) + "\n\n" + section_doc(section) +
                "\n\n| key | default | description |\n|---|---|---|\n";
@@ -403,6 +405,7 @@ Marks in the tables below:
 std::string reference_as_man_page() {
   std::string out;
   for_each_key(
+      KeyTable(),
       [&](std::string_view section) {
         out += ".SS " +
                (find_key(section) == nullptr ? "[" + std::string(section) + "]"

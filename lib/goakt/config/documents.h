@@ -9,7 +9,7 @@
 namespace goakt::config {
 
 // A configuration file with every key, its description and its default, all commented out.
-GOAKT_API std::string defaults_as_toml();
+GOAKT_API std::string defaults_as_toml(const KeyTable& table = {});
 
 struct ShowOptions {
   bool origin = false;  // Add a comment with the location of each value.
@@ -22,7 +22,7 @@ GOAKT_API std::string settings_as_toml(const Settings& settings, const ShowOptio
 GOAKT_API std::string settings_as_json(const Settings& settings);
 
 // The JSON Schema (2020-12) of configuration files.
-GOAKT_API std::string json_schema();
+GOAKT_API std::string json_schema(const KeyTable& table = {});
 
 // The content of docs/configuration.md.
 GOAKT_API std::string reference_as_markdown();

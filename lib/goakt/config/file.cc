@@ -9,7 +9,6 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 namespace goakt::config {
 
@@ -37,16 +36,18 @@ Result<std::string> content_of(const std::string& path) {
   return content;
 }
 
-bool is_of_type(const std::string& key, KeyType type) {
-  const Key* known = find_key(key);
-  return known != nullptr && known->type == type;
-}
-
 // Collects the entries of a file of either format.
 class Reader {
  public:
-  Reader(const std::string& path, const Environment& environment)
-      : path_(path), environment_(environment) {}
+  Reader(const std::string& path, const Environment& environment, const KeyTable& table)
+      : keys(table), path_(path), environment_(environment) {}
+
+  const KeyTable& keys;
+
+  bool is_of_type(const std::string& key, KeyType type) const {
+    const Key* known = keys.find(key);
+    return known != nullptr && known->type == type;
+  }
 
   void add(std::string key, std::optional<std::string> text, std::string error, std::uint32_t line,
            std::uint32_t column) {
@@ -126,20 +127,12 @@ class Reader {
   std::vector<FileEntry> entries_;
 };
 
-template <class Number>
-std::string text_of(Number number) {
-  std::ostringstream out;
-  out.imbue(std::locale::classic());
-  out << number;
-  return out.str();
-}
-
 std::optional<std::string> scalar(const toml::node& node, const Reader& reader, std::string& error,
                                   bool in_list) {
   if (const auto* text = node.as_string())
     return in_list ? reader.item(text->get(), error) : reader.single(text->get(), error);
   if (const auto* number = node.as_integer()) return std::to_string(number->get());
-  if (const auto* number = node.as_floating_point()) return text_of(number->get());
+  if (const auto* number = node.as_floating_point()) return real_text(number->get());
   if (const auto* flag = node.as_boolean()) return std::string(flag->get() ? "true" : "false");
   error = "must be a string, a number, true or false";
   return std::nullopt;
@@ -203,11 +196,11 @@ void walk(const toml::table& table, const std::string& prefix, Reader& reader) {
     if (word.find('.') != std::string::npos) {
       reader.add(key, std::nullopt, "must not be quoted: write " + key + " or [section]", at.line,
                  at.column);
-    } else if (is_of_type(key, KeyType::tables)) {
+    } else if (reader.is_of_type(key, KeyType::tables)) {
       reader.add_tables(key, json_of(node), at.line, at.column, item_locations(node, reader));
     } else if (const auto* inner = node.as_table();
-               inner != nullptr && !is_of_type(key, KeyType::map)) {
-      if (inner->empty() && find_key(key) != nullptr)
+               inner != nullptr && !reader.is_of_type(key, KeyType::map)) {
+      if (inner->empty() && reader.keys.find(key) != nullptr)
         reader.add(key, std::nullopt, "must be a value, not a table", at.line, at.column);
       walk(*inner, key + ".", reader);
     } else {
@@ -260,11 +253,11 @@ std::optional<std::string> joined(const Json& json, const Reader& reader, std::s
 void walk(const Json& json, const std::string& prefix, Reader& reader) {
   for (const auto& [name, value] : json.members()) {
     const std::string key = prefix + name;
-    if (is_of_type(key, KeyType::tables)) {
+    if (reader.is_of_type(key, KeyType::tables)) {
       reader.add_tables(key, value, 0, 0);
       continue;
     }
-    if (value.is_object() && !is_of_type(key, KeyType::map)) {
+    if (value.is_object() && !reader.is_of_type(key, KeyType::map)) {
       walk(value, key + ".", reader);
       continue;
     }
@@ -290,9 +283,10 @@ bool is_json(const std::string& path) {
 
 }  // namespace
 
-Result<std::vector<FileEntry>> read_file(const std::string& path, const Environment& environment) {
+Result<std::vector<FileEntry>> read_file(const std::string& path, const Environment& environment,
+                                         const KeyTable& table) {
   GOAKT_TRY(const std::string content, content_of(path));
-  Reader reader(path, environment);
+  Reader reader(path, environment, table);
   return is_json(path) ? read_json(path, content, reader) : read_toml(path, content, reader);
 }
 

@@ -25,7 +25,8 @@ struct FileEntry {
 // key of type `map`. Does not check that the keys exist or that their values are valid. Errors:
 // permission_denied; invalid_argument if the file cannot be read or parsed.
 [[nodiscard]] GOAKT_API Result<std::vector<FileEntry>> read_file(const std::string& path,
-                                                                 const Environment& environment);
+                                                                 const Environment& environment,
+                                                                 const KeyTable& table = {});
 
 // Returns the configuration files of a node in increasing precedence: the main file, then *.toml
 // and *.json in conf.d beside it, sorted by name. The main file is `path`; if that is empty,

@@ -3,6 +3,8 @@
 #include "goakt/base/text.h"
 #include "goakt/config/internal/key_sections.h"
 
+#include <algorithm>
+
 namespace goakt::config {
 
 std::span<const Key> keys() {
@@ -23,14 +25,27 @@ const Key* find_key(std::string_view name) {
   return nullptr;
 }
 
-std::string nearest_key(std::string_view name) {
+KeyTable::KeyTable() : keys_(keys().begin(), keys().end()) {}
+
+void KeyTable::add(Key key) {
+  for (std::string_view* text : {&key.name, &key.default_value, &key.choices, &key.doc})
+    *text = *texts_.emplace_back(std::make_shared<const std::string>(*text));
+  keys_.push_back(key);
+}
+
+const Key* KeyTable::find(std::string_view name) const {
+  const auto found = std::ranges::find(keys_, name, &Key::name);
+  return found == keys_.end() ? nullptr : &*found;
+}
+
+std::string KeyTable::nearest(std::string_view name) const {
   std::vector<std::string> known;
-  for (const Key& key : keys()) known.emplace_back(key.name);
-  const std::string near = nearest(std::string(name), known);
+  for (const Key& key : keys_) known.emplace_back(key.name);
+  const std::string near = goakt::nearest(std::string(name), known);
   if (!near.empty()) return near;
   // The section may be missing or wrong: "level" for "log.level".
   const std::string_view last = name.substr(name.rfind('.') + 1);
-  for (const Key& key : keys())
+  for (const Key& key : keys_)
     if (key.name.substr(key.name.rfind('.') + 1) == last && !last.empty())
       return std::string(key.name);
   return {};

@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -47,11 +48,35 @@ struct Key {
   bool cluster_only = false;
 };
 
+// The keys that every node has.
 GOAKT_API std::span<const Key> keys();
-// Returns null if there is no key of that name.
+// Returns null if none of them has that name.
 GOAKT_API const Key* find_key(std::string_view name);
-// Returns the existing key that resembles a mistyped name most, or "" if none is similar.
-GOAKT_API std::string nearest_key(std::string_view name);
+
+// The keys of one node: those of keys(), followed by those of its plugins. Plain value.
+class GOAKT_API KeyTable {
+ public:
+  // Begins with keys().
+  KeyTable();
+
+  // Appends a key, with copies of its texts.
+  void add(Key key);
+  // Returns null if there is no key of that name.
+  const Key* find(std::string_view name) const;
+  // Returns the key that resembles a mistyped name most, or "" if none is similar.
+  std::string nearest(std::string_view name) const;
+
+  // The first key.
+  auto begin() const { return keys_.begin(); }
+
+  // The end of the keys.
+  auto end() const { return keys_.end(); }
+
+ private:
+  std::vector<Key> keys_;
+  std::vector<std::shared_ptr<const std::string>> texts_;  // of the added keys
+};
+
 // The variable that sets a key: "admin.listen" becomes "GOAKTD_ADMIN_LISTEN".
 GOAKT_API std::string environment_name(std::string_view key);
 // The first part of a key, which is a table in configuration files: "admin" for "admin.listen". A

@@ -25,8 +25,13 @@ std::optional<std::string> read_value_file(const std::string& path) {
   return value;
 }
 
-std::string did_you_mean(std::string_view name) {
-  const std::string near = nearest_key(name);
+std::string did_you_mean(const KeyTable& table, std::string_view name) {
+  const std::string near = table.nearest(name);
+  const std::string_view section = section_of(name);
+  const bool may_be_of_plugin =
+      section != name && nearest(std::string(name), {near}).empty() &&
+      std::ranges::none_of(table, [&](const Key& key) { return section_of(key.name) == section; });
+  if (may_be_of_plugin) return "; no loaded plugin has the section [" + std::string(section) + "]";
   return near.empty() ? "" : "; did you mean " + near + "?";
 }
 
@@ -67,7 +72,7 @@ class Loader {
   void read() {
     for (const auto& [name, text] : sources_.presets) read_flag(name, text);
     for (const std::string& path : sources_.files) read_settings_file(path);
-    for (const Key& key : keys()) read_variable(key);
+    for (const Key& key : sources_.keys) read_variable(key);
     find_mistyped_variables();
     for (const auto& [name, text] : sources_.flags) read_flag(name, text);
   }
@@ -113,7 +118,7 @@ class Loader {
   }
 
   void read_settings_file(const std::string& path) {
-    auto entries = read_file(path, environment_);
+    auto entries = read_file(path, environment_, sources_.keys);
     if (!entries) {
       if (entries.error().is(ErrorCode::permission_denied)) is_denied_ = true;
       is_incomplete_ = true;
@@ -121,12 +126,12 @@ class Loader {
       return;
     }
     for (const FileEntry& entry : *entries) {
-      const Key* key = find_key(entry.key);
+      const Key* key = sources_.keys.find(entry.key);
       if (key == nullptr) {
         auto& diagnostics = sources_.permissive ? settings_.warnings_ : errors_;
-        diagnostics.push_back(
-            {entry.location, "unknown setting " + entry.key + did_you_mean(entry.key)});
-        mistyped_keys_.insert(nearest_key(entry.key));
+        diagnostics.push_back({entry.location, "unknown setting " + entry.key +
+                                                   did_you_mean(sources_.keys, entry.key)});
+        mistyped_keys_.insert(sources_.keys.nearest(entry.key));
       } else if (!entry.error.empty()) {
         invalid_keys_.insert(entry.key);
         errors_.push_back({entry.location, entry.key + " " + entry.error});
@@ -142,7 +147,7 @@ class Loader {
     const auto text = environment_(name);
     auto path = environment_(file_name);
     // NAME_FILE is not a file with the value of this key if it is the variable of another key.
-    const bool is_key = path && std::any_of(keys().begin(), keys().end(), [&](const Key& other) {
+    const bool is_key = path && std::ranges::any_of(sources_.keys, [&](const Key& other) {
                           return environment_name(other.name) == file_name;
                         });
     if (is_key) path.reset();
@@ -166,7 +171,7 @@ class Loader {
       if (!name.starts_with("GOAKTD_") || name == "GOAKTD_CONFIG") continue;
       std::vector<std::string> known;
       bool is_known = false;
-      for (const Key& key : keys()) {
+      for (const Key& key : sources_.keys) {
         known.push_back(environment_name(key.name));
         is_known = is_known || name == known.back() || name == known.back() + "_FILE";
       }
@@ -177,10 +182,10 @@ class Loader {
   }
 
   void read_flag(const std::string& name, const std::string& text) {
-    const Key* key = find_key(name);
+    const Key* key = sources_.keys.find(name);
     if (key == nullptr) {
-      errors_.push_back({"--" + name, "unknown setting" + did_you_mean(name)});
-      mistyped_keys_.insert(nearest_key(name));
+      errors_.push_back({"--" + name, "unknown setting" + did_you_mean(sources_.keys, name)});
+      mistyped_keys_.insert(sources_.keys.nearest(name));
       return;
     }
     // A flag for a list or a map may occur several times. Each occurrence adds items.
@@ -198,7 +203,7 @@ class Loader {
 
   const Sources& sources_;
   const Environment environment_;
-  Settings settings_;
+  Settings settings_{sources_.keys};
   std::vector<Diagnostic> errors_;
   std::set<std::string, std::less<>> invalid_keys_;
   // The keys that unknown ones probably stand for.

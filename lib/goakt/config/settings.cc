@@ -30,8 +30,8 @@ std::string to_text(const std::vector<Diagnostic>& diagnostics) {
   return all;
 }
 
-Settings::Settings() {
-  for (const Key& key : keys()) values_[std::string(key.name)] = {std::string(key.default_value)};
+Settings::Settings(KeyTable table) : keys_(std::move(table)) {
+  for (const Key& key : keys_) values_[std::string(key.name)] = {std::string(key.default_value)};
 }
 
 Result<Settings> Settings::load(const KeyValues& flags, const Environment& environment) {

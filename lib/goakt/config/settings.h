@@ -42,6 +42,7 @@ struct Sources {
   // Pairs of a key and its value as text: {{"cluster.enabled", "true"}}.
   using KeyValues = std::vector<std::pair<std::string, std::string>>;
 
+  KeyTable keys = {};  // the valid keys
   // Like flags, but everything else takes precedence over them.
   KeyValues presets = {};
   KeyValues flags = {};  // in the order of the command line
@@ -69,7 +70,10 @@ class GOAKT_API Settings {
   using Environment = config::Environment;
 
   // Every key has its default.
-  Settings();
+  explicit Settings(KeyTable table);
+
+  // As above, without the keys of plugins.
+  Settings() : Settings(KeyTable()) {}
 
   // Flags take precedence over the environment, the environment over files, and files over
   // defaults. The error lists all problems, one per line, each with its location; for unknown keys
@@ -86,6 +90,9 @@ class GOAKT_API Settings {
                                             std::set<std::string, std::less<>>& invalid_keys);
   // Reads a variable of this process.
   static std::optional<std::string> process_environment(const std::string& name);
+
+  // Returns the keys, including those of plugins.
+  const KeyTable& keys() const { return keys_; }
 
   // Returns the value of a key as text. The key must exist, here and in the other accessors.
   const std::string& text(std::string_view key) const;
@@ -129,6 +136,7 @@ class GOAKT_API Settings {
 
   const Value& value(std::string_view key) const;
 
+  KeyTable keys_;
   std::map<std::string, Value, std::less<>> values_;
   std::vector<Diagnostic> warnings_;
 };

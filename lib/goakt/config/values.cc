@@ -133,6 +133,11 @@ std::optional<std::int64_t> parse_size(std::string_view text) {
   return parse_whole_number(text.ends_with('B') ? text.substr(0, text.size() - 1) : text);
 }
 
+std::string real_text(double value) {
+  char text[400];  // for the largest and the smallest double
+  return {text, std::to_chars(text, std::end(text), value, std::chars_format::fixed).ptr};
+}
+
 std::vector<std::string> parse_list(std::string_view text) {
   std::vector<std::string> items;
   while (!text.empty()) {

@@ -26,6 +26,8 @@ bool is_ip(const std::string& text);
 GOAKT_API std::optional<std::int64_t> parse_whole_number(std::string_view text);
 // Parses "64KiB", "16MiB", "1GiB", "1TiB", or a number of bytes.
 GOAKT_API std::optional<std::int64_t> parse_size(std::string_view text);
+// Returns the shortest decimal number, without an exponent, that is read as that value.
+GOAKT_API std::string real_text(double value);
 // Splits "a,b". Skips empty items.
 GOAKT_API std::vector<std::string> parse_list(std::string_view text);
 // Splits "a=1,b=2". Returns nothing if an item has no name or no '='.

@@ -5,6 +5,7 @@
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"
 #include "goakt/daemon/exit_codes.h"
+#include "goakt/node/application.h"
 #include "goakt/node/settings_check.h"
 
 #include <CLI/CLI.hpp>
@@ -85,26 +86,34 @@ void add_dev_node(int number, CommandLine& line) {
     add_dev_cluster(number, line);
 }
 
-// Prints an error for each unknown argument, with the most similar valid one.
-void report_extra_arguments(const std::vector<std::string>& words) {
+// Returns an error for each unknown argument, with the most similar valid one.
+std::string describe_extra_arguments(const std::vector<std::string>& words,
+                                     const config::KeyTable& keys) {
+  std::string text;
   std::vector<std::string> flags;
   std::vector<std::string> commands;
-  for (const config::Key& key : config::keys()) flags.push_back("--" + std::string(key.name));
+  for (const config::Key& key : keys) flags.push_back("--" + std::string(key.name));
   for (const auto& [flag, doc] : grammar().flags) flags.push_back(flag);
   for (const auto& [command, doc] : grammar().commands) {
     commands.push_back(command);
     commands.push_back(command.substr(command.rfind(' ') + 1));
   }
-  for (const std::string& word : words) {
-    const bool is_flag = word.starts_with('-');
-    const std::string near = nearest(word.substr(0, word.find('=')), is_flag ? flags : commands);
-    std::fprintf(stderr, "goaktd: unknown %s %s%s\n", is_flag ? "flag" : "command", word.c_str(),
-                 near.empty() ? "" : ("; did you mean " + near + "?").c_str());
+  // Values of settings are left out, because they may be secrets.
+  bool is_value = false;
+  for (const std::string& argument : words) {
+    const bool is_flag = argument.starts_with('-');
+    const std::string word = is_flag ? argument.substr(0, argument.find('=')) : argument;
+    const bool needs_value = is_flag && word == argument && word.find('.') != word.npos;
+    if (std::exchange(is_value, needs_value) && !is_flag) continue;
+    const std::string near = nearest(word, is_flag ? flags : commands);
+    text += (is_flag ? "goaktd: unknown flag " : "goaktd: unknown command ") + word +
+            (near.empty() ? "" : "; did you mean " + near + "?") + "\n";
   }
+  return text;
 }
 
-void add_key_flags(CLI::App& app, CommandLine& line) {
-  for (const config::Key& key : config::keys()) {
+void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& keys) {
+  for (const config::Key& key : keys) {
     std::string help(key.doc);
     if (!key.default_value.empty()) help += " (default: " + std::string(key.default_value) + ")";
     app.add_option_function<std::vector<std::string>>(
@@ -182,9 +191,9 @@ void add_commands(CLI::App& app, CommandLine& line) {
   app.get_subcommand("token")->description("manage the tokens of operators and applications");
 }
 
-// Returns the arguments in reverse order, as CLI11 expects them. Splits "--admin.listen=" into
-// "--admin.listen" and "", because CLI11 would otherwise use the next argument as the value.
-std::vector<std::string> reversed_arguments(int argc, char** argv) {
+// Returns the arguments. Splits "--admin.listen=" into "--admin.listen" and "", because CLI11 would
+// otherwise use the next argument as the value.
+std::vector<std::string> arguments_of(int argc, char** argv) {
   std::vector<std::string> words;
   bool has_flags = true;  // until "--"
   for (int i = 1; i < argc; ++i) {
@@ -198,8 +207,67 @@ std::vector<std::string> reversed_arguments(int argc, char** argv) {
       words.push_back(word);
     }
   }
-  std::reverse(words.begin(), words.end());
   return words;
+}
+
+// Sets `output` to the help or to the errors.
+CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& keys,
+                        std::string& output) {
+  CommandLine line;
+  CLI::App app{"Runs a node of the GoAkt actor system.", "goaktd"};
+  app.set_help_flag("-h,--help", "print this help");
+  app.allow_extras();
+  app.fallthrough();
+  bool version = false;
+  bool dry_run = false;
+  int dev = 0;
+  app.add_flag("--version", version, "print version and build id");
+  app.add_option("-c,--config", line.config_file,
+                 "configuration file (default: $GOAKTD_CONFIG or /etc/goaktd/goaktd.toml)")
+      ->type_name("FILE");
+  app.add_flag("--config-permissive", line.permissive,
+               "report unknown settings in files as warnings");
+  app.add_option("--dev", dev,
+                 "run as node N of several on this machine: adds 100 N to the default ports")
+      ->option_text("N")
+      ->check(CLI::Range(1, 99));
+  app.add_flag("--dry-run", dry_run, "check what the start would need, like `config check`");
+  add_key_flags(app, line, keys);
+  add_commands(app, line);
+  app.footer(
+      "Each setting can also be set by a variable or in the configuration file: --admin.listen is\n"
+      "GOAKTD_ADMIN_LISTEN, or the key `listen` in the table [admin].\n"
+      "Examples:\n  goaktd\n  goaktd --plugin ./bank.so --system.name bank\n"
+      "  goaktd --dev 1 --cluster\n"
+      "  goaktd config defaults > goaktd.toml\n  goaktd -c goaktd.toml config check");
+  try {
+    std::reverse(words.begin(), words.end());  // as CLI11 expects them
+    app.parse(std::move(words));
+  } catch (const CLI::CallForHelp&) {
+    output = app.help();
+    line.exit = kOk;
+    return line;
+  } catch (const CLI::ParseError& error) {
+    output = "goaktd: " + std::string(error.what()) + "\n";
+    line.exit = kUsage;
+    return line;
+  }
+  if (dry_run && line.command.empty()) line.command = "config check";
+  if ((line.command == "config check" || line.command == "config convert") &&
+      !line.arguments.empty())
+    line.config_file = line.arguments.front();
+  if (version) line.command = "version";
+  if (dev != 0) add_dev_node(dev, line);
+  const auto extras = app.remaining(true);
+  if (!extras.empty()) {
+    output = describe_extra_arguments(extras, keys);
+    line.exit = kUsage;
+  } else if (line.command.empty() && !app.get_subcommands().empty()) {
+    const std::string name = app.get_subcommands().front()->get_name();
+    output = "goaktd: " + name + " requires a subcommand; see goaktd " + name + " --help\n";
+    line.exit = kUsage;
+  }
+  return line;
 }
 
 std::vector<config::Diagnostic> combined(std::vector<config::Diagnostic> one,
@@ -240,63 +308,31 @@ const Grammar& grammar() {
   return kGrammar;
 }
 
-CommandLine parse_command_line(int argc, char** argv) {
-  CommandLine line;
-  CLI::App app{"Runs a node of the GoAkt actor system.", "goaktd"};
-  app.set_help_flag("-h,--help", "print this help");
-  app.allow_extras();
-  app.fallthrough();
-  bool version = false;
-  bool dry_run = false;
-  int dev = 0;
-  app.add_flag("--version", version, "print version and build id");
-  app.add_option("-c,--config", line.config_file,
-                 "configuration file (default: $GOAKTD_CONFIG or /etc/goaktd/goaktd.toml)")
-      ->type_name("FILE");
-  app.add_flag("--config-permissive", line.permissive,
-               "report unknown settings in files as warnings");
-  app.add_option("--dev", dev,
-                 "run as node N of several on this machine: adds 100 N to the default ports")
-      ->option_text("N")
-      ->check(CLI::Range(1, 99));
-  app.add_flag("--dry-run", dry_run, "check what the start would need, like `config check`");
-  add_key_flags(app, line);
-  add_commands(app, line);
-  app.footer(
-      "Each setting can also be set by a variable or in the configuration file: --admin.listen is\n"
-      "GOAKTD_ADMIN_LISTEN, or the key `listen` in the table [admin].\n"
-      "Examples:\n  goaktd\n  goaktd --plugin ./bank.so --system.name bank\n"
-      "  goaktd --dev 1 --cluster\n"
-      "  goaktd config defaults > goaktd.toml\n  goaktd -c goaktd.toml config check");
-  try {
-    app.parse(reversed_arguments(argc, argv));
-  } catch (const CLI::CallForHelp&) {
-    std::fputs(app.help().c_str(), stdout);
-    line.exit = kOk;
-    return line;
-  } catch (const CLI::ParseError& error) {
-    std::fprintf(stderr, "goaktd: %s\n", error.what());
-    line.exit = kUsage;
-    return line;
-  }
-  if (dry_run && line.command.empty()) line.command = "config check";
-  if (version) line.command = "version";
-  if (dev != 0) add_dev_node(dev, line);
-  const auto extras = app.remaining(true);
-  if (!extras.empty()) {
-    report_extra_arguments(extras);
-    line.exit = kUsage;
-  } else if (line.command.empty() && !app.get_subcommands().empty()) {
-    std::fprintf(stderr, "goaktd: %s requires a subcommand; see goaktd %s --help\n",
-                 app.get_subcommands().front()->get_name().c_str(),
-                 app.get_subcommands().front()->get_name().c_str());
-    line.exit = kUsage;
-  }
+CommandLine parse_command_line(int argc, char** argv, const config::KeyTable& keys) {
+  std::string output;
+  CommandLine line = parse_words(arguments_of(argc, argv), keys, output);
+  std::fputs(output.c_str(), line.exit == kOk ? stdout : stderr);
   return line;
 }
 
-config::Sources sources_of(const CommandLine& line, admin::CheckPhase phase) {
+CommandLine preview_command_line(int argc, char** argv) {
+  const config::KeyTable keys;
+  const std::vector<std::string> all = arguments_of(argc, argv);
+  std::vector<std::string> known;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const std::string flag = all[i].substr(0, all[i].find('='));
+    if (!flag.starts_with("--") || flag.find('.') == flag.npos || keys.find(flag.substr(2)))
+      known.push_back(all[i]);
+    else if (flag == all[i])
+      ++i;  // its value
+  }
+  std::string output;
+  return parse_words(std::move(known), keys, output);
+}
+
+config::Sources sources_of(const CommandLine& line, const Kinds& kinds, admin::CheckPhase phase) {
   config::Sources sources;
+  sources.keys = kinds.keys();
   sources.presets = line.presets;
   sources.flags = line.flags;
   sources.environment = config::Settings::process_environment;
@@ -306,8 +342,10 @@ config::Sources sources_of(const CommandLine& line, admin::CheckPhase phase) {
   }
   sources.files = config::find_files(line.config_file, sources.environment, kFolder);
   sources.permissive = line.permissive;
-  sources.extra_checks = [phase](const config::Settings& settings) {
-    return combined(node::check_settings(settings), admin::check_settings(settings, phase));
+  sources.extra_checks = [phase, kinds](const config::Settings& settings) {
+    return combined(
+        combined(node::check_settings(settings), admin::check_settings(settings, phase)),
+        node::check_application_settings(kinds, settings));
   };
   sources.extra_warnings = [](const config::Settings& settings) {
     return combined(node::find_warnings(settings), admin::find_warnings(settings));

@@ -2,6 +2,7 @@
 
 #include "goakt/admin/settings_check.h"
 #include "goakt/config/settings.h"
+#include "goakt/node/kinds.h"
 
 #include <optional>
 #include <string>
@@ -29,7 +30,9 @@ struct CommandLine {
 };
 
 // Accepts a flag for each key of the configuration, further flags, and commands.
-CommandLine parse_command_line(int argc, char** argv);
+CommandLine parse_command_line(int argc, char** argv, const config::KeyTable& keys = {});
+// The same before the plugins are loaded: skips what may be their settings, and prints nothing.
+CommandLine preview_command_line(int argc, char** argv);
 
 // Commands and flags with their descriptions, for the man page and shell completion.
 struct Grammar {
@@ -41,7 +44,7 @@ const Grammar& grammar();
 
 // Returns the sources of the configuration for this command line, with all checks that the start of
 // a node or its reload requires.
-config::Sources sources_of(const CommandLine& line,
+config::Sources sources_of(const CommandLine& line, const Kinds& kinds,
                            admin::CheckPhase phase = admin::CheckPhase::start);
 
 }  // namespace goakt::daemon

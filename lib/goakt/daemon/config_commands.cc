@@ -37,10 +37,9 @@ using KeyNames = std::set<std::string, std::less<>>;
 
 // Checks the files that the settings refer to as a start would, without creating any. Prints all
 // errors, except for those that may be due to the defaults of `invalid_keys`. Returns the exit code
-// for the first one, which is where a start would end. Sets `registered` to the kinds of the
-// program and its plugins.
+// for the first one, which is where a start would end.
 int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
-                const Program& program, Kinds& registered) {
+                const Result<Kinds>& kinds) {
   const bool knows_kinds =
       std::none_of(invalid_keys.begin(), invalid_keys.end(), [](const std::string& key) {
         return key.starts_with("plugins.") || key.starts_with("demo.");
@@ -51,10 +50,9 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
     if (exit == kOk) exit = code;
   };
   if (knows_kinds) {
-    if (const auto kinds = register_kinds(settings, program); !kinds) {
+    if (!kinds) {
       report(kPlugin, kinds.error());
     } else {
-      registered = *kinds;
       if (const Status shared = node::check_state_engine(settings, *kinds); !shared)
         report(kConfiguration, shared.error());
       for (const Error& error : read_initial_actors(settings, *kinds).errors)
@@ -68,22 +66,19 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
   return exit;
 }
 
-int check(const CommandLine& line, const Program& program) {
-  CommandLine with_file = line;
-  if (!line.arguments.empty()) with_file.config_file = line.arguments.front();
-  const config::Sources sources = sources_of(with_file);
+int check(const CommandLine& line, const Result<Kinds>& registered, const Kinds& kinds) {
+  const config::Sources sources = sources_of(line, kinds);
   const auto settings = config::Settings::load(sources);
-  Kinds kinds;
   if (!settings) {
     const int exit = print_errors(settings.error());
     KeyNames invalid_keys;
     if (const auto valid = config::Settings::load_valid(sources, invalid_keys))
-      check_files(*valid, invalid_keys, program, kinds);
+      check_files(*valid, invalid_keys, registered);
     return exit;
   }
   for (const config::Diagnostic& warning : settings->warnings())
     std::fprintf(stderr, "warning: %s: %s\n", warning.location.c_str(), warning.text.c_str());
-  if (const int exit = check_files(*settings, {}, program, kinds); exit != kOk) return exit;
+  if (const int exit = check_files(*settings, {}, registered); exit != kOk) return exit;
   // Factories get valid settings only: their errors could repeat a password that is part of a URL.
   if (const Status made = node::check_adapters(*settings, kinds.adapters()); !made)
     return report_error(kConfiguration, made.error(), &*settings);
@@ -101,8 +96,8 @@ int check(const CommandLine& line, const Program& program) {
   return print("valid: " + (files.empty() ? "no configuration file" : files) + "\n");
 }
 
-int show(const CommandLine& line) {
-  const auto settings = config::Settings::load(sources_of(line));
+int show(const CommandLine& line, const Kinds& kinds) {
+  const auto settings = config::Settings::load(sources_of(line, kinds));
   if (!settings) return print_errors(settings.error());
   if (line.json) return print(config::settings_as_json(*settings));
   return print(config::settings_as_toml(
@@ -110,12 +105,13 @@ int show(const CommandLine& line) {
 }
 
 // Prints the settings of one file, regardless of flags and variables.
-int convert(const CommandLine& line) {
+int convert(const CommandLine& line, const Kinds& kinds) {
   if (line.arguments.size() != 1) {
     std::fputs("goaktd: config convert requires one file\n", stderr);
     return kUsage;
   }
   config::Sources sources;
+  sources.keys = kinds.keys();
   sources.files = line.arguments;
   sources.permissive = line.permissive;
   sources.check_files = false;
@@ -147,12 +143,14 @@ int docs(const CommandLine& line) {
 
 }  // namespace
 
-int run_config_command(const CommandLine& line, const Program& program) {
-  if (line.command == "config check") return check(line, program);
-  if (line.command == "config show") return show(line);
-  if (line.command == "config defaults") return print(config::defaults_as_toml());
-  if (line.command == "config schema") return print(config::json_schema());
-  if (line.command == "config convert") return convert(line);
+int run_config_command(const CommandLine& line, const Result<Kinds>& registered) {
+  const Kinds kinds = registered.value_or(Kinds());
+  if (line.command == "config check") return check(line, registered, kinds);
+  if (!registered) std::fprintf(stderr, "warning: %s\n", registered.error().message().c_str());
+  if (line.command == "config show") return show(line, kinds);
+  if (line.command == "config defaults") return print(config::defaults_as_toml(kinds.keys()));
+  if (line.command == "config schema") return print(config::json_schema(kinds.keys()));
+  if (line.command == "config convert") return convert(line, kinds);
   return docs(line);
 }
 

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/daemon/command_line.h"
-#include "goakt/daemon/daemon.h"
 
 namespace goakt::daemon {
 
-// Runs `goaktd config ...` and `goaktd docs`. Returns the exit code.
-int run_config_command(const CommandLine& line, const Program& program);
+// Runs `goaktd config ...` and `goaktd docs`. `registered` is the result of
+// register_kinds(). Returns the exit code.
+int run_config_command(const CommandLine& line, const Result<Kinds>& registered);
 
 }  // namespace goakt::daemon

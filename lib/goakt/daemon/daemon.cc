@@ -22,6 +22,7 @@
 #include "goakt/daemon/signals.h"
 #include "goakt/daemon/stop_request.h"
 #include "goakt/daemon/token_commands.h"
+#include "goakt/node/application.h"
 #include "goakt/node/audit_log.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
@@ -185,12 +186,17 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
   return outcome;
 }
 
-// Ends the process without waiting for threads that still run actors.
+// Ends the process without destroying anything that other threads may still use.
+[[noreturn]] void exit_at_once(int exit, const NodeLog& log) {
+  log.logger.flush();
+  ::_exit(exit);
+}
+
+// Ends the process without waiting for threads that still run actors or hooks.
 [[noreturn]] void exit_uncleanly(int exit, const Running& running, const std::string& why) {
   running.log.logger.error("goaktd stopped uncleanly",
                            {{"error", why}, {"actorsLeft", running.node.system().num_actors()}});
-  running.log.logger.flush();
-  ::_exit(exit);
+  exit_at_once(exit, running.log);
 }
 
 // Ends the process after the actor system has failed. Waits for the actors to stop, but without
@@ -244,9 +250,20 @@ std::optional<int> start_actors(const Running& running,
   const auto stopped = stop_node(running, request);
   running.signals.end_at_once(request.hurry_from());
   if (!stopped || !*stopped)
-    exit_uncleanly(is_cancelled ? kNotClean : kFailed, running, "actors did not stop in time");
+    exit_uncleanly(
+        is_cancelled ? kNotClean : kFailed, running,
+        stopped ? stopped->error().message() : "a second signal ended the wait for actors");
+  node::Application& application = running.node.application();
+  if (is_cancelled) {
+    starter.join();
+    // The start hook that was running may have succeeded, and made further stop hooks due.
+    for (const HookTime time : {HookTime::before_drain, HookTime::after_actors})
+      if (const Status late = application.stop(time, running.node.system()); !late)
+        exit_uncleanly(kNotClean, running, late.error().message());
+  }
+  if (node::has_abandoned_calls())
+    exit_uncleanly(is_cancelled ? kNotClean : kFailed, running, "a start hook has not returned");
   if (!is_cancelled) return kFailed;
-  starter.join();
   running.log.logger.info("goaktd stopped before it was ready");
   return kOk;
 }
@@ -281,6 +298,8 @@ void announce(const node::Node& node, const admin::Service& admin, const api::Se
                GOAKT_VERSION, name.c_str(), node.id().c_str(), endpoints.c_str());
   if (admin.moved())
     std::fprintf(stderr, "          the default address is in use by another node\n");
+  for (const std::string& url : admin.urls())
+    if (url.starts_with("http")) std::fprintf(stderr, "  console %s/ui/\n", url.c_str());
   if (api != nullptr) std::fprintf(stderr, "  api     %s\n", api->url().c_str());
   std::fprintf(stderr, "  data    %s\n", data.c_str());
   std::fprintf(stderr, "  ready in %lld ms; try in another terminal:\n",
@@ -311,8 +330,8 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   options.logs = log->lines;
   options.types = std::move(types);
   // Flags and environment cannot change, but the configuration files can.
-  options.load_settings = [line] {
-    return config::Settings::load(sources_of(line, admin::CheckPhase::reload));
+  options.load_settings = [line, kinds] {
+    return config::Settings::load(sources_of(line, kinds, admin::CheckPhase::reload));
   };
   options.on_failure = [&signals] { signals.wake(); };
   options.on_leave = options.on_failure;
@@ -321,7 +340,14 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   };
   set_reload_hooks(options, *log, manager);
   auto node = node::Node::create(settings, std::move(kinds), std::move(options));
-  if (!node) return report_error(start_exit(node.error()), node.error(), &settings);
+  if (!node) {
+    const bool is_cancelled = node.error().is(ErrorCode::system_shutting_down);
+    if (is_cancelled) log->logger.info("goaktd stopped before it was ready");
+    const int exit =
+        is_cancelled ? kOk : report_error(start_exit(node.error()), node.error(), &settings);
+    if (node::has_abandoned_calls()) exit_at_once(exit, *log);
+    return exit;
+  }
   (*node)->register_log("node", log->output);
   auto admin = admin::Service::listen(settings, **node);
   if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
@@ -359,6 +385,8 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   admin->reset();
   events.reset();
   if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
+  if (node::has_abandoned_calls())
+    exit_uncleanly(kNotClean, running, "a reload hook has not returned");
   log->logger.info("goaktd stopped");
   if (cause == StopCause::quorum_lost) return kQuorumLost;
   node::Maintenance* const maintenance = (*node)->maintenance();
@@ -369,22 +397,31 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
 
 int run(int argc, char** argv, const Program& program) {
   const auto begin = Clock::now();
-  const CommandLine line = parse_command_line(argc, argv);
+  // Plugins come first, because they add settings. Loading them forks, so no thread may exist.
+  const CommandLine preview = preview_command_line(argc, argv);
+  const bool needs_plugins = preview.command.empty() || preview.command == "kinds";
+  auto kinds = needs_plugins || preview.command.starts_with("config ")
+                   ? register_kinds(preview, program)
+                   : Kinds();
+  if (!kinds && needs_plugins && !preview.exit) return report_error(kPlugin, kinds.error());
+  const CommandLine line =
+      parse_command_line(argc, argv, kinds ? kinds->keys() : config::KeyTable());
+  // A flag may be unknown because its plugin could not be loaded.
+  if (line.exit == kUsage && !kinds) report_error(kPlugin, kinds.error());
   if (line.exit) return *line.exit;
   if (line.command == "version") {
     std::printf("goaktd %s build %s\n", GOAKT_VERSION, std::string(library_build_id()).c_str());
     return kOk;
   }
   if (line.command.starts_with("config ") || line.command == "docs")
-    return run_config_command(line, program);
+    return run_config_command(line, kinds);
   if (line.command.starts_with("token ")) return run_token_command(line);
-  auto settings = config::Settings::load(sources_of(line));
+  if (!kinds) return report_error(kPlugin, kinds.error());
+  auto settings = config::Settings::load(sources_of(line, *kinds));
   if (!settings) return report_error(settings_exit(settings.error()), settings.error());
   for (const config::Diagnostic& warning : settings->warnings())
     std::fprintf(stderr, "goaktd: warning: %s: %s\n", warning.location.c_str(),
                  warning.text.c_str());
-  auto kinds = register_kinds(*settings, program);  // Forks, so no thread may exist.
-  if (!kinds) return report_error(kPlugin, kinds.error(), &*settings);
 
   if (line.command == "kinds") {
     for (const Kind* kind : kinds->all())

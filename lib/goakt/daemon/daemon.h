@@ -4,10 +4,9 @@
 #include "goakt/node/plugin.h"
 
 #include <functional>
+#include <string>
 
-// A node as a program of its own. A program with built-in actors needs only this main():
-//
-//   int main(int argc, char** argv) { return goakt::daemon::run(argc, argv, {.kinds = my_kinds}); }
+// The process around a node, behind run_node() (goakt/run_node.h).
 namespace goakt::daemon {
 
 // Registers the kinds that are compiled into a program.
@@ -16,7 +15,8 @@ using Registrar = std::function<void(Plugin&)>;
 // What is compiled into a program. Each part may be empty.
 struct Program {
   Adapters adapters = {};
-  Registrar kinds = {};
+  std::string name = {};  // of `body`, as that of a plugin
+  Registrar body = {};
   // The setting demo.kinds decides whether these are available.
   Registrar demo_kinds = {};
 };

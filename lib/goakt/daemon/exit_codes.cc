@@ -5,7 +5,7 @@ namespace goakt::daemon {
 std::span<const ExitMeaning> exit_meanings() {
   static constexpr ExitMeaning kMeanings[] = {
       {kOk, "stopped on request"},
-      {kFailed, "an actor or a start hook failed at the start, or the actor system later"},
+      {kFailed, "an actor, extension or start hook failed at the start, or the actor system later"},
       {kUsage, "unknown flag, command or token name"},
       {kPlugin, "a plugin or a descriptor set is invalid"},
       {kUnavailable, "a server that the node needs does not respond: `config check --connect`"},
@@ -17,7 +17,7 @@ std::span<const ExitMeaning> exit_meanings() {
       {kPermission, "permission denied for a file or socket"},
       {kConfiguration, "the configuration is invalid; every error was printed"},
       {kQuorumLost, "the quorum was lost for longer than shutdown.exit-on-quorum-loss"},
-      {kNotClean, "stopped, but some actors did not stop in time"},
+      {kNotClean, "stopped, but some actors did not stop in time, or a stop hook failed"},
       {kNotDrained, "stopped, but the drain did not move all actors; those lose their state"},
       {kInterrupted, "ended at once by a third INT"},
       {kTerminated, "ended at once by a third TERM"},

@@ -4,8 +4,8 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
+#include "goakt/node/application.h"
 
-#include <exception>
 #include <set>
 #include <string>
 #include <utility>
@@ -27,21 +27,6 @@ Error unknown_kind(const SpawnRequest& actor, const Kinds& kinds) {
       .with_hint(near.empty() ? "`goaktd kinds` lists the kinds of the plugins in plugins.load; "
                                 "demo.kinds = true adds the demo kinds"
                               : "did you mean " + near + "?");
-}
-
-Status run_hook(const StartHook& hook, ActorSystem& system) {
-  const std::string what = "plugin " + hook.from + ": its start hook failed";
-  if (!system.is_running())
-    return fail(ErrorCode::system_shutting_down, what + ": the actor system has stopped");
-  try {
-    if (Status done = hook.run(system); !done)
-      return unexpected(std::move(done).error().while_doing(what));
-    return {};
-  } catch (const std::exception& error) {
-    return fail(ErrorCode::internal, what + ": exception: " + error.what());
-  } catch (...) {
-    return fail(ErrorCode::internal, what + ": exception");
-  }
 }
 
 // Spawns the actors of the list and remembers those that this node does not run.
@@ -117,13 +102,7 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
 
 Status start_initial_actors(node::Node& node, const std::vector<SpawnRequest>& actors,
                             const Logger& log) {
-  for (const StartHook& hook : node.kinds().start_hooks()) {
-    Status ran = run_hook(hook, node.system());
-    if (ran) continue;
-    // Otherwise no node could start, and operators need one to end the quarantine.
-    if (!ran.error().is(ErrorCode::quarantined)) return ran;
-    log.log(LogLevel::error, "a start hook has ended at a quarantined actor", ran.error());
-  }
+  GOAKT_CHECK(node.application().start(node.system()));
   ActorStarter starter(node, log);
   for (const SpawnRequest& actor : actors) GOAKT_CHECK(starter.start(actor));
   return {};

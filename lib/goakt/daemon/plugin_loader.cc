@@ -150,6 +150,21 @@ std::string plugin_path(const std::string& name, const std::string& folder) {
   return folder + "/" + name + (name.ends_with(".so") ? "" : ".so");
 }
 
+Status register_plugin(Kinds& kinds, const std::string& name,
+                       const std::function<void(Plugin&)>& body) {
+  Plugin plugin(kinds, name);
+  try {
+    body(plugin);
+  } catch (const std::exception& error) {
+    return fail(ErrorCode::invalid_argument,
+                std::string("its registration threw an exception: ") + error.what());
+  } catch (...) {
+    return fail(ErrorCode::invalid_argument, "its registration threw an exception");
+  }
+  if (!plugin.status()) return unexpected(plugin.status().error().clone());
+  return {};
+}
+
 Status load_plugin(const std::string& path, Kinds& kinds) {
   std::string name;
   {
@@ -173,15 +188,8 @@ Status load_plugin(const std::string& path, Kinds& kinds) {
   const auto body = reinterpret_cast<Register>(::dlsym(handle, "goakt_plugin_v1"));
   if (body == nullptr)
     return refuse(path, "it does not export goakt_plugin_v1", "use GOAKT_PLUGIN");
-  Plugin plugin(kinds, name);
-  try {
-    body(&plugin);
-  } catch (const std::exception& error) {
-    return refuse(path, std::string("its registration threw an exception: ") + error.what(), "");
-  } catch (...) {
-    return refuse(path, "its registration threw an exception", "");
-  }
-  if (!plugin.status()) return refuse(path, plugin.status().error().message(), "");
+  const Status registered = register_plugin(kinds, name, [body](Plugin& plugin) { body(&plugin); });
+  if (!registered) return refuse(path, registered.error().message(), "");
   return {};
 }
 

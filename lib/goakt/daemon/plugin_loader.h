@@ -3,6 +3,7 @@
 #include "goakt/base/result.h"
 #include "goakt/node/plugin.h"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,10 @@ std::optional<std::string> mismatch(const PluginInfo& info);
 
 // Returns the path of a plugin: `name` if it contains a slash, otherwise the file in `folder`.
 std::string plugin_path(const std::string& name, const std::string& folder);
+
+// Runs the body of a plugin. Error: its first failed registration, or its exception.
+[[nodiscard]] Status register_plugin(Kinds& kinds, const std::string& name,
+                                     const std::function<void(Plugin&)>& body);
 
 // Checks a plugin, loads it for the lifetime of the process, and lets it register its kinds.
 //

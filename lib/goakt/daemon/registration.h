@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/config/settings.h"
+#include "goakt/daemon/command_line.h"
 #include "goakt/daemon/daemon.h"
 #include "goakt/node/kinds.h"
 #include "goakt/node/message_types.h"
@@ -12,8 +13,7 @@ namespace goakt::daemon {
 // Registers all kinds of a node: those of the program, the demo kinds if demo.kinds enables them,
 // and those of plugins. Call it before any other thread exists, see load_plugin(). Error:
 // invalid_argument.
-[[nodiscard]] Result<Kinds> register_kinds(const config::Settings& settings,
-                                           const Program& program);
+[[nodiscard]] Result<Kinds> register_kinds(const CommandLine& line, const Program& program);
 
 // Loads the message types in plugins.proto-dir, in addition to those that are compiled in.
 [[nodiscard]] Result<std::shared_ptr<const node::MessageTypes>> load_types(

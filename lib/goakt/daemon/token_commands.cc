@@ -61,7 +61,8 @@ int revoke(const CommandLine& line, const config::Settings& settings, TokenFile&
 }  // namespace
 
 int run_token_command(const CommandLine& line) {
-  config::Sources sources = sources_of(line);
+  config::Sources sources = sources_of(line, Kinds());
+  sources.permissive = true;    // The plugins, which may have settings, are not loaded.
   sources.check_files = false;  // The token file may not exist yet.
   const auto settings = config::Settings::load(sources);
   if (!settings) return report_error(settings_exit(settings.error()), settings.error());

@@ -21,7 +21,7 @@ inline constexpr std::size_t kInlineMessageSize = 32;
 inline constexpr std::size_t kInlineMessageAlign = 16;
 
 // Encodes and decodes messages. Only protobuf types have a codec; messages of other C++ types
-// cannot leave the process.
+// leave the process only through a serializer (Plugin::message).
 struct WireCodec {
   // Replaces `out` by the encoded value. Returns false if the value cannot be encoded.
   bool (*serialize)(const void* value, std::string& out);

@@ -3,6 +3,9 @@
 #include "goakt/actor/make_dependency.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
+#include "goakt/wire/serializers.h"
+
+#include <algorithm>
 
 namespace goakt {
 
@@ -16,7 +19,16 @@ bool is_kind_name(std::string_view name) {
   return true;
 }
 
+bool is_setting_word(std::string_view word) {
+  return !word.empty() && word.front() != '-' && std::ranges::all_of(word, [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
+  });
+}
+
 }  // namespace
+
+Kinds::Kinds(Adapters adapters)
+    : serializers_(std::make_shared<wire::Serializers>()), adapters_(std::move(adapters)) {}
 
 // The keys of both maps are normalized names, so that names are compared without regard to case and
 // surrounding white space, as in GoAkt.
@@ -72,6 +84,50 @@ std::vector<std::string> Kinds::names() const {
   std::vector<std::string> names;
   for (const auto& [key, kind] : by_name_) names.push_back(kind.name);
   return names;
+}
+
+Status Kinds::add_message(const wire::PayloadType& type) {
+  // Copies of this object share the old serializers.
+  auto all = std::make_shared<wire::Serializers>();
+  for (const wire::PayloadType& known : messages_) GOAKT_CHECK(all->add(known));
+  GOAKT_CHECK(all->add(type));
+  messages_.push_back(type);
+  serializers_ = std::move(all);
+  return {};
+}
+
+Status Kinds::add_settings(SettingsSection section, std::span<const config::Key> keys) {
+  const auto invalid = [](std::string_view name, const std::string& why) {
+    return fail(ErrorCode::invalid_argument, "the setting " + std::string(name) + " " + why);
+  };
+  if (std::ranges::any_of(keys_, [&](const config::Key& key) {
+        return config::section_of(key.name) == section.name;
+      }))
+    return fail(ErrorCode::invalid_argument,
+                "the section [" + section.name + "] is registered already");
+  for (const config::Key& key : keys) {
+    if (!is_setting_word(section.name) ||
+        !is_setting_word(key.name.substr(section.name.size() + 1)))
+      return invalid(key.name, "must have a name of lower-case letters, digits and '-'");
+    if (std::ranges::any_of(keys_, [&](const config::Key& other) {
+          return config::environment_name(other.name) == config::environment_name(key.name);
+        }))
+      return invalid(key.name, "is registered already");
+    if (const auto wrong = config::value_error(key, std::string(key.default_value)))
+      return invalid(key.name, "has an invalid default: it " + *wrong);
+    keys_.add(key);
+  }
+  sections_.push_back(std::move(section));
+  return {};
+}
+
+Status Kinds::add_metric(const goakt::metrics::Metric& metric) {
+  GOAKT_CHECK(metric.validate());
+  if (std::ranges::count(metrics_, metric.name(), &goakt::metrics::Metric::name) != 0)
+    return fail(ErrorCode::invalid_argument,
+                "the metric \"" + metric.name() + "\" is registered already");
+  metrics_.push_back(metric);
+  return {};
 }
 
 Status Kinds::add_discovery_provider(const std::string& name, discovery::Factory factory) {

@@ -22,7 +22,9 @@
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
+#include "goakt/node/application.h"
 #include "goakt/node/audit_log.h"
+#include "goakt/node/hosting.h"
 #include "goakt/node/internal/actor_names.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/database_agreement.h"
@@ -31,10 +33,12 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
-#include "goakt/node/internal/system_options.h"
+#include "goakt/node/internal/timed_call.h"
+#include "goakt/node/internal/tracing_setup.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
+#include "goakt/node/system_options.h"
 #include "goakt/remoting/client.h"
 #include "goakt/state/client.h"
 
@@ -85,12 +89,6 @@ bool is_worth_recording(const Event& event) {
          !is_of_grain(std::get_if<ActorChildCreated>(&event));
 }
 
-Status register_grains(ActorSystem& system, const Kinds& kinds) {
-  for (const Kind* kind : kinds.all())
-    if (kind->grain) GOAKT_CHECK(system.register_grain_recipe(*kind->grain));
-  return {};
-}
-
 }  // namespace
 
 // Records when the actor system begins to stop without a request, and when it has stopped.
@@ -115,8 +113,10 @@ class Node::ShutdownStateHook final : public ShutdownHook {
   const ShutdownPhase phase_;
 };
 
-Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kinds kinds,
+Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kinds registered,
                                            NodeOptions options) {
+  auto kept = std::make_unique<const Kinds>(std::move(registered));
+  const Kinds& kinds = *kept;
   if (!options.logs) options.logs = std::make_shared<observe::LogRing>(nullptr);
   if (!options.types) {
     GOAKT_TRY(options.types, load_message_types(settings));
@@ -148,32 +148,51 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     system_options.port = remoting->port();
     system_options.extensions.push_back(remoting->extension());
   }
+  GOAKT_TRY(auto application, Application::create(kinds, settings,
+                                                  {.log = options.log.named("plugins"),
+                                                   .is_cancelled = options.is_cancelled}));
+  std::ranges::copy(application->extensions(), std::back_inserter(system_options.extensions));
+  GOAKT_TRY(const auto exporter,
+            make_trace_exporter(settings,
+                                join_host_port(system_options.host,
+                                               static_cast<std::uint16_t>(system_options.port)),
+                                options.log.named("tracing")));
+  system_options.tracer = exporter;
   ClusterPorts ports;
   if (has_cluster_names(settings)) {
     ports.directory = std::make_shared<cluster::ActorDirectory>();
     ports.grains = std::make_shared<cluster::GrainPlacer>();
   }
   if (settings.flag("cluster.enabled"))
-    ports.topic_relay = std::make_shared<cluster::RemoteTopics>();
+    ports.topic_relay = std::make_shared<cluster::RemoteTopics>(kinds.serializers());
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
                                                      std::move(system_options), std::move(ports)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
   std::unique_ptr<Node> node(new Node(
-      settings, std::move(kinds), std::move(system), std::move(remoting), std::move(control_plane),
-      std::move(audit_log), std::move(options), std::move(shutdown)));
+      settings, std::move(kept), std::move(application), std::move(system), std::move(remoting),
+      std::move(control_plane), std::move(audit_log), std::move(options), std::move(shutdown)));
   node->database_agreement_ = agreement;
+  node->trace_exporter_ = exporter;
+  if (exporter)
+    node->set_reload_hook("tracing", [exporter](const config::Settings& fresh) {
+      return PreparedReload{{},
+                            std::bind_front(&observe::TraceExporter::set_sample_ratio, exporter,
+                                            fresh.real("tracing.sample-ratio"))};
+    });
   node->set_reload_hook("state", [url](const config::Settings& fresh) -> Result<PreparedReload> {
     return PreparedReload{{}, [url, fresh] { url->set(fresh); }};
   });
   return node;
 }
 
-Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorSystem> system,
+Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
+           std::unique_ptr<Application> application, std::unique_ptr<ActorSystem> system,
            std::unique_ptr<Remoting> remoting,
            std::unique_ptr<controlplane::ControlPlane> control_plane,
            std::unique_ptr<AuditLog> audit_log, NodeOptions options,
            std::shared_ptr<ShutdownState> shutdown)
     : kinds_(std::move(kinds)),
+      application_(std::move(application)),
       options_(std::move(options)),
       shutdown_(std::move(shutdown)),
       audit_log_(std::move(audit_log)),
@@ -188,15 +207,13 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
       birthdate_(SystemClock::instance().wall()),
       reloader_(settings, options_.types,
                 {options_.load_settings, options_.before_reload, options_.after_reload}) {
-  for (const DependencyType* type : kinds_.dependencies()) system_->inject(type->name, type->make);
-  for (const Kind* kind : kinds_.all())
-    if (kind->type != nullptr) system_->name_kind(*kind->type, kind->name);
+  register_types(*system_, *kinds_);
   if (remoting_) {
     if (has_cluster_names(settings)) {
       departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
       placement_ = std::make_shared<cluster::PlacementService>();
     }
-    remoting_->serve(*system_, kinds_, *audit_log_, departed_go_nodes_, placement_);
+    remoting_->serve(*system_, *kinds_, *audit_log_, departed_go_nodes_, placement_);
     reloader_.set_hook("remoting", [this](const config::Settings&) -> Result<PreparedReload> {
       return remoting_->tls().prepare_reload();
     });
@@ -205,7 +222,7 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
       set_up_datacenters(*this, std::move(control_plane), placer_, options_.log.named("dc"));
   if (datacenters_)
     reloader_.set_hook("datacenters",
-                       control_plane_reload(*this, kinds_.adapters(), options_.log.named("dc")));
+                       control_plane_reload(*this, kinds_->adapters(), options_.log.named("dc")));
   // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
   // Ids of operations contain only the node, so that any run can tell whose they are.
   const std::string name = settings.text("system.name");
@@ -222,6 +239,9 @@ Node::Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorS
           tune_system(*system_, fresh);
           log_level_->configure(parse_log_level(fresh.text("log.level")).value_or(LogLevel::info));
         }};
+  });
+  reloader_.set_hook("application", [this](const config::Settings& fresh) {
+    return application_->prepare_reload(fresh, *system_);
   });
   reloader_.set_hook("audit", [this](const config::Settings& fresh) -> Result<PreparedReload> {
     const std::string path = fresh.text("admin.audit-file");
@@ -305,7 +325,7 @@ Result<ReloadReport> Node::reload() {
 
 Status Node::start() {
   GOAKT_CHECK(system_->start());
-  if (Status joined = register_grains(*system_, kinds_).and_then([this] { return join(); });
+  if (Status joined = register_grains(*system_, *kinds_).and_then([this] { return join(); });
       !joined) {
     static_cast<void>(stop());
     return joined;
@@ -328,7 +348,7 @@ Status Node::join() {
   };
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
-  GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_.adapters(), *remoting_, *system_,
+  GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_->adapters(), *remoting_, *system_,
                                                birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
   peer_finder_ = std::move(joined.peer_finder);
@@ -341,7 +361,7 @@ Status Node::join() {
                   *store_, *system_, *remoting_, cluster_, birthdate_, placement_->singletons(),
                   *events_, options_.log.named("cluster"), keep_waiting,
                   [this, is_on = settings.flag("system.relocation")](const std::string& kind) {
-                    return is_on && kinds_.find(kind) != nullptr;
+                    return is_on && kinds_->find(kind) != nullptr;
                   }));
     store_->check_replica_count(settings, options_.log.named("cluster"));
     mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
@@ -371,7 +391,7 @@ Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
   const auto providers = std::make_shared<std::vector<std::unique_ptr<discovery::Provider>>>();
   if (has_changed) {
     GOAKT_TRY(*providers,
-              make_providers(fresh, kinds_.adapters(), describe_self(current, remoting_->host())));
+              make_providers(fresh, kinds_->adapters(), describe_self(current, remoting_->host())));
   }
   return PreparedReload{{}, [this, fresh, has_changed, providers] {
                           store_->reload(fresh);
@@ -408,6 +428,7 @@ void Node::start_relocator() {
 
 Status Node::stop() {
   shutdown_->requested = true;
+  Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();
   if (relocator_) {
     relocator_->stop();
@@ -419,7 +440,7 @@ Status Node::stop() {
   if (mover_ && !mover_->close(kForwardingTimeout))
     options_.log.named("cluster").warn(
         "this node still forwards messages to actors that have moved; some may be lost");
-  Status stopped = system_->stop();
+  add_error(stopped, system_->stop());
   placer_->close();
   if (names_) {
     grain_placer(*system_).close();
@@ -431,6 +452,8 @@ Status Node::stop() {
   if (cluster_) cluster_->leave(kLeaveTimeout);
   if (store_ && store_->map) store_->map->stop();
   if (remoting_) remoting_->close(kRemotingCloseTimeout);
+  add_error(stopped, application_->stop(HookTime::after_actors, *system_));
+  if (trace_exporter_) trace_exporter_->close();
   return stopped;
 }
 

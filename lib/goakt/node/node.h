@@ -52,9 +52,14 @@ namespace goakt::dmap {
 class MapService;
 }
 
+namespace goakt::observe {
+class TraceExporter;
+}
+
 namespace goakt::node {
 
 class ActorNames;
+class Application;
 class AuditLog;
 class DatabaseAgreement;
 class Maintenance;
@@ -125,15 +130,21 @@ class GOAKT_API Node {
   // Starts the actor system and joins the cluster, if there is one. Errors: those of
   // ActorSystem::start and cluster::Membership::start, invalid_argument for a discovery provider.
   [[nodiscard]] Status start();
-  // Drains the node (shutdown.drain), stops the remaining actors, leaves the cluster and closes
-  // remoting, in this order. Blocks until then.
+  // Runs the stop hooks, drains the node (shutdown.drain), stops the remaining actors, leaves the
+  // cluster and closes remoting, in this order. Blocks until then.
   [[nodiscard]] Status stop();
 
   // Returns the actor system, which exists from create() on and runs after start().
   ActorSystem& system() { return *system_; }
 
   // Returns the registrations that were passed to create().
-  const Kinds& kinds() const { return kinds_; }
+  const Kinds& kinds() const { return *kinds_; }
+
+  // Returns what runs the hooks and checks of plugins. The program calls its start() after start().
+  Application& application() { return *application_; }
+
+  // Null if tracing is off.
+  const observe::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
 
   // Returns the recent events, which `goaktctl events` shows.
   EventLog& events() { return *events_; }
@@ -165,6 +176,9 @@ class GOAKT_API Node {
   // Returns false if the actor system has failed or the runtime's own threads do not answer within
   // two seconds. Blocks for that time at most. A node that stops on request is alive.
   bool is_alive();
+
+  // Returns true from the call of stop() on.
+  bool is_stopping() const { return shutdown_->requested; }
 
   // Returns true once start() has succeeded, also after a stop.
   bool has_started() const;
@@ -305,13 +319,17 @@ class GOAKT_API Node {
   // actor_not_found if its node no longer has it.
   Result<Pid> accept_existing(const SpawnRequest& request, const Pid& existing) const;
 
-  Node(const config::Settings& settings, Kinds kinds, std::unique_ptr<ActorSystem> system,
+  Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
+       std::unique_ptr<Application> application, std::unique_ptr<ActorSystem> system,
        std::unique_ptr<Remoting> remoting,
        std::unique_ptr<controlplane::ControlPlane> control_plane,
        std::unique_ptr<AuditLog> audit_log, NodeOptions options,
        std::shared_ptr<ShutdownState> shutdown);
 
-  Kinds kinds_;  // declared before the system, whose actors refer to it
+  // These are declared before the system, whose actors refer to them.
+  const std::unique_ptr<const Kinds> kinds_;
+  const std::unique_ptr<Application> application_;
+  std::shared_ptr<observe::TraceExporter> trace_exporter_;  // set by create()
   NodeOptions options_;
   const std::shared_ptr<ShutdownState> shutdown_;
   const std::unique_ptr<AuditLog> audit_log_;  // declared before remoting, which writes to it

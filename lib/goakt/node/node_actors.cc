@@ -74,10 +74,10 @@ bool may_exist(const SpawnRequest& request, const Error& error) {
 }  // namespace
 
 Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
-  GOAKT_CHECK(check_is_no_grain(kinds_, request));
+  GOAKT_CHECK(check_is_no_grain(*kinds_, request));
   GOAKT_CHECK(names::check_user_actor(request.name));
   if (names_ && request.parent.empty()) GOAKT_CHECK(cluster::check_cluster_name(request.name));
-  if (is_bound_here(request)) GOAKT_CHECK(find_kind(kinds_, request.kind));
+  if (is_bound_here(request)) GOAKT_CHECK(find_kind(*kinds_, request.kind));
   Status has_place = is_bound_here(request) ? Status() : placer_->check(choice_of(request));
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
@@ -95,7 +95,7 @@ Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
 }
 
 Result<Pid> Node::spawn_here(const SpawnRequest& request) {
-  GOAKT_TRY(const Kind* const kind, find_kind(kinds_, request.kind));
+  GOAKT_TRY(const Kind* const kind, find_kind(*kinds_, request.kind));
   auto [recipe, options] =
       prepare_spawn(kind->make(kind->defaults), kind->defaults, request.options);
   options.unique = true;
@@ -108,7 +108,7 @@ Result<Pid> Node::spawn_here(const SpawnRequest& request) {
 }
 
 Result<Pid> Node::spawn(const SpawnRequest& request) {
-  GOAKT_CHECK(check_is_no_grain(kinds_, request));
+  GOAKT_CHECK(check_is_no_grain(*kinds_, request));
   // An actor releases its name in the cluster shortly after it has stopped.
   const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
   for (;; std::this_thread::sleep_for(kNameReleaseTimeout / 100)) {
@@ -117,7 +117,7 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
                    : system_->spawn_on(request.name, request.kind, choice_of(request));
     // Another member may have the kind. If this one does not either, it says which one is similar.
     if (!pid && pid.error().is(ErrorCode::type_not_registered))
-      GOAKT_CHECK(find_kind(kinds_, request.kind));
+      GOAKT_CHECK(find_kind(*kinds_, request.kind));
     // Checked after the attempt, because another request may spawn the same name at the same time.
     if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
     auto existing = find_existing(request);

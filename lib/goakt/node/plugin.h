@@ -5,6 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/node/kinds.h"
+#include "goakt/node/plugin_settings.h"
 
 #include <cstdint>
 #include <functional>
@@ -15,13 +16,14 @@
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
+#include <vector>
 
 #if __has_include(<google/protobuf/stubs/common.h>)
 #include <google/protobuf/stubs/common.h>
 #endif
 
-// The interface through which a plugin registers its actors, dependencies and messages, and starts
-// its first actors:
+// The interface through which a plugin, or a program with a node of its own (run_node.h), registers
+// its actors, messages, settings and services, and starts its first actors:
 //
 //   GOAKT_PLUGIN("bank", plugin) {
 //     plugin.actor<Account>("bank.account");
@@ -87,12 +89,97 @@ class GOAKT_API Plugin {
     (static_cast<void>(message_type<M>()), ...);
   }
 
+  // Lets a struct that describes its fields (wire/fields.h) be sent to other nodes, as CBOR or
+  // JSON. All nodes must use the same name and format; for a Go node, the name is PACKAGE.TYPE.
+  template <class M>
+  void message(std::string_view name, wire::Format format = wire::Format::cbor) {
+    check(kinds_.add_message(wire::PayloadType::of<M>(format, name)));
+  }
+
+  // As above, for any type, with `Result<std::string> encode(const M&)` and
+  // `Result<M> decode(std::string_view)`. Both must be thread-safe, and `decode` must accept any
+  // bytes.
+  template <class M, class Encode, class Decode>
+  void message(std::string_view name, Encode encode, Decode decode) {
+    check(kinds_.add_message(wire::PayloadType::of<M>(name, std::move(encode), std::move(decode))));
+  }
+
+  // Adds the section [`section`] to the configuration, with one key for each listed member of the
+  // struct S. Like all settings, they can be set in files, by variables and by flags. If S has a
+  // method `Status check() const`, an error of it makes the configuration invalid.
+  template <class S>
+  Configured<S> settings(const std::string& section, std::vector<Setting<S>> members) {
+    const Configured<S> current;
+    SettingsSection entry{section, {}, {}};
+    std::vector<config::Key> keys;
+    for (Setting<S>& member : members) {
+      member.name = section + "." + member.name;
+      const SettingOptions& is = member.options;
+      keys.push_back({.name = member.name,
+                      .type = member.type,
+                      .default_value = member.default_value,
+                      .min = is.min,
+                      .max = is.max,
+                      .choices = is.choices,
+                      .reload = is.reload,
+                      .doc = is.doc,
+                      .secret = is.secret});
+      if (is.required) entry.required.push_back(member.name);
+    }
+    entry.read = [members, current](const config::Settings& all) -> Result<std::function<void()>> {
+      S values{};
+      for (const Setting<S>& member : members) member.read(all, member.name, values);
+      if constexpr (requires { values.check(); }) GOAKT_CHECK(values.check());
+      return [current, values] { current.replace(values); };
+    };
+    check(kinds_.add_settings(std::move(entry), keys));
+    return current;
+  }
+
+  // Adds a service that all actors of the node share: ctx.extension<E>(). `make` returns a
+  // std::shared_ptr to an Extension, or a Result of one. It is called when the settings are known,
+  // before the node joins its cluster, and may block. After an error or an exception, the node does
+  // not start. Extensions are destroyed after all actors, the last one first.
+  template <class Make>
+  void extension(Make make) {
+    kinds_.extensions.push_back({name_, [make]() -> Result<std::shared_ptr<Extension>> {
+                                   return Result<std::shared_ptr<Extension>>(make());
+                                 }});
+  }
+
+  // Adds metrics (observe/metrics.h) to those of the node.
+  template <class... M>
+  void metrics(const M&... each) {
+    (check(kinds_.add_metric(each)), ...);
+  }
+
+  // A function of the plugin that the node calls. It may block.
+  using Callback = std::function<Status(ActorSystem&)>;
+
   // Adds a function that runs each time the node starts: when other nodes can be reached and, in a
-  // cluster, names can be claimed, but before the node is reported as ready. It may block; one that
-  // waits for something other than actors should return when system.is_running() becomes false. If
-  // it returns an error or throws an exception, the node does not start.
-  void on_start(std::function<Status(ActorSystem&)> hook) {
-    kinds_.add_start_hook({name_, std::move(hook)});
+  // cluster, names can be claimed, but before the node is reported as ready. One that waits for
+  // something other than actors should return when system.is_running() becomes false. After an
+  // error, an exception or plugins.start-timeout, the node does not start.
+  void on_start(Callback hook) { add_hook(HookTime::start, std::move(hook)); }
+
+  // Adds a function that runs when the node begins to stop, before its actors move or stop: the
+  // time to stop servers and threads that send messages. Stop hooks run in the reverse order of
+  // their registration, each only if the start hooks before it have succeeded. After an error, an
+  // exception or plugins.stop-timeout, the stop continues, but is not clean.
+  void on_stop(Callback hook) { add_hook(HookTime::before_drain, std::move(hook)); }
+
+  // As on_stop(), for a function that runs when all actors have stopped.
+  void after_stop(Callback hook) { add_hook(HookTime::after_actors, std::move(hook)); }
+
+  // Adds a function that runs after each successful reload, when settings() have their new values.
+  // An error is logged.
+  void on_reload(Callback hook) { add_hook(HookTime::reload, std::move(hook)); }
+
+  // Adds a condition of the node's readiness. The function is called every second on a thread of
+  // its own, between the start hooks and the stop hooks. The node is not ready after an error or an
+  // exception, and while a call lasts longer than five seconds.
+  void readiness_check(std::string name, Callback run) {
+    kinds_.readiness_checks.push_back({std::move(name), std::move(run)});
   }
 
   // Registers a way to find other members, which `discovery.providers` selects by that name.
@@ -127,6 +214,10 @@ class GOAKT_API Plugin {
       return recipe;
     };
     return entry;
+  }
+
+  void add_hook(HookTime time, Callback hook) {
+    kinds_.hooks.push_back({name_, time, std::move(hook)});
   }
 
   void check(Status added) {

@@ -56,7 +56,7 @@ Result<Reloader::Plan> Reloader::prepare(const config::Settings& before) {
     fixed.insert(fixed.end(), prepared.needs_restart.begin(), prepared.needs_restart.end());
     if (prepared.apply) plan.steps.push_back(std::move(prepared.apply));
   }
-  for (const config::Key& key : config::keys()) {
+  for (const config::Key& key : before.keys()) {
     if (plan.settings.text(key.name) == before.text(key.name)) continue;
     if (key.reload && std::find(fixed.begin(), fixed.end(), key.name) == fixed.end()) {
       plan.report.changed.emplace_back(key.name);

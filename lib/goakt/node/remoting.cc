@@ -4,15 +4,14 @@
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/run_blocking.h"
-#include "goakt/base/type_names.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/config/remoting.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
 #include "goakt/node/audit_log.h"
+#include "goakt/node/hosting.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/remoting/client.h"
@@ -40,21 +39,6 @@ net::Compression compression_of(const config::Settings& settings) {
       .value_or(net::Compression::none);
 }
 
-remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
-  remoting::ProtocolOptions options;
-  if (settings.text("remoting.protocol") == "legacy") options.protocol = remoting::Protocol::legacy;
-  if (settings.text("remoting.protocol") == "duplex") options.protocol = remoting::Protocol::duplex;
-  options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
-  return options;
-}
-
-bool is_dependency(const Kinds& kinds, std::string_view name) {
-  const auto types = kinds.dependencies();
-  return std::any_of(types.begin(), types.end(), [name](const DependencyType* type) {
-    return names::is_same_type(type->name, name);
-  });
-}
-
 remoting::ServerOptions server_options(const config::Settings& settings, const PeerTls& tls,
                                        const net::Endpoint& endpoint, const Logger& log) {
   remoting::ServerOptions options;
@@ -65,18 +49,6 @@ remoting::ServerOptions server_options(const config::Settings& settings, const P
   options.compression = compression_of(settings);
   options.tls = tls.remoting_server;
   options.logger = log;
-  return options;
-}
-
-remoting::ClientOptions client_options(const config::Settings& settings) {
-  remoting::ClientOptions options;
-  options.max_frame_size = static_cast<std::uint32_t>(settings.number("remoting.max-frame-size"));
-  options.messages_per_frame = static_cast<std::size_t>(settings.number("remoting.coalesce-max"));
-  options.max_idle_connections =
-      static_cast<std::size_t>(settings.number("remoting.max-idle-conns"));
-  options.idle_timeout = settings.duration("remoting.idle-timeout");
-  options.protocols = protocols_of(settings);
-  options.watch_timeout = settings.duration("system.remote-watch-timeout");
   return options;
 }
 
@@ -198,26 +170,17 @@ void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& au
   const auto dialer = std::make_shared<remoting::SocketDialer>(
       parts_->loops, dialer_options(parts_->settings, parts_->tls));
   remoting::ClientOptions client = client_options(parts_->settings);
+  client.serializers = kinds.serializers();
   parts_->client = std::make_shared<remoting::Client>(system, dialer, client);
   client.max_idle_connections = 0;
   if (client.protocols.protocol == remoting::Protocol::automatic)
     client.protocols.protocol = remoting::Protocol::legacy;
   parts_->unpooled_client = std::make_shared<remoting::Client>(system, dialer, client);
   remoting::ServiceOptions options;
-  options.protocols = protocols_of(parts_->settings);
+  options.serializers = kinds.serializers();
+  options.protocols = client_options(parts_->settings).protocols;
   options.datacenter = datacenter_id(parts_->settings);
-  options.make_actor = [&kinds](std::string_view name,
-                                SpawnOptions& defaults) -> Result<internal::ActorRecipe> {
-    const Kind* kind = kinds.find(name);
-    if (kind == nullptr)
-      return fail(is_dependency(kinds, name) ? ErrorCode::instance_not_an_actor
-                                             : ErrorCode::type_not_registered);
-    if (kind->grain)
-      return fail(ErrorCode::instance_not_an_actor,
-                  "\"" + kind->name + "\" is a kind of grain, which cannot be spawned");
-    defaults = kind->defaults;
-    return kind->make(defaults);
-  };
+  options.make_actor = std::bind_front(&make_actor, std::cref(kinds));
   if (parts_->settings.flag("cluster.enabled")) options.kinds = [&kinds] { return kinds.names(); };
   if (departed_go_nodes)
     options.on_leaving = [nodes = std::move(departed_go_nodes)](

@@ -4,6 +4,7 @@
 #include "goakt/config/remoting.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/peer_tls.h"
+#include "goakt/observe/trace_exporter.h"
 
 #include <cstdint>
 #include <limits>
@@ -35,6 +36,12 @@ const char* longest_key(const config::Settings& settings) {
 
 std::vector<config::Diagnostic> check_settings(const config::Settings& settings) {
   std::vector<config::Diagnostic> findings;
+  if (const std::string& url = settings.text("tracing.endpoint"); !url.empty())
+    if (const auto collector = observe::Collector::parse(url); !collector)
+      findings.push_back(settings.diagnostic("tracing.endpoint", collector.error().message()));
+  if (const std::string& file = settings.text("tracing.ca");
+      !file.empty() && ::access(file.c_str(), R_OK) != 0)
+    findings.push_back(settings.diagnostic("tracing.ca", "cannot read " + file));
   if (!config::is_remoting_enabled(settings)) return findings;
   if (!settings.text("tls.cert").empty()) {
     for (const net::TlsProblem& problem : net::TlsContext::server_problems(tls_options(settings))) {

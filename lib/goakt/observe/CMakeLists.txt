@@ -1,1 +1,1 @@
-goakt_component(NAME observe DEPENDS base actor)
+goakt_component(NAME observe DEPENDS base actor backend/http)

@@ -45,7 +45,8 @@ Exposition& Exposition::family(std::string_view name, Type type, std::string_vie
   return *this;
 }
 
-Exposition& Exposition::sample(Labels labels, double value, std::string_view suffix) {
+Exposition& Exposition::sample(std::span<const Label> labels, double value,
+                               std::string_view suffix) {
   text_.append(name_).append(suffix);
   if (labels.size() != 0) {
     char separator = '{';

@@ -4,6 +4,7 @@
 
 #include <concepts>
 #include <initializer_list>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,7 +16,8 @@ namespace goakt::observe {
 class GOAKT_API Exposition {
  public:
   enum class Type { counter, gauge, histogram };
-  using Labels = std::initializer_list<std::pair<std::string_view, std::string_view>>;
+  using Label = std::pair<std::string_view, std::string_view>;
+  using Labels = std::initializer_list<Label>;
 
   explicit Exposition(bool open_metrics) : open_metrics_(open_metrics) {}
 
@@ -23,9 +25,13 @@ class GOAKT_API Exposition {
   Exposition& family(std::string_view name, Type type, std::string_view help);
   // Adds a sample to the current family. `suffix` is appended to the name: "_bucket", "_sum" or
   // "_count" for histograms.
-  Exposition& sample(Labels labels, double value, std::string_view suffix = {});
+  Exposition& sample(std::span<const Label> labels, double value, std::string_view suffix = {});
 
-  Exposition& sample(double value) { return sample({}, value); }
+  Exposition& sample(Labels labels, double value, std::string_view suffix = {}) {
+    return sample(std::span(labels.begin(), labels.size()), value, suffix);
+  }
+
+  Exposition& sample(double value) { return sample(Labels(), value); }
 
   // Add a family with a single sample.
   Exposition& gauge(std::string_view name, std::string_view help, double value) {

@@ -1,6 +1,7 @@
 #include "goakt/remoting/client.h"
 
 #include "goakt/actor/system.h"
+#include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/first_result.h"
@@ -121,7 +122,12 @@ void Client::send(const std::string& host, std::uint16_t port,
 Status Client::call(const std::string& host, std::uint16_t port,
                     const google::protobuf::MessageLite& request,
                     google::protobuf::MessageLite& response, Duration timeout) {
-  return read_response(send(host, port, request, timeout).get(), response);
+  auto result = send(host, port, request, timeout);
+  const auto is_ready = [&] { return result.wait_for(Duration()) == std::future_status::ready; };
+  // A seeded system has no other thread that could receive the response.
+  if (runtime_.options().seed && !run_until(runtime_.system(), is_ready, timeout))
+    return fail(ErrorCode::request_timeout);
+  return read_response(result.get(), response);
 }
 
 Result<Pid> Client::lookup(const std::string& host, std::uint16_t port, const std::string& name) {

@@ -1,12 +1,15 @@
 #include "goakt/testkit/testkit.h"
 
+#include "goakt/actor/directory.h"
 #include "goakt/actor/grain_access.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
 #include "goakt/state/memory.h"
 #include "goakt/testkit/internal/text.h"
+#include "goakt/testkit/test_run.h"
 
 #include <algorithm>
 #include <charconv>
@@ -19,6 +22,7 @@ namespace goakt {
 
 using internal::quoted;
 using internal::quoted_subject;
+using internal::TestRun;
 using internal::TestSubject;
 using internal::text_of;
 
@@ -57,29 +61,48 @@ std::string internal::quoted_subject(const TestSubject& subject) {
                           : internal::quoted(std::get<Pid>(subject));
 }
 
-bool TestKit::Failure::is_of(const TestSubject& subject) const {
-  const auto* const id = std::get_if<GrainId>(&subject);
-  return id != nullptr ? grain == *id : actor == std::get<Pid>(subject);
+TestRun::TestRun(std::uint64_t chosen_seed) : seed(chosen_seed) {
+  Rng::local() = Rng(seed);
+}
+
+std::string TestRun::describe(std::string text, TestLine at) const {
+  if (at.file != nullptr)
+    text.append("\n  at ").append(at.file).append(":").append(std::to_string(at.number));
+  return text + "\n  seed " + std::to_string(seed);
+}
+
+bool TestRun::Failure::is_of(const TestSubject& subject) const {
+  if (const auto* const id = std::get_if<GrainId>(&subject)) return grain == *id;
+  const Pid& pid = std::get<Pid>(subject);
+  // Other nodes have handles of their own, and that of a name has no fixed node.
+  return actor == pid || (pid && !pid.is_local() && exact_name(pid.path()) == exact_name(address));
 }
 
 TestKit::TestKit(std::uint64_t seed, SystemOptions options)
-    : seed_(seed), exceptions_(std::uncaught_exceptions()), clock_(std::make_shared<FakeClock>()) {
-  // For what the runtime draws on this thread, such as the delays between tries.
-  Rng::local() = Rng(seed);
+    : TestKit(std::make_shared<TestRun>(seed), std::move(options),
+              [](SystemOptions chosen) { return ActorSystem::create("test", std::move(chosen)); }) {
+}
+
+TestKit::TestKit(std::shared_ptr<TestRun> run, SystemOptions options, const MakeSystem& make)
+    : run_(std::move(run)),
+      seed_(run_->seed),
+      exceptions_(std::uncaught_exceptions()),
+      clock_(run_->clock) {
   options.clock = clock_;
-  options.seed = seed;
+  options.seed = seed_;
   if (!options.state.engine) options.state.engine = state::open_memory(clock_);
   options.workers = 1;
   options.throughput_budget = 1;  // one message per turn, for as many orders as possible
   options.on_failure = [this, also = std::move(options.on_failure)](const Pid& actor,
                                                                     const Error& error) {
     if (also) also(actor, error);
-    if (allows_failures_) return;
+    if (run_->allows_failures) return;
     // Now, because the handle of a grain that has ended may no longer have its address.
     const std::string address = actor.path();
-    failures_.push_back({actor, GrainId::from_path(exact_name(address)), error.clone()});
+    run_->failures.push_back(
+        {actor, address, GrainId::from_path(exact_name(address)), error.clone()});
   };
-  auto system = ActorSystem::create("test", std::move(options));
+  auto system = make(std::move(options));
   if (!system) fail("cannot create the actor system: " + system.error().message(), {});
   system_ = std::move(*system);
   if (Status started = system_->start(); !started)
@@ -91,8 +114,12 @@ TestKit::TestKit(std::uint64_t seed, SystemOptions options)
 
 TestKit::~TestKit() {
   if (std::uncaught_exceptions() > exceptions_) return;  // the test has already failed
+  internal::finish_or_abort([this] { finish({}); });
+}
+
+void internal::finish_or_abort(const std::function<void()>& finish) noexcept {
   try {
-    finish({});
+    finish();
   } catch (const std::exception& failure) {
     std::fprintf(stderr, "goakt: a failure at the end of a test: %s\n", failure.what());
     std::abort();
@@ -101,10 +128,7 @@ TestKit::~TestKit() {
 
 void TestKit::fail(const std::string& text, TestLine at) const {
   constexpr std::size_t kShown = 5;
-  std::string all = text;
-  if (at.file != nullptr)
-    all.append("\n  at ").append(at.file).append(":").append(std::to_string(at.number));
-  all += "\n  seed " + std::to_string(seed_);
+  std::string all = run_->describe(text, at);
   const std::size_t first = dead_letters_.size() - std::min(dead_letters_.size(), kShown);
   for (std::size_t i = first; i < dead_letters_.size(); ++i) {
     const Deadletter& letter = dead_letters_[i];
@@ -120,11 +144,11 @@ void TestKit::collect_dead_letters() {
 }
 
 void TestKit::check_failures(const TestSubject& may_fail, TestLine at) {
-  const auto unexpected = std::find_if(failures_.begin(), failures_.end(),
-                                       [&](const Failure& f) { return !f.is_of(may_fail); });
-  if (unexpected == failures_.end()) return;
-  const Failure failure = std::move(*unexpected);
-  failures_.erase(unexpected);
+  const auto unexpected = std::find_if(run_->failures.begin(), run_->failures.end(),
+                                       [&](const auto& f) { return !f.is_of(may_fail); });
+  if (unexpected == run_->failures.end()) return;
+  const TestRun::Failure failure = std::move(*unexpected);
+  run_->failures.erase(unexpected);
   const std::string who =
       failure.grain ? "grain " + quoted_subject(*failure.grain) : "actor " + quoted(failure.actor);
   fail(who + " has failed: " + failure.error.message(), at);
@@ -134,22 +158,39 @@ bool TestKit::run_system(const std::function<bool()>& done, Duration limit, Test
                          const TestSubject& may_fail) {
   TimePoint now = clock_->now();
   std::size_t turns = 0;
-  return goakt::run_until(
-      *system_,
-      [&] {
-        collect_dead_letters();
-        check_failures(may_fail, at);
-        if (done()) return true;
-        if (std::exchange(now, clock_->now()) != now) turns = 0;
-        if (++turns > kMaxTurnsAtOnce)
-          fail(
-              "the actors do not come to rest: do they send messages in a circle? Most have been "
-              "handled by " +
-                  quoted(busiest_actor(*system_)),
-              at);
-        return false;
-      },
-      limit);
+  const auto is_done = [&] {
+    collect_dead_letters();
+    check_failures(may_fail, at);
+    if (done()) return true;
+    if (std::exchange(now, clock_->now()) != now) turns = 0;
+    if (++turns > kMaxTurnsAtOnce)
+      fail(
+          "the actors do not come to rest: do they send messages in a circle? Most have been "
+          "handled by " +
+              quoted(busiest_actor(*system_)),
+          at);
+    return false;
+  };
+  return run_->run_cluster ? run_->run_cluster(is_done, limit)
+                           : goakt::run_until(*system_, is_done, limit);
+}
+
+void TestKit::allow_failures() {
+  run_->allows_failures = true;
+}
+
+Pid TestKit::spawn_on(std::string_view name, std::string_view kind, const SpawnOnOptions& options,
+                      TestLine at) {
+  const Result<Pid> pid = system_->spawn_on(name, kind, options);
+  if (!pid) fail("cannot spawn " + internal::quoted(name) + ": " + pid.error().message(), at);
+  return *pid;
+}
+
+Pid TestKit::named(std::string_view name, TestLine at) {
+  const auto directory = RemoteAccess(*system_).ports().directory;
+  const Result<Pid> pid = directory ? directory->handle_of(name) : system_->actor_of(name);
+  if (!pid) fail("cannot find " + internal::quoted(name) + ": " + pid.error().message(), at);
+  return *pid;
 }
 
 void TestKit::crash(const Pid& actor, TestLine at) {
@@ -195,22 +236,22 @@ Result<Message> TestKit::fetch(Result<AskFuture>& ask, TimePoint deadline, TestL
   if (!ask) return unexpected(ask.error().clone());
   const Duration left = std::max(deadline - clock_->now(), Duration::zero());
   run_system([&] { return ask->ready(); }, left, at, may_fail);
-  std::erase_if(failures_, [&](const Failure& f) { return f.is_of(may_fail); });
+  std::erase_if(run_->failures, [&](const auto& f) { return f.is_of(may_fail); });
   return ask->get();  // the reply, or the error of the timeout, which has passed
 }
 
 Error TestKit::expect_failure(const TestSubject& actor, Duration within, TestLine at) {
   const auto find = [&] {
-    return std::find_if(failures_.begin(), failures_.end(),
-                        [&](const Failure& f) { return f.is_of(actor); });
+    return std::find_if(run_->failures.begin(), run_->failures.end(),
+                        [&](const auto& f) { return f.is_of(actor); });
   };
-  if (!run_system([&] { return find() != failures_.end(); }, within, at, actor))
+  if (!run_system([&] { return find() != run_->failures.end(); }, within, at, actor))
     fail("expected a failure of " + quoted_subject(actor) + ", but it has not failed within " +
              text_of(within),
          at);
   const auto found = find();
   Error error = std::move(found->error);
-  failures_.erase(found);
+  run_->failures.erase(found);
   return error;
 }
 
@@ -248,11 +289,17 @@ void TestKit::finish(TestLine at) {
 
 void with_seeds(std::uint64_t count, const std::function<void(TestKit&)>& test,
                 const SystemOptions& options) {
+  internal::for_each_seed(count, [&](std::uint64_t seed) {
+    TestKit kit(seed, options);
+    test(kit);
+    kit.finish({});
+  });
+}
+
+void internal::for_each_seed(std::uint64_t count, const std::function<void(std::uint64_t)>& test) {
   const auto run = [&](std::uint64_t seed) {
     try {
-      TestKit kit(seed, options);
-      test(kit);
-      kit.finish({});
+      test(seed);
     } catch (const TestFailure&) {
       throw;
     } catch (...) {

@@ -22,7 +22,13 @@
 
 namespace goakt {
 
+namespace testkit {
+class Process;
+}
+
 namespace internal {
+
+struct TestRun;
 
 // The actor or grain that a step of a test is about.
 using TestSubject = std::variant<Pid, GrainId>;
@@ -101,6 +107,15 @@ class GOAKT_API TestKit {
     if (!pid) fail("cannot spawn \"" + std::string(name) + "\": " + pid.error().message(), {});
     return *pid;
   }
+
+  // Creates an actor of a registered kind as ActorSystem::spawn_on does, and runs the system until
+  // it has started. Only the nodes of a TestCluster have kinds.
+  Pid spawn_on(std::string_view name, std::string_view kind, const SpawnOnOptions& options = {},
+               TestLine at = TestLine::current());
+
+  // Returns a handle for the top-level actor of that name. In a TestCluster, the name is resolved
+  // for each message, as with ctx.ask, so the handle follows an actor that is relocated.
+  Pid named(std::string_view name, TestLine at = TestLine::current());
 
   // Creates a probe. With the name of another actor, it takes the place of that one. By default,
   // the names are probe-1, probe-2, ...
@@ -258,7 +273,7 @@ class GOAKT_API TestKit {
                        TestLine at = TestLine::current());
 
   // From now on, failures of actors do not fail the test.
-  void allow_failures() { allows_failures_ = true; }
+  void allow_failures();
 
   // Expects a dead letter with a message of type M, and removes it from the list of dead_letters().
   template <class M>
@@ -280,16 +295,13 @@ class GOAKT_API TestKit {
 
  private:
   friend class TestProbe;
+  friend class testkit::Process;
   template <class R>
   friend class TestAsk;
 
-  struct Failure {
-    Pid actor;
-    std::optional<GrainId> grain;
-    Error error;
+  using MakeSystem = std::function<Result<std::unique_ptr<ActorSystem>>(SystemOptions)>;
 
-    bool is_of(const internal::TestSubject& subject) const;
-  };
+  TestKit(std::shared_ptr<internal::TestRun> run, SystemOptions options, const MakeSystem& make);
 
   // Runs the system until `done` returns true. Returns false after `limit`. Throws if an actor
   // other than `may_fail` fails.
@@ -304,12 +316,11 @@ class GOAKT_API TestKit {
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
 
+  const std::shared_ptr<internal::TestRun> run_;
   const std::uint64_t seed_;
   const int exceptions_;  // that were being thrown when the kit was created
   const std::shared_ptr<FakeClock> clock_;
-  bool allows_failures_ = false;
   int probes_ = 0;
-  std::vector<Failure> failures_;  // that the test has not seen yet
   std::vector<Deadletter> dead_letters_;
   std::shared_ptr<Subscriber> subscriber_;
   std::unique_ptr<ActorSystem> system_;  // last, because its actors use the others until they stop

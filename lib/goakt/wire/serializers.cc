@@ -5,16 +5,12 @@
 #include "goakt/wire/internal/protobuf_message.h"
 
 #include <algorithm>
+#include <exception>
 #include <utility>
 
 namespace goakt::wire {
 
 namespace {
-
-// The following error texts are GoAkt's and are sent to peers.
-std::string format_name(Format format) {
-  return format == Format::cbor ? "CBOR" : "JSON";
-}
 
 tl::unexpected<Error> not_serializable(std::string text) {
   return fail(ErrorCode::invalid_message, std::move(text));
@@ -26,6 +22,21 @@ Error no_serializer(const Message& message) {
             "no serializer found for message type " + std::string(message.type_name())));
 }
 
+// Serializers of applications may throw.
+template <class Convert>
+auto without_exceptions(const PayloadType& type, const Convert& convert) -> decltype(convert()) {
+  const auto failed = [&](std::string_view why) {
+    return not_serializable(("the serializer of " + type.name + " has thrown: ").append(why));
+  };
+  try {
+    return convert();
+  } catch (const std::exception& error) {
+    return failed(error.what());
+  } catch (...) {
+    return failed("an unknown exception");
+  }
+}
+
 }  // namespace
 
 Status Serializers::add(PayloadType type) {
@@ -33,11 +44,13 @@ Status Serializers::add(PayloadType type) {
   if (type.name.empty())
     return fail(ErrorCode::invalid_argument,
                 "a type requires a name that is the same on all nodes, e.g. \"main.order\"");
+  if (type.type->codec != nullptr)
+    return fail(ErrorCode::invalid_argument, type.type->name + " is a protobuf message");
   if (by_type_.contains(type.type))
     return fail(ErrorCode::invalid_argument, type.type->name + " is registered already");
   const MessageType* const message_type = type.type;
   std::string name = type.name;
-  const auto [at, is_new] = names(type.format).emplace(std::move(name), std::move(type));
+  const auto [at, is_new] = by_name_.emplace(std::move(name), std::move(type));
   if (!is_new)
     return fail(ErrorCode::invalid_argument,
                 "another type is registered under the name " + at->first);
@@ -56,27 +69,9 @@ Result<OutgoingPayload> Serializers::encode(const Message& message) const {
     return OutgoingPayload::named_view(unknown->type_name, unknown->bytes);
   const auto found = by_type_.find(&message.type());
   if (found == by_type_.end()) return unexpected(no_serializer(message));
-  std::string body;
-  ValueWriter writer(found->second->format, body);
-  found->second->write(message.value(), writer);
-  return OutgoingPayload::named(found->second->name, std::move(body));
-}
-
-Result<Message> Serializers::decode_as(Format format, std::string_view payload) const {
-  const auto named = read_named(payload);
-  if (!named)
-    return not_serializable("remote: malformed or truncated " + format_name(format) + " frame");
-  const ByName& types = format == Format::cbor ? cbor_ : json_;
-  auto found = types.find(named->type_name);
-  if (found == types.end()) found = types.find(names::normalize_type(named->type_name));
-  if (found == types.end())
-    return not_serializable("remote: " + format_name(format) +
-                            " type not registered: " + std::string(named->type_name));
-  GOAKT_TRY(const Value value, parse_value(format, named->body));
-  GOAKT_TRY(Message message, Message::of_type(*found->second.type));
-  if (!found->second.read(value, message.mutable_value()))
-    return not_serializable("remote: failed to deserialize " + format_name(format) + " message");
-  return message;
+  const PayloadType& type = *found->second;
+  GOAKT_TRY(std::string body, without_exceptions(type, [&] { return type.encode(message); }));
+  return OutgoingPayload::named(type.name, std::move(body));
 }
 
 std::optional<Message> Serializers::decode_protobuf(std::string_view payload) {
@@ -93,21 +88,30 @@ Result<Incoming> Serializers::decode(std::string_view payload, UnknownTypes unkn
 Result<Incoming> Serializers::decode_other(std::string_view payload, UnknownTypes unknown) const {
   if (auto sentinel = parse_sentinel(payload)) return Incoming(*std::move(sentinel));
 
-  // GoAkt tries the users' serializers in random order and answers with the last one's text; here
-  // CBOR always comes first.
-  std::string text = "remote: not a reliable delivery frame";
-  for (const Format format : {Format::cbor, Format::json}) {
-    if ((format == Format::cbor ? cbor_ : json_).empty()) continue;
-    auto message = decode_as(format, payload);
-    if (message) return Incoming(*std::move(message));
-    text = message.error().message();
+  const auto named = read_named(payload);
+  auto found = named ? by_name_.find(named->type_name) : by_name_.end();
+  if (named && found == by_name_.end() && !by_name_.empty())
+    found = by_name_.find(names::normalize_type(named->type_name));
+  if (found != by_name_.end()) {
+    const PayloadType& type = found->second;
+    GOAKT_TRY(Message message, without_exceptions(type, [&] { return type.decode(named->body); }));
+    return Incoming(std::move(message));
   }
-  if (unknown == UnknownTypes::keep) {
-    if (const auto named = read_named(payload))
-      return Incoming(
-          Message::make<UnknownMessage>(std::string(named->type_name), std::string(named->body)));
+  if (named && unknown == UnknownTypes::keep) {
+    GOAKT_TRY(Message message, Message::parse(named->type_name, named->body));
+    return Incoming(std::move(message));
   }
-  return not_serializable(std::move(text));
+  // These texts are GoAkt's. It tries the users' serializers in random order, and answers with the
+  // error of the last one.
+  const auto has = [&](Format format) {
+    return std::ranges::any_of(by_name_,
+                               [&](const auto& one) { return one.second.format == format; });
+  };
+  const std::string last = has(Format::json) ? "JSON" : has(Format::cbor) ? "CBOR" : "";
+  if (last.empty()) return not_serializable("remote: not a reliable delivery frame");
+  if (!named) return not_serializable("remote: malformed or truncated " + last + " frame");
+  return not_serializable("remote: " + last +
+                          " type not registered: " + std::string(named->type_name));
 }
 
 }  // namespace goakt::wire

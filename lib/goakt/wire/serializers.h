@@ -4,8 +4,8 @@
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 #include "goakt/message/type.h"
-#include "goakt/wire/fields.h"
 #include "goakt/wire/payload.h"
+#include "goakt/wire/payload_type.h"
 #include "goakt/wire/sentinel.h"
 
 #include <cstdint>
@@ -19,33 +19,6 @@
 
 namespace goakt::wire {
 
-// Go's name of a built-in type ("string", "int64", ...), or "" for all other types.
-template <class M>
-constexpr std::string_view builtin_name() {
-  if constexpr (std::same_as<M, std::string>) return "string";
-  if constexpr (std::same_as<M, bool>) return "bool";
-  if constexpr (std::same_as<M, std::int8_t>) return "int8";
-  if constexpr (std::same_as<M, std::int16_t>) return "int16";
-  if constexpr (std::same_as<M, std::int32_t>) return "int32";
-  if constexpr (std::same_as<M, std::int64_t>) return "int64";
-  if constexpr (std::same_as<M, std::uint8_t>) return "uint8";
-  if constexpr (std::same_as<M, std::uint16_t>) return "uint16";
-  if constexpr (std::same_as<M, std::uint32_t>) return "uint32";
-  if constexpr (std::same_as<M, std::uint64_t>) return "uint64";
-  if constexpr (std::same_as<M, float>) return "float32";
-  if constexpr (std::same_as<M, double>) return "float64";
-  return {};
-}
-
-// The CBOR or JSON encoding of one C++ type.
-struct PayloadType {
-  std::string name;  // the same on all nodes: Go's PACKAGE.TYPE in lower case
-  Format format = Format::cbor;
-  const MessageType* type = nullptr;
-  void (*write)(const void* value, ValueWriter& out) = nullptr;
-  bool (*read)(const Value& from, void* value) = nullptr;
-};
-
 // A decoded payload: a message of a user or of the runtime.
 using Incoming = std::variant<Message, Sentinel>;
 
@@ -54,7 +27,7 @@ using Incoming = std::variant<Message, Sentinel>;
 enum class UnknownTypes : std::uint8_t { refuse, keep };
 
 // Encodes and decodes the messages of remote actors. All protobuf messages are supported. Register
-// types that are sent as CBOR or JSON, under the same name on all nodes:
+// other types, under the same name on all nodes:
 //
 //   serializers.add<Order>(Format::cbor, "main.order");
 //
@@ -65,14 +38,7 @@ class GOAKT_API Serializers {
   // Error: invalid_argument if the name is empty, or if the name or the type is registered already.
   template <class M>
   [[nodiscard]] Status add(Format format, std::string_view name = builtin_name<M>()) {
-    return add(PayloadType{
-        .name = std::string(name),
-        .format = format,
-        .type = &message_type<M>(),
-        .write = [](const void* value,
-                    ValueWriter& out) { write_value(out, *static_cast<const M*>(value)); },
-        .read = [](const Value& from,
-                   void* value) { return read_value(from, *static_cast<M*>(value)); }});
+    return add(PayloadType::of<M>(format, name));
   }
 
   [[nodiscard]] Status add(PayloadType type);
@@ -91,14 +57,7 @@ class GOAKT_API Serializers {
                                               UnknownTypes unknown = UnknownTypes::refuse) const;
 
  private:
-  using ByName = std::map<std::string, PayloadType, std::less<>>;
-
-  ByName& names(Format format) { return format == Format::cbor ? cbor_ : json_; }
-
-  Result<Message> decode_as(Format format, std::string_view payload) const;
-
-  ByName cbor_;
-  ByName json_;
+  std::map<std::string, PayloadType, std::less<>> by_name_;
   std::unordered_map<const MessageType*, const PayloadType*> by_type_;
 };
 

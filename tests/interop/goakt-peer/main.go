@@ -66,6 +66,8 @@ func (*Echo) Receive(ctx *actor.ReceiveContext) {
 		}
 		say("received", "actor", ctx.Self().Name(), "text", message.GetValue(), "sender", sender)
 		ctx.Response(wrapperspb.String("re:" + message.GetValue()))
+	case *Order:
+		receiveOrder(ctx, message)
 	default:
 		receiveOther(ctx)
 	}
@@ -138,6 +140,8 @@ func (n *node) doInCluster(ctx context.Context, command, name, text string) erro
 	case "ask":
 		answer, err := n.echo.SendSync(ctx, name, wrapperspb.String(text), patience)
 		return sayAnswer(answer, err)
+	case "order":
+		return sayReceipt(n.echo.SendSync(ctx, name, &Order{ID: text, Amount: 7}, patience))
 	case "request":
 		return n.request(ctx, name, text)
 	case "grain":
@@ -341,7 +345,7 @@ func start(name, compression, cluster string, port int) (*node, error) {
 		port = free
 	}
 	options := []actor.Option{actor.WithLogger(log.DiscardLogger), actor.WithPubSub(),
-		actor.WithRemote(remote.NewConfig(*ownHost, port, remote.WithCompression(kind)))}
+		actor.WithRemote(remote.NewConfig(*ownHost, port, append(structOptions(), remote.WithCompression(kind))...))}
 	if cluster != "" {
 		options = append(options, clusterOf(name, cluster))
 	}

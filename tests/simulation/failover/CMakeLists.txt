@@ -1,7 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_failover --sweep 5000 [--moves]
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc ../names/etcd_model.cc
+list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc ${etcd_model}
      ../moves/ledger.cc ../moves/messages.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/store/io/map_store.cc)
 goakt_simulation(failover LINK goakt_simulation_etcd gossip dmap/io cluster/placement base SWEEP 14)

@@ -1,7 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_moves --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../names/store.cc ../names/etcd_model.cc)
+list(APPEND sources ../names/store.cc ${etcd_model})
 goakt_simulation(moves LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 60)
 
 goakt_planted_fault(record-not-given-back cluster/names/claims.cc

@@ -1,6 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
+list(APPEND sources ${etcd_model})
 goakt_simulation(names LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 100)
 goakt_sweep(sim.names.relocation names 60 --relocation)
 # etcd applies the first attempt of a repeated write after the actor has stopped.

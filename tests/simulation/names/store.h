@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/cluster/store/io/etcd_store.h"
+#include "goakt/testkit/cluster/etcd_model.h"
 #include "tests/simulation/machine_clock.h"
-#include "tests/simulation/names/etcd_model.h"
 #include "tests/simulation/world.h"
 
 #include <cstdint>
@@ -18,12 +18,15 @@
 
 namespace sim::names {
 
+namespace etcd = goakt::etcd;
+
 using goakt::ErrorCode;
 using goakt::Result;
 using goakt::cluster::StoreChange;
 using goakt::cluster::StoreWatch;
 using goakt::cluster::StoreWrite;
 using goakt::cluster::WatchedChanges;
+using goakt::testkit::EtcdModel;
 
 // Functions that travel through the streams of the simulation. A stream carries only their numbers,
 // which saves a serialization of requests and responses.

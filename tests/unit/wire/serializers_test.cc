@@ -105,7 +105,8 @@ TEST_CASE("a name or type can be registered only once") {
   CHECK(!serializers.add<Item>(Format::json, "main.item"));
   CHECK(!serializers.add<Order>(Format::cbor, "MAIN.item"));
   CHECK(!serializers.add<Order>(Format::cbor));
-  CHECK(serializers.add<Order>(Format::json, "main.item"));
+  // A payload does not say which format it has.
+  CHECK(!serializers.add<Order>(Format::json, "main.item"));
 }
 
 TEST_CASE("a type without a serializer is rejected with GoAkt's text") {

@@ -10,6 +10,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
 
@@ -71,10 +72,8 @@ tl::unexpected<Error> blocking_ask_in_durable_actor() {
   return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
 }
 
-}  // namespace
-
-Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
-                    const std::stop_token* canceled) {
+Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
+                             const std::stop_token* canceled) {
   Cell* cell = PidAccess::cell(to);
   if (GOAKT_UNLIKELY(cell == nullptr || timeout.count() <= 0)) {
     delete_envelope(message);
@@ -131,6 +130,18 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
     return unexpected(ask_timeout_error(to, type, timeout));
   }
   return take_reply(slot);
+}
+
+}  // namespace
+
+Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
+                    const std::stop_token* canceled) {
+  if (GOAKT_LIKELY(message->context == nullptr) || !to)
+    return ask_and_wait(to, message, timeout, canceled);
+  auto span = begin_ask_span(*to.system(), *message);
+  auto reply = ask_and_wait(to, message, timeout, canceled);
+  end_span(span, reply ? nullptr : &reply.error());
+  return reply;
 }
 
 Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message message,

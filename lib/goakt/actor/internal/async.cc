@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/request_record.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/checked_time.h"
 
@@ -235,6 +236,7 @@ bool PendingReply::begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& m
   state.target = PidAccess::cell(target);
   open_slot(state);
   if (ctx.context() != nullptr) inherit_context(*ctx.context(), message);
+  if (message.context != nullptr) state.span = begin_ask_span(ctx.system(), message);
   message.origin = origin_of(*state.slot);
   set_ask_deadline(*state.slot, time_after(self.system->clock.now(), timeout));
   // Before the message is sent, because the target may ask this actor before the coroutine is
@@ -291,6 +293,7 @@ void PendingReply::suspend(std::coroutine_handle<> waiting) {
 
 Result<Message> PendingReply::take() {
   State& state = *state_;
+  end_span(state.span, state.slot != nullptr ? state.slot->error.get() : state.error.get());
   if (state.error) return unexpected(std::move(*state.error));
   if (state.slot == nullptr) return fail(ErrorCode::request_canceled);
   Envelope* reply = std::exchange(state.slot->reply, nullptr);

@@ -49,6 +49,7 @@ struct PendingReply::State {
   Cell* target = nullptr;        // for cycle detection
   std::unique_ptr<Error> error;  // set if the ask failed before it was sent
   std::coroutine_handle<> waiting;
+  std::unique_ptr<Span> span;  // of an ask, if it is recorded
 };
 
 // Ends all coroutine handlers and requests of an actor that stops or restarts: what they await

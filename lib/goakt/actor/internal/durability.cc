@@ -291,7 +291,7 @@ Envelope* Durability::begin_due_message() {
     end_step({.effects = {failure_of(due.number, message.error())}});
     return nullptr;
   }
-  handling_ = Handling{ContextRef::share(message->get()->context), due.number};
+  handling_ = Handling{.due_message = due.number};
   return message->release();
 }
 
@@ -315,7 +315,7 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   }
   if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
   if (!message.idempotency_key().empty()) return begin_keyed(std::move(message));
-  handling_ = Handling{.context = ContextRef::share(envelope->context), .origin = envelope->origin};
+  handling_ = Handling{.origin = envelope->origin};
   return message.release();
 }
 
@@ -417,6 +417,9 @@ void Durability::end_message(ReceiveContext& ctx) {
     changes.effects.push_back(refusal != nullptr
                                   ? failure_of(*handling.due_message, *refusal)
                                   : Effect{Effect::Op::done, {}, *handling.due_message});
+  if (handling.context && (changes.state || !changes.effects.empty()))
+    gate_.trace_commit(Span(ctx.system(), handling.context.get(),
+                            "commit " + std::string(kind_.name), SpanKind::client));
   const std::uint64_t origin = message.get()->origin;
   const bool is_ask = origin_kind(origin) == OriginKind::slot;
   if (forwards && !is_rolled_back) {
@@ -470,9 +473,7 @@ Envelope* Durability::begin_keyed(Message message) {
     set_aside(std::move(message));
     return nullptr;
   }
-  handling_ = Handling{.context = ContextRef::share(message.get()->context),
-                       .origin = message.get()->origin,
-                       .key = Key{std::move(key), *digest}};
+  handling_ = Handling{.origin = message.get()->origin, .key = Key{std::move(key), *digest}};
   return message.release();
 }
 

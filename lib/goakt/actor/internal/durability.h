@@ -58,6 +58,11 @@ class Durability {
   Envelope* begin_due_message();
   Envelope* begin_message(Envelope* message);
 
+  // Sets what the durable messages of the handler inherit. It may be null.
+  void set_context(const MessageContext* context) {
+    handling_->context = ContextRef::share(context);
+  }
+
   bool is_handling() const { return handling_.has_value(); }
 
   // Returns true while a message waits for the reply that may be stored under its key.
@@ -101,7 +106,7 @@ class Durability {
 
   // What a handler has done so far.
   struct Handling {
-    ContextRef context;
+    ContextRef context = {};
     std::optional<std::int64_t> due_message = {};  // its number, if the message is a durable one
     std::uint64_t origin = 0;                      // of the message
     std::optional<Key> key = {};                   // until it is stored

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/envelope_list.h"
 #include "goakt/actor/internal/own_timers.h"
 #include "goakt/actor/internal/pid_set.h"
+#include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
@@ -87,6 +88,7 @@ struct CellExtension {
   std::atomic<std::uint32_t> stash_size{0};  // any thread may read
 
   std::unique_ptr<OwnTimers> timers;
+  std::unique_ptr<ActivationTime> activation_time;  // of a grain, if there is a tracer
   // Not shared; this type of pointer needs no definition of the class.
   std::shared_ptr<Durability> durability;
 

@@ -30,6 +30,8 @@ struct Release {
   }
 
   void operator()(OutputGate::Action& action) const { action(); }
+
+  void operator()(Span& commit) const { commit.end(); }
 };
 
 struct Discard {
@@ -53,6 +55,8 @@ struct Discard {
   }
 
   void operator()(OutputGate::Action&) {}
+
+  void operator()(Span& commit) { commit.set_error(error.message()); }
 };
 
 }  // namespace

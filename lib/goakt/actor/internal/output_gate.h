@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/worker_pool.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/span.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
@@ -50,7 +51,7 @@ class OutputGate {
 
   // Any other output, such as a publication.
   using Action = std::function<void()>;
-  using Output = std::variant<Reply, Delivery, Handled, Action>;
+  using Output = std::variant<Reply, Delivery, Handled, Action, Span>;
 
   explicit OutputGate(Cell& cell) : cell_(cell) {}
 
@@ -59,6 +60,11 @@ class OutputGate {
 
   // Takes ownership.
   void hold(const Pid& to, Envelope* message, bool is_handled_tell = false);
+
+  // Ends the span when the running step is confirmed, before its other outputs leave.
+  void trace_commit(Span span) {
+    if (span.is_recording()) staged_.emplace(staged_.begin(), std::move(span));
+  }
 
   bool has_staged() const { return !staged_.empty(); }
 

@@ -26,6 +26,8 @@ struct ReceiveAccess {
 
   static std::unique_ptr<Error>& rejection(ReceiveContext& ctx) { return ctx.rejection_; }
 
+  static std::unique_ptr<Span>& span(ReceiveContext& ctx) { return ctx.span_; }
+
   static AsyncReceive*& async(ReceiveContext& ctx) { return ctx.async_; }
 
   static Pid& answered(ReceiveContext& ctx) { return ctx.answered_; }

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/timers.h"
 #include "goakt/actor/request.h"
+#include "goakt/actor/span.h"
 
 #include <atomic>
 #include <memory>
@@ -44,6 +45,7 @@ struct RequestRecord {
   RequestRecord* previous = nullptr;  // list of the actor's requests
   RequestRecord* next = nullptr;
   RequestCallback callback;
+  std::unique_ptr<Span> span;  // if it is recorded
   // The outcome, kept until the user sets a callback.
   Envelope* reply = nullptr;
   std::unique_ptr<Error> error;

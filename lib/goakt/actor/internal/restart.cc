@@ -81,6 +81,7 @@ void open_mailbox(Cell& cell) {
 
 void finish_activation(Cell& cell) {
   if (CellExtension* const x = extension_or_null(cell)) {
+    if (x->activation_time) x->activation_time->end = SystemClock::instance().wall();
     x->start.reset();
     x->stop_mode = StopMode::stop;
     finish_all(std::exchange(x->completions, {}), {});
@@ -206,6 +207,8 @@ void begin_start(Cell& cell) {
 }
 
 void begin_activation(Cell& cell) {
+  if (cell.system->options.tracer)
+    extension_of(cell).activation_time.reset(new ActivationTime{SystemClock::instance().wall()});
   const bool waits = cell.has(kStartsAsync);
   // Most grains start at once, and need no extension.
   Status status =

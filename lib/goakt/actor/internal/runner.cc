@@ -14,6 +14,7 @@
 #include "goakt/actor/internal/signal_stack.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/base/handler_error.h"
@@ -217,6 +218,10 @@ void passivate_by_count(Cell& cell) {
     begin_stop(cell, StopMode::passivate, nullptr);
 }
 
+bool is_traced(const Cell& cell, const Envelope& message) {
+  return message.context != nullptr && cell.system->options.tracer != nullptr;
+}
+
 // Destroys a control message that needs no handler. There is no reply to an ask of it.
 void discard_control(Envelope* message) {
   fail_ask(*message, Error(ErrorCode::no_reply));
@@ -239,10 +244,22 @@ void discard_control(Envelope* message) {
   delete_envelope(message);
 }
 
+// The span ends in conclude(), which a coroutine handler reaches in a later turn.
+void Runner::handle_traced(Cell& cell, Envelope* message) {
+  note_handling(message->type);
+  Access::span(ctx_) = begin_handler_span(cell, *message);
+  Access::envelope(ctx_) = message;
+  Access::outcome(ctx_) = 0;
+  call_behaviour(cell, ctx_, *message);
+  conclude(cell, ctx_);
+}
+
 // `message` is the result of Durability::begin_message or begin_due_message.
 void Runner::handle_durable(Cell& cell, Durability& durability, Envelope* message) {
   if (message == nullptr) return;
   note_handling(message->type);
+  if (is_traced(cell, *message)) Access::span(ctx_) = begin_handler_span(cell, *message);
+  durability.set_context(message->context);
   Access::envelope(ctx_) = message;
   Access::outcome(ctx_) = 0;
   {
@@ -285,7 +302,10 @@ template <bool kPlain>
   if (message == nullptr) return false;
   if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);
   state_.handling.store(message->type, std::memory_order_release);
-  handle(cell, message);
+  if (!kPlain && is_traced(cell, *message))
+    handle_traced(cell, message);
+  else
+    handle(cell, message);
   return true;
 }
 
@@ -456,7 +476,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
 
 TurnEnd Runner::turn(Cell& cell, std::uint32_t allowance) {
   const bool plain =
-      !cell.has(kCountPassivation | kAdmission | kDurable) && !cell.system->options.metrics;
+      !cell.has(kCountPassivation | kAdmission | kDurable) && !cell.system->is_instrumented;
   return GOAKT_LIKELY(plain) ? run<true>(cell, allowance) : run<false>(cell, allowance);
 }
 
@@ -515,6 +535,7 @@ void note_handling(const MessageType* type) {
 
 void conclude(Cell& cell, ReceiveContext& ctx) {
   Envelope* message = Access::envelope(ctx);
+  end_span(Access::span(ctx), Access::error(ctx).get());
   Durability* const durability = durability_of(cell);
   if (durability != nullptr && durability->is_handling() && message != nullptr)
     return durability->end_message(ctx);

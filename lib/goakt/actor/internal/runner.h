@@ -31,10 +31,11 @@ class Runner {
 
  private:
   // kPlain: the actor is not durable, its mailbox is not bounded, the actor is not passivated after
-  // a number of messages, and turns are not timed.
+  // a number of messages, and turns are neither timed nor traced.
   template <bool kPlain>
   TurnEnd run(Cell& cell, std::uint32_t allowance);
   void handle(Cell& cell, Envelope* message);
+  void handle_traced(Cell& cell, Envelope* message);
   void handle_any(Cell& cell, Envelope* message);
   void handle_durable(Cell& cell, Durability& durability, Envelope* message);
   bool handle_next_durable(Cell& cell, Durability& durability);

@@ -297,6 +297,7 @@ Status System::stop() {
   shutdown.run(ShutdownPhase::after_actors_stop, ShutdownPhase::after_actors_stop,
                std::max(deadline, time_after(clock.now(), timeout / 10)));
   dispatcher.normal().drain_lanes();
+  callback_asks.close();
   timers.stop();
   if (state_client) state_client->close();
   watchdog.stop();

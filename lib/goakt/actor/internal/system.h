@@ -2,6 +2,7 @@
 
 #include "goakt/actor/cluster_ports.h"
 #include "goakt/actor/event_stream.h"
+#include "goakt/actor/internal/callback_asks.h"
 #include "goakt/actor/internal/cell.h"
 #include "goakt/actor/internal/cell_store.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -79,6 +80,7 @@ class System {
   ActorSystem* facade = nullptr;
   const std::string name;
   const SystemOptions options;
+  const bool is_instrumented = options.metrics || options.tracer != nullptr;
   const ClusterPorts ports;
   std::atomic<std::int64_t> mailbox_soft_limit;  // initially that of the options
   const std::shared_ptr<Clock> clock_owner;
@@ -111,6 +113,7 @@ class System {
   RemoteWatches remote_watches;
   Forwarders forwarders{*this};
   Grains grains{*this};
+  CallbackAsks callback_asks;
   std::shared_ptr<Placer> placer;  // constant after the start
   Topics topics;
   std::shared_ptr<goakt::state::Client>

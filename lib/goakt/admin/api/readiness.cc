@@ -3,6 +3,7 @@
 #include "goakt/actor/state_access.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/node/application.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 #include "goakt/state/client.h"
@@ -48,6 +49,13 @@ std::vector<Check> check_readiness(node::Node& node) {
       checks.push_back(
           {"rebalance", false, Problem::starting, "the node is receiving its share of the actors"});
   }
+  if (node.is_stopping()) {
+    checks.push_back({"shutdown", false, Problem::stopping, "the node is stopping"});
+    return checks;
+  }
+  for (const auto& [name, failure] : node.application().readiness())
+    checks.push_back({name, failure.empty(), Problem::application_not_ready,
+                      failure.empty() ? "" : "the readiness check " + name + " fails", failure});
   return checks;
 }
 

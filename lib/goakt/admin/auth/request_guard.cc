@@ -23,6 +23,14 @@ bool is_json(std::string_view type) {
   return type == kJsonType || type == kLinesType || type == "application/merge-patch+json";
 }
 
+// Browsers send no Origin for images, scripts and frames, but they say who wants to load them.
+// Other sites may still link to the node.
+bool is_loaded_by_other_site(const httpd::Request& request) {
+  const std::string_view site = request.header("sec-fetch-site");
+  return (site == "cross-site" || site == "same-site") &&
+         request.header("sec-fetch-dest") != "document";
+}
+
 }  // namespace
 
 std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
@@ -49,6 +57,9 @@ std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_
     return ProblemDetails(Problem::invalid_argument, "a request needs one Host header");
   if (!is_unix)
     if (auto refusal = check_site(request, is_tls, names)) return refusal;
+  if (is_loaded_by_other_site(request))
+    return ProblemDetails(Problem::forbidden,
+                          "requests from web pages of other sites are not accepted");
   if (request.body.empty()) return std::nullopt;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
     return ProblemDetails(Problem::invalid_argument, request.method + " must not have a body");

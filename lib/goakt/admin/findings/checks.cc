@@ -84,9 +84,11 @@ class Inspection {
 void inspect_readiness(Inspection& in) {
   const std::string id = in.node.id();
   for (const Check& check : check_readiness(in.node)) {
+    if (!check.ok && check.problem == Problem::application_not_ready)
+      in.add(FindingKind::application, id, id + ": " + check.detail + ": " + check.cause);
     // A node that is drained or is stopping is not ready either, but on purpose.
     if (check.ok || check.problem != Problem::no_quorum) continue;
-    if (std::string_view(check.name) == "quorum")
+    if (check.name == "quorum")
       in.add(FindingKind::quorum, {}, "only " + check.detail + " are present");
     else
       in.add(FindingKind::paused, id, id + ": " + check.detail);

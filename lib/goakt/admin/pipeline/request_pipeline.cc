@@ -1,6 +1,7 @@
 #include "goakt/admin/pipeline/request_pipeline.h"
 
 #include "goakt/admin/api/query_values.h"
+#include "goakt/admin/console/console.h"
 #include "goakt/admin/pipeline/watch.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/text.h"
@@ -43,6 +44,7 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, node::Node& n
                   static_cast<double>(settings.number("admin.rate")) * 0.4,
                   SystemClock::instance()),
       idempotency_(SystemClock::instance()) {
+  add_console_routes(console_routes_);
   add_startup_routes(startup_routes_, node, admin_metrics);
 }
 
@@ -94,6 +96,7 @@ Response RequestPipeline::process(Request& request) {
   }
   // Requests with invalid credentials continue without a role, so that health checks still work.
   if (!known) request.role = Role::none;
+  if (is_console_path(request.path)) return console_routes_.dispatch(request);
   if (!is_open_) return respond_while_starting(request);
   if (const auto routed = node_router_.route(request); !routed)
     return routed.error().to_response(request);

@@ -58,6 +58,7 @@ class RequestPipeline {
   const Router& router_;
   AdminMetrics& admin_metrics_;
   const NodeRouter node_router_;
+  Router console_routes_;
   Router startup_routes_;
   std::atomic<bool> is_open_{false};
   std::unique_ptr<Access> access_;

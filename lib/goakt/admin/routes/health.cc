@@ -40,7 +40,9 @@ class History {
 
 // Responds with 200 and "ok", or with the problem of the first failed check. With `verbose`, with
 // the results of all checks.
-HandlerResult health(const Request& request, const std::vector<Check>& checks, History& history) {
+HandlerResult health(const Request& request, std::vector<Check> checks, History& history) {
+  for (Check& check : checks)
+    if (!check.cause.empty() && request.role != Role::none) check.detail += ": " + check.cause;
   const Check* failing = nullptr;
   Json list = Json::array();
   for (const Check& check : checks) {

@@ -9,7 +9,7 @@ namespace goakt::admin {
 
 namespace {
 
-HandlerResult index(const Request&) {
+HandlerResult index(const Request& request) {
   Json versions = Json::array();
   versions.push_back("v1");
   Json links;
@@ -18,6 +18,7 @@ HandlerResult index(const Request&) {
   Json json;
   json.set("api", "goaktd").set("versions", std::move(versions)).set("impl", "cpp");
   json.set("version", GOAKT_VERSION).set("links", std::move(links));
+  json.set("caller", request.caller).set("role", role_name(request.role));
   return json_response(json);
 }
 

@@ -20,6 +20,7 @@
 #include "goakt/node/plugin.h"
 #include "goakt/node/remoting.h"
 #include "goakt/observe/exposition.h"
+#include "goakt/observe/trace_exporter.h"
 #include "goakt/remoting/client.h"
 #include "goakt/state/client.h"
 
@@ -420,6 +421,15 @@ void administration(Exposition& out, node::Node& node, const AdminMetrics& admin
   if (admin_metrics.write_others) admin_metrics.write_others(out);
 }
 
+void application(Exposition& out, node::Node& node) {
+  if (const observe::TraceExporter* const exporter = node.trace_exporter())
+    out.family("goakt_spans_total", Type::counter,
+               "Spans that the collector has accepted, and spans that were dropped.")
+        .sample({{"result", "exported"}}, static_cast<double>(exporter->exported()))
+        .sample({{"result", "dropped"}}, static_cast<double>(exporter->dropped()));
+  for (const metrics::Metric& metric : node.kinds().metrics()) metric.write(out);
+}
+
 void certificates(Exposition& out, node::Node& node, const AdminMetrics& admin_metrics) {
   using Expiry = std::optional<std::chrono::sys_seconds>;
   const Expiry admin = admin_metrics.tls() ? admin_metrics.tls()->expiry() : std::nullopt;
@@ -483,6 +493,7 @@ std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics,
   administration(out, node, admin_metrics);
   certificates(out, node, admin_metrics);
   process(out, node);
+  application(out, node);
   return std::move(out).finish();
 }
 

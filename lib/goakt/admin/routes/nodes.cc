@@ -266,7 +266,7 @@ Response own_node_response(node::Node& node) {
 Json config_json(node::Node& node) {
   const config::Settings settings = node.settings();
   Json items = Json::array();
-  for (const config::Key& key : config::keys()) {
+  for (const config::Key& key : settings.keys()) {
     Json item;
     const bool masked = key.secret && !settings.text(key.name).empty();
     item.set("key", key.name);

@@ -1,11 +1,10 @@
 #include "goakt/node/internal/actor_names.h"
 
-#include "goakt/actor/grain_access.h"
-#include "goakt/actor/move.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
 #include "goakt/dmap/io/map_service.h"
+#include "goakt/node/hosting.h"
 
 #include <algorithm>
 #include <atomic>
@@ -80,11 +79,7 @@ void stop_duplicate(ActorSystem& system, EventLog& events, const Logger& log,
   constexpr const char* kText = "another node has taken over the name of an actor; it is stopped";
   log.error(kText, {{"actor", name}});
   events.add({0, SystemClock::instance().wall(), "actor.duplicate", name, kText});
-  if (const auto grain = GrainId::from_path(name)) return GrainAccess(system).give_up(*grain);
-  const RemoteAccess runtime(system);
-  // In the order in which an actor passes these states.
-  const Pid starting = runtime.find_starting(name);
-  if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
+  give_up_name(system, name);
 }
 
 cluster::RegistryOptions registry_options(const Remoting& remoting,

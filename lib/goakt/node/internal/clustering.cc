@@ -1,11 +1,11 @@
 #include "goakt/node/internal/clustering.h"
 
-#include "goakt/actor/publish.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/topics/remote_topics.h"
+#include "goakt/node/hosting.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 
@@ -45,21 +45,6 @@ Result<std::unique_ptr<discovery::PeerFinder>> find_peers(const config::Settings
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
   return std::make_unique<discovery::PeerFinder>(std::move(options));
-}
-
-void publish_event(ActorSystem& system, const cluster::MembershipEvent& event) {
-  using Kind = cluster::MembershipEvent::Kind;
-  const auto now = SystemClock::instance().wall();
-  switch (event.kind) {
-    case Kind::joined:
-      return publish(system, NodeJoined{event.node, now});
-    case Kind::left:
-      return publish(system, NodeLeft{event.node, now});
-    case Kind::failed:
-      return publish(system, NodeFailed{event.node, now});
-    case Kind::leader_changed:
-      return publish(system, LeaderChanged{event.node, now});
-  }
 }
 
 // Returns the remedies for the defaults that do not suit a cluster with GoAkt (Go) members.
@@ -107,12 +92,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.resolver = store.resolver;
   options.log = log.named("cluster");
   options.keep_waiting = std::move(keep_waiting);
-  options.on_event = [&system](const cluster::MembershipEvent& event) {
-    using Kind = cluster::MembershipEvent::Kind;
-    if (event.kind == Kind::left || event.kind == Kind::failed)
-      RemoteAccess(system).node_left(event.remoting.text());
-    publish_event(system, event);
-  };
+  options.on_event = std::bind_front(&report_membership, std::ref(system));
   const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
   options.on_peers =
       [client = remoting.shared_client(), log = options.log, is_go,

@@ -54,15 +54,9 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
   if (payload == kWakeUpPayload) return Message::make<WakeUp>();
   if (payload == kActivatePayload) return Message::make<ActivateGrain>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
-  auto incoming = serializers.decode_other(payload);
-  if (!incoming) {
-    const auto named = wire::read_named(payload);
-    if (!named || unknown == wire::UnknownTypes::refuse)
-      return unexpected(std::move(incoming).error());
-    return Message::parse(named->type_name, named->body);
-  }
-  if (auto* message = std::get_if<Message>(&*incoming)) return std::move(*message);
-  return runtime_message(std::get<wire::Sentinel>(*std::move(incoming)));
+  GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
+  if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);
+  return runtime_message(std::get<wire::Sentinel>(std::move(incoming)));
 }
 
 }  // namespace goakt::remoting

@@ -14,10 +14,10 @@ set_source_files_properties(${CMAKE_BINARY_DIR}/all_headers.cc PROPERTIES
 
 add_executable(outside outside.cc ${CMAKE_BINARY_DIR}/all_headers.cc)
 # (protobuf: its own inline functions are kept too)
-target_link_libraries(outside PRIVATE goakt::goakt goakt::adapters protobuf::libprotobuf)
+target_link_libraries(outside PRIVATE goakt::goakt protobuf::libprotobuf)
 
 add_executable(member member.cc)
-target_link_libraries(member PRIVATE goakt::adapters)
+target_link_libraries(member PRIVATE goakt::daemon)
 
 # Proto files outside of this folder: one by its own name, one below a PROTO_PATH.
 goakt_add_plugin(NAME shop SOURCES plugin.cc PROTOS ../protos/shop.proto ../api/goods/article.proto

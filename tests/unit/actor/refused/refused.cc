@@ -81,6 +81,8 @@ class Generic final : public Actor {
   auto filled = co_await ctx.ask<Number>(pid, fill, 1s);
   auto captured = co_await ctx.ask<Number>(
       pid, [&](Text& t) { t = text; }, 1s);
+  auto by_name = co_await ctx.ask<Number, Text>("name", 1s, "in place");
+  auto placed = co_await ctx.spawn_on("a", "b", {.placement = {}});  // await-ok: a NodeChoice
 #elif CASE == 1  // expect: name this message first, or build it in place
   auto reply = co_await ctx.ask<Number>(pid, Text{"temporary"}, 1s);  // await-ok: refused
 #elif CASE == 2  // expect: capture by reference, or name the function first
@@ -96,6 +98,10 @@ class Generic final : public Actor {
   auto done = co_await ctx.offload([text] { return Number{1}; });  // await-ok: refused
 #elif CASE == 7  // expect: an actor derives from goakt::Actor
   auto child = ctx.spawn<NoActor>("child");
+#elif CASE == 8  // expect: name these options first
+  auto placed = co_await ctx.spawn_on("name", "kind", SpawnOnOptions());  // await-ok: refused
+#elif CASE == 9  // expect quoted: in a coroutine, use GOAKT_CO_TRY
+  GOAKT_TRY(auto child, ctx.child("name"));
 #endif
   co_return;
 }

@@ -26,7 +26,7 @@ def main(folder):
     source, *compiler = sys.argv[1:]
     code = pathlib.Path(source).read_text(encoding="utf-8")
     compiler = precompile(compiler, code, folder)
-    cases = re.findall(r"#elif CASE == (\d+)  // expect( only)?: (.*)", code)
+    cases = re.findall(r"#elif CASE == (\d+)  // expect( only| quoted)?: (.*)", code)
     if not cases:
         sys.exit("no cases found")
     failures = 0
@@ -34,16 +34,16 @@ def main(folder):
     if good.returncode != 0:
         failures += 1
         print("what is allowed does not compile:\n" + good.stderr)
-    for case, only, text in cases:
+    for case, how, text in cases:
         result = compile_case(compiler, source, case)
         errors = [line for line in result.stderr.splitlines() if "error:" in line]
         if result.returncode == 0:
             failures += 1
             print(f"case {case} compiles, but must not: {text}")
-        elif not any(text in line for line in errors):
+        elif text not in (result.stderr if how == " quoted" else "\n".join(errors)):
             failures += 1
             print(f"case {case} is refused without saying '{text}':\n" + "\n".join(errors))
-        elif only and len(errors) != 1:
+        elif how == " only" and len(errors) != 1:
             failures += 1
             print(f"case {case} is refused with more than one error:\n" + "\n".join(errors))
     print(f"{len(cases)} refused forms, {failures} failures")

@@ -121,12 +121,22 @@ struct StoreUsers {
 
 GOAKT_API StoreUsers find_store_users(const std::vector<MemberInfo>& members);
 
+// What placement needs to know about the members. In a TestCluster, it does not come from gossip.
+class GOAKT_API MemberList {
+ public:
+  virtual ~MemberList() = default;
+
+  // Returns all known members, the oldest first. May block.
+  virtual std::vector<MemberInfo> members() const = 0;
+  virtual bool has_quorum() const = 0;
+};
+
 // This node's membership of the cluster. The leader is the oldest member that is present; each
 // member computes it on its own.
 //
 // For as long as it runs, it contacts the seeds at which no member is present, and members that
 // have failed (JoinPolicy). Thread-safe.
-class GOAKT_API Membership {
+class GOAKT_API Membership final : public MemberList {
  public:
   // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.
   // Errors: address_in_use, invalid_argument.
@@ -140,7 +150,7 @@ class GOAKT_API Membership {
   [[nodiscard]] static Result<std::unique_ptr<Membership>> start(MembershipOptions options,
                                                                  Duration timeout);
   // Calls stop().
-  ~Membership();
+  ~Membership() override;
   Membership(const Membership&) = delete;
   Membership& operator=(const Membership&) = delete;
 
@@ -170,7 +180,7 @@ class GOAKT_API Membership {
   std::size_t size() const;
   std::size_t quorum() const noexcept;
 
-  bool has_quorum() const { return size() >= quorum(); }
+  bool has_quorum() const override { return size() >= quorum(); }
 
   // Returns null if the cluster has no split-brain resolver.
   SplitBrainResolver* resolver() const noexcept;
@@ -185,7 +195,7 @@ class GOAKT_API Membership {
   std::vector<NodeMeta> peers() const;
   // Returns all known members, the oldest first. Members that are dead or have left are included
   // until gossip removes them. Blocks until the gossip thread responds.
-  std::vector<MemberInfo> members() const;
+  std::vector<MemberInfo> members() const override;
   // Blocks until the gossip thread responds.
   gossip::GossipStats gossip_stats() const;
 

@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 
+#include "goakt/actor/system.h"
+#include "goakt/actor/virtual_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/run_blocking.h"
 #include "goakt/cluster/placement/io/remote_peers.h"
@@ -11,6 +13,7 @@
 #include "goakt/remoting/peer.h"
 
 #include <chrono>
+#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -44,6 +47,23 @@ Result<Pid> spawn_remotely(const KnownMember& member, remoting::Client& client,
   return client.pid_of(address);
 }
 
+// As coro::run_blocking(). A seeded system has no other thread, so it runs meanwhile.
+template <class Begin>
+Status run_spawn(const RemoteAccess& runtime, const Begin& begin) {
+  if (!runtime.options().seed) return coro::run_blocking<void>(begin);
+  const auto post = [runtime](Duration delay, std::function<void()> task) {
+    runtime.at(runtime.clock().now() + delay, [runtime, task] { runtime.run_blocking(task); });
+  };
+  const auto strand = std::make_shared<coro::Strand>(runtime.clock(), post);
+  std::optional<Status> result;
+  strand->template serve<void>([&](Status value) { result.emplace(std::move(value)); },
+                               [&] { return begin(*strand); });
+  const auto has_ended = [&] { return result || !runtime.system().is_running(); };
+  run_until(runtime.system(), has_ended, Duration::max());
+  strand->close();  // sets the result if the spawn has not ended
+  return *std::move(result);
+}
+
 }  // namespace
 
 ActorPlacer::ActorPlacer(SpawnHere spawn_here) : spawn_here_(std::move(spawn_here)) {}
@@ -63,6 +83,10 @@ void ActorPlacer::close() {
 }
 
 Status ActorPlacer::wait(Duration duration) {
+  if (const auto open = cluster(); open && open->client->runtime().options().seed) {
+    const auto is_closed = [this] { return !cluster(); };
+    run_until(open->client->runtime().system(), is_closed, std::exchange(duration, {}));
+  }
   const auto until = std::chrono::steady_clock::now() + duration;
   MutexLock lock(mutex_);
   while (cluster_ && std::chrono::steady_clock::now() < until) closed_.wait_until(lock, until);
@@ -126,7 +150,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .start = start,
       .use_existing = [&](const Address& address) { return keep(client.pid_of(address)); },
       .wait = [this](Duration delay, const Peers::Callback<void>& done) { done(wait(delay)); }};
-  GOAKT_CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
+  GOAKT_CHECK(run_spawn(client.runtime(), [&](coro::Strand& strand) {
     return spawn_actor(strand, environment, new_actor(name, kind, options));
   }));
   return result;

@@ -23,8 +23,8 @@ class Client;
 
 namespace goakt::cluster {
 
+class MemberList;
 class MemberStates;
-class Membership;
 class SharedRules;
 class Store;
 
@@ -36,7 +36,7 @@ class GOAKT_API ActorPlacer final : public Placer {
                                               const KindOptions& options)>;
 
   struct Cluster {
-    std::shared_ptr<const Membership> membership;
+    std::shared_ptr<const MemberList> membership;
     std::shared_ptr<remoting::Client> client;
     // Has the counters for `round_robin`. If it is null, this node counts for itself.
     std::shared_ptr<Store> store;

@@ -16,8 +16,8 @@ class Client;
 
 namespace goakt::cluster {
 
+class MemberList;
 class MemberStates;
-class Membership;
 class Registry;
 class SharedRules;
 class Store;
@@ -30,7 +30,7 @@ class Store;
 class GOAKT_API GrainPlacer final : public GrainDirectory {
  public:
   struct Cluster {
-    std::shared_ptr<const Membership> membership;
+    std::shared_ptr<const MemberList> membership;
     std::shared_ptr<remoting::Client> client;
     std::shared_ptr<Store> store;
     std::shared_ptr<Registry> registry;

@@ -27,6 +27,7 @@ namespace goakt::cluster {
 
 class ActorDirectory;
 class DepartedGoNodes;
+class Membership;
 class Relocator;
 class SharedRules;
 struct RelocatorOptions;

@@ -92,7 +92,7 @@ std::vector<Host> RemotePeers::survey(std::vector<KnownMember> members, Duration
   });
 }
 
-std::vector<KnownMember> known_members(const Membership& membership, const MemberStates* states) {
+std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states) {
   const std::vector<MemberInfo> members = membership.members();
   const StoreUsers users = find_store_users(members);
   std::vector<KnownMember> known;

@@ -14,8 +14,8 @@ class Peer;
 
 namespace goakt::cluster {
 
+class MemberList;
 class MemberStates;
-class Membership;
 
 // Sends the requests of placement through remoting. Thread-safe.
 class RemotePeers final : public Peers {
@@ -54,6 +54,6 @@ remoting::Peer peer_at(remoting::Client& client, const NodeAddress& node, Durati
 
 // Returns the members with valid metadata, the oldest first. Blocks until the gossip thread
 // responds. If `states` is null, all members are active.
-std::vector<KnownMember> known_members(const Membership& membership, const MemberStates* states);
+std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states);
 
 }  // namespace goakt::cluster

@@ -1,7 +1,8 @@
 #pragma once
 
 #include "goakt/backend/etcd/watch_cursor.h"
-#include "tests/simulation/world.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
 
 #include <functional>
 #include <map>
@@ -10,22 +11,21 @@
 #include <string_view>
 #include <vector>
 
-namespace sim::names {
+namespace goakt::testkit {
 
-namespace etcd = goakt::etcd;
-
-// The data of an etcd server: keys with revisions, leases, and the history of changes.
+// The data of an etcd server: keys with revisions, leases, and the history of changes. The
+// simulations in tests/simulation use it, too.
 class EtcdModel {
  public:
-  explicit EtcdModel(goakt::Clock& clock) : clock_(clock) {}
+  explicit EtcdModel(Clock& clock) : clock_(clock) {}
 
   std::optional<etcd::KeyValue> get(const std::string& key) const;
   std::vector<etcd::KeyValue> list(std::string_view prefix) const;
-  goakt::Result<etcd::TransactionResult> commit(const etcd::Transaction& transaction);
+  Result<etcd::TransactionResult> commit(const etcd::Transaction& transaction);
 
   etcd::LeaseId grant(Duration ttl);
   bool keep_alive(etcd::LeaseId lease);
-  goakt::Status revoke(etcd::LeaseId lease);
+  Status revoke(etcd::LeaseId lease);
   // Revokes the leases whose time has passed.
   void expire();
 
@@ -63,10 +63,10 @@ class EtcdModel {
 
   void apply(const std::vector<etcd::Write>& writes);
 
-  goakt::Clock& clock_;
+  Clock& clock_;
   State state_;
   // etcd derives them from the time, so they remain unique after a loss of data.
   etcd::LeaseId last_lease_ = 0;
 };
 
-}  // namespace sim::names
+}  // namespace goakt::testkit

@@ -1,8 +1,8 @@
-#include "tests/simulation/names/etcd_model.h"
+#include "goakt/testkit/cluster/etcd_model.h"
 
 #include <algorithm>
 
-namespace sim::names {
+namespace goakt::testkit {
 
 std::optional<etcd::KeyValue> EtcdModel::get(const std::string& key) const {
   const auto found = state_.keys.find(key);
@@ -16,7 +16,7 @@ std::vector<etcd::KeyValue> EtcdModel::list(std::string_view prefix) const {
   return entries;
 }
 
-goakt::Result<etcd::TransactionResult> EtcdModel::commit(const etcd::Transaction& transaction) {
+Result<etcd::TransactionResult> EtcdModel::commit(const etcd::Transaction& transaction) {
   const auto holds = [this](const etcd::Condition& condition) {
     const auto entry = get(condition.key);
     if (!entry) return condition.revision == 0;
@@ -27,9 +27,9 @@ goakt::Result<etcd::TransactionResult> EtcdModel::commit(const etcd::Transaction
   if (result.succeeded) {
     for (const etcd::Write& write : transaction.writes) {
       if (write.lease != 0 && !state_.leases.contains(write.lease))
-        return goakt::fail(goakt::ErrorCode::address_not_found, "requested lease not found");
+        return fail(ErrorCode::address_not_found, "requested lease not found");
       if (write.keeps_lease && !get(write.key))
-        return goakt::fail(goakt::ErrorCode::invalid_argument, "key not found");
+        return fail(ErrorCode::invalid_argument, "key not found");
     }
     apply(transaction.writes);
   } else {
@@ -67,9 +67,9 @@ bool EtcdModel::keep_alive(etcd::LeaseId lease) {
   return true;
 }
 
-goakt::Status EtcdModel::revoke(etcd::LeaseId lease) {
+Status EtcdModel::revoke(etcd::LeaseId lease) {
   if (state_.leases.erase(lease) == 0)
-    return goakt::fail(goakt::ErrorCode::address_not_found, "requested lease not found");
+    return fail(ErrorCode::address_not_found, "requested lease not found");
   std::vector<etcd::Write> deletions;
   for (const auto& [key, entry] : state_.keys)
     if (entry.lease == lease) deletions.push_back({key});
@@ -108,4 +108,4 @@ std::function<void()> EtcdModel::back_up() {
   };
 }
 
-}  // namespace sim::names
+}  // namespace goakt::testkit

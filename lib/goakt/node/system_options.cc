@@ -1,4 +1,4 @@
-#include "goakt/node/internal/system_options.h"
+#include "goakt/node/system_options.h"
 
 #include "goakt/actor/tuning.h"
 

@@ -1,0 +1,128 @@
+#include "goakt/actor/internal/callback_asks.h"
+
+#include "goakt/actor/directory.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/tracing.h"
+#include "goakt/actor/lookup.h"
+#include "goakt/actor/remote.h"
+#include "goakt/base/checked_time.h"
+
+#include <functional>
+#include <memory>
+#include <utility>
+#include <variant>
+
+namespace goakt {
+
+namespace internal {
+
+void CallbackAsks::add(std::uint64_t origin) {
+  MutexLock lock(mutex_);
+  origins_.insert(origin);
+}
+
+void CallbackAsks::remove(std::uint64_t origin) {
+  MutexLock lock(mutex_);
+  origins_.erase(origin);
+}
+
+bool CallbackAsks::is_closed() {
+  MutexLock lock(mutex_);
+  return is_closed_;
+}
+
+void CallbackAsks::close() {
+  MutexLock lock(mutex_);
+  is_closed_ = true;
+  const auto open = std::exchange(origins_, {});
+  lock.unlock();
+  for (const std::uint64_t origin : open)
+    complete_with_error(origin, Error(ErrorCode::system_shutting_down));
+}
+
+namespace {
+
+// Passes the result of an ask, which owns it, to the callback.
+class CallbackAsk final : public RemoteAskHandler {
+ public:
+  // `origin` is set before the ask is sent.
+  CallbackAsk(System& system, std::function<void(Result<Message>)> callback,
+              std::unique_ptr<Span> span, std::uint64_t& origin)
+      : runtime_(system),
+        callback_(std::move(callback)),
+        span_(std::move(span)),
+        started_(origin) {}
+
+  void on_started(std::uint64_t origin) override {
+    runtime_.callback_asks.add(started_ = origin_ = origin);
+  }
+
+  void on_reply(Result<Message> reply) override {
+    const std::unique_ptr<CallbackAsk> self(this);
+    runtime_.callback_asks.remove(origin_);
+    end_span(span_, reply ? nullptr : &reply.error());
+    callback_(std::move(reply));
+  }
+
+ private:
+  System& runtime_;
+  const std::function<void(Result<Message>)> callback_;
+  std::unique_ptr<Span> span_;
+  std::uint64_t& started_;
+  std::uint64_t origin_ = 0;
+};
+
+// As ActorSystem::actor_of, but never blocks.
+Result<Pid> receiver_by_name(const ActorSystem& system, std::string_view name) {
+  Directory* const directory = system.internals().ports.directory.get();
+  if (directory == nullptr) return system.actor_of(name);
+  auto local = find_actor(system, name, NameMatch::exact, ActorScope::user);
+  if (local || !local.error().is(ErrorCode::actor_not_found)) return local;
+  return directory->handle_of(name);
+}
+
+}  // namespace
+
+}  // namespace internal
+
+void ActorSystem::ask_with_callback(const AskTarget& to, Message message,
+                                    std::chrono::nanoseconds timeout,
+                                    std::function<void(Result<Message>)> on_reply) const {
+  auto callback = [&log = system_->options.logger,
+                   unguarded = std::move(on_reply)](Result<Message> reply) {
+    try {
+      unguarded(std::move(reply));
+    } catch (...) {
+      // This may be the turn of the actor that has replied, which is not at fault.
+      log.log(LogLevel::error, "the callback of an ask threw an exception",
+              internal::current_exception_error());
+    }
+  };
+  if (!message) return callback(fail(ErrorCode::invalid_message));
+  if (timeout.count() <= 0) return callback(fail(ErrorCode::invalid_timeout));
+  if (system_->state < internal::System::State::running)
+    return callback(fail(ErrorCode::actor_system_not_started));
+  if (system_->callback_asks.is_closed()) return callback(fail(ErrorCode::system_shutting_down));
+  Result<Pid> actor = std::holds_alternative<Pid>(to) ? std::get<Pid>(to) : Pid();
+  if (const auto* name = std::get_if<std::string_view>(&to))
+    actor = internal::receiver_by_name(*this, *name);
+  if (!actor) return callback(unexpected(std::move(actor).error()));
+
+  std::unique_ptr<Span> span;
+  if (message.get()->context != nullptr) span = internal::begin_ask_span(*this, *message.get());
+  std::uint64_t origin = 0;
+  auto& ask = *new internal::CallbackAsk(*system_, std::move(callback), std::move(span), origin);
+  const RemoteAccess runtime(*system_->facade);
+  const TimePoint limit = time_after(system_->clock.now(), timeout);
+  if (const auto* grain = std::get_if<GrainId>(&to))
+    runtime.ask(*grain, std::move(message), {}, limit, ask);
+  else
+    runtime.ask(*actor, std::move(message), {}, limit, ask);
+  // The system may have stopped before the ask was open.
+  if (system_->callback_asks.is_closed())
+    internal::complete_with_error(origin, Error(ErrorCode::system_shutting_down));
+}
+
+}  // namespace goakt

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+
+#include <functional>
+#include <optional>
+#include <thread>
+
+namespace goakt::node {
+
+// Adds the error of a step, if it has one, to those of the steps before it.
+void add_error(Status& all, Status one);
+
+// Returns the result of a function of an application; an exception is an error.
+Status call_guarded(const std::function<Status()>& function);
+
+// As above, on a thread of its own. Returns nothing after `timeout`, or when `is_cancelled` returns
+// true. The thread then keeps running: see has_abandoned_calls().
+std::optional<Status> call_within(Duration timeout, std::function<Status()> function,
+                                  const std::function<bool()>& is_cancelled);
+
+// Stops waiting for a thread. has_abandoned_calls() is true until it has ended.
+void abandon(std::thread thread);
+
+}  // namespace goakt::node

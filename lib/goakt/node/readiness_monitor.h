@@ -1,0 +1,36 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/log.h"
+#include "goakt/base/result.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <thread>
+
+namespace goakt::node {
+
+// Repeats one readiness check of an application on a thread of its own, so that a probe never
+// waits for it. Thread-safe, except for join().
+class ReadinessMonitor {
+ public:
+  // Call join() before the destruction.
+  ReadinessMonitor(std::function<Status()> check, Logger log);
+
+  // Returns why the check fails, or an empty text.
+  std::string failure() const;
+  // Prevents further calls of the check.
+  void request_stop();
+  // After request_stop(). Returns false if a call is still running at the deadline, which is then
+  // abandoned.
+  bool join(TimePoint deadline);
+
+ private:
+  struct State;
+
+  const std::shared_ptr<State> state_;
+  std::thread thread_;
+};
+
+}  // namespace goakt::node

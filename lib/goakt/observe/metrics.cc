@@ -1,0 +1,160 @@
+#include "goakt/observe/metrics.h"
+
+#include "goakt/base/mutex.h"
+#include "goakt/base/text.h"
+#include "goakt/observe/exposition.h"
+#include "goakt/observe/internal/valid_text.h"
+
+#include <algorithm>
+#include <atomic>
+#include <charconv>
+#include <cmath>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+
+namespace goakt::metrics {
+
+namespace {
+
+constexpr std::size_t kMaxBounds = 64;
+
+bool is_metric_word(std::string_view word) {
+  return !word.empty() && !word.starts_with("__") && (word[0] < '0' || word[0] > '9') &&
+         std::ranges::all_of(word, [](char c) { return is_letter_or_digit(c) || c == '_'; });
+}
+
+std::string bound_text(double bound) {
+  char text[32];
+  return {text, std::to_chars(text, std::end(text), bound).ptr};
+}
+
+}  // namespace
+
+struct Metric::Series {
+  explicit Series(std::size_t buckets) : counts(buckets) {}
+
+  std::atomic<double> value = 0;  // of a histogram: the sum
+  std::vector<std::atomic<std::uint64_t>> counts;
+};
+
+struct Metric::Family {
+  Series& series_of(std::vector<std::string> values) {
+    MutexLock lock(mutex);
+    if (series.size() >= kMaxSeries && !series.contains(values))
+      values.assign(labels.size(), std::string(kOverflow));
+    return series.try_emplace(std::move(values), type == Type::histogram ? bounds.size() + 1 : 0)
+        .first->second;
+  }
+
+  const Type type;
+  const std::string name;
+  const std::string help;
+  const std::vector<std::string> labels;
+  const std::vector<double> bounds;
+  Mutex mutex = {};
+  std::map<std::vector<std::string>, Series> series GOAKT_GUARDED_BY(mutex) = {};
+};
+
+Metric::Metric(Type type, std::string name, std::string help, Texts labels,
+               std::vector<double> bounds)
+    : family_(new Family{type, std::move(name), std::move(help),
+                         std::vector<std::string>(labels.begin(), labels.end()),
+                         std::move(bounds)}) {
+  if (labels.size() == 0) series_ = &family_->series_of({});
+}
+
+Metric::Metric(const Metric& metric, Texts values) : Metric(metric) {
+  if (series_ != nullptr) return;
+  std::vector<std::string> valid;
+  for (const std::string_view text : values)
+    valid.push_back(goakt::observe::valid_text(text, kMaxLabelBytes));
+  series_ = &family_->series_of(std::move(valid));
+}
+
+const std::string& Metric::name() const {
+  return family_->name;
+}
+
+Status Metric::validate() const {
+  const Family& family = *family_;
+  const auto invalid = [&](const std::string& why) {
+    return fail(ErrorCode::invalid_argument, "the metric \"" + family.name + "\" " + why);
+  };
+  if (!is_metric_word(family.name)) return invalid("must have a name of letters, digits and '_'");
+  if (family.name.starts_with("goakt_") || family.name.starts_with("process_"))
+    return invalid("has a prefix that is reserved for the node");
+  if (family.name.ends_with("_total") != (family.type == Type::counter))
+    return invalid("must end in _total if, and only if, it is a counter");
+  for (const char* suffix : {"_bucket", "_count", "_sum"})
+    if (family.name.ends_with(suffix))
+      return invalid("has a suffix that is reserved for the series of histograms");
+  if (family.help.find_first_of("\\\n\"") != std::string::npos)
+    return invalid("must have a help text without line ends, quotes and backslashes");
+  std::set<std::string_view> seen = {"le"};
+  for (const std::string& label : family.labels)
+    if (!is_metric_word(label) || !seen.insert(label).second)
+      return invalid("has the invalid or repeated label \"" + label + "\"");
+  if (family.bounds.size() > kMaxBounds ||
+      !std::ranges::all_of(family.bounds, [](double bound) { return std::isfinite(bound); }) ||
+      std::ranges::adjacent_find(family.bounds, std::greater_equal()) != family.bounds.end())
+    return invalid("must have at most 64 finite bounds in increasing order");
+  return {};
+}
+
+void Metric::write(goakt::observe::Exposition& out) const {
+  using goakt::observe::Exposition;
+  Family& family = *family_;
+  out.family(family.name,
+             family.type == Type::counter ? Exposition::Type::counter
+             : family.type == Type::gauge ? Exposition::Type::gauge
+                                          : Exposition::Type::histogram,
+             family.help);
+  // Series are never removed, so actors need not wait until they have been written.
+  std::vector<std::pair<const std::vector<std::string>*, const Series*>> all;
+  {
+    MutexLock lock(family.mutex);
+    for (const auto& [values, series] : family.series) all.emplace_back(&values, &series);
+  }
+  for (const auto& [values, series] : all) {
+    std::vector<Exposition::Label> labels;
+    for (std::size_t i = 0; i < values->size(); ++i)
+      labels.emplace_back(family.labels[i], (*values)[i]);
+    if (family.type != Type::histogram) {
+      out.sample(labels, series->value.load(std::memory_order_relaxed));
+      continue;
+    }
+    double count = 0;
+    for (std::size_t i = 0; i < series->counts.size(); ++i) {
+      const std::string bound = i < family.bounds.size() ? bound_text(family.bounds[i]) : "+Inf";
+      count += static_cast<double>(series->counts[i].load(std::memory_order_relaxed));
+      labels.emplace_back("le", bound);
+      out.sample(labels, count, "_bucket");
+      labels.pop_back();
+    }
+    out.sample(labels, series->value.load(std::memory_order_relaxed), "_sum");
+    out.sample(labels, count, "_count");
+  }
+}
+
+void Metric::add(double amount) const noexcept {
+  series_->value.fetch_add(amount, std::memory_order_relaxed);
+}
+
+void Metric::set(double value) const noexcept {
+  series_->value.store(value, std::memory_order_relaxed);
+}
+
+void Metric::observe(double value) const noexcept {
+  if (std::isnan(value)) return;
+  const auto bucket = std::ranges::lower_bound(family_->bounds, value) - family_->bounds.begin();
+  series_->counts[static_cast<std::size_t>(bucket)].fetch_add(1, std::memory_order_relaxed);
+  add(value);
+}
+
+double Metric::value() const noexcept {
+  return series_->value.load(std::memory_order_relaxed);
+}
+
+}  // namespace goakt::metrics

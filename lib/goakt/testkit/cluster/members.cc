@@ -1,0 +1,69 @@
+#include "goakt/testkit/cluster/members.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::testkit {
+
+namespace {
+
+// About as long as gossip takes in a small cluster.
+constexpr std::chrono::seconds kFailureDetectionTime{5};
+
+}  // namespace
+
+std::vector<cluster::MembershipEvent> Members::update() {
+  using Kind = cluster::MembershipEvent::Kind;
+  std::vector<cluster::MembershipEvent> events;
+  const TimePoint now = world_.clock().now();
+  for (auto& [machine, member] : known_) {
+    cluster::MemberInfo& info = member.info;
+    if (!info.is_present()) continue;
+    const auto process = running_.find(machine);
+    const bool responds = process != running_.end() && world_.are_connected(self_, machine);
+    if (responds && process->second.birthdate == info.birthdate) {
+      member.seen_at = now;
+    } else if (responds || now - member.seen_at >= kFailureDetectionTime) {
+      info.state = gossip::State::dead;
+      events.push_back({Kind::failed, info.id, info.node->remoting_address()});
+    }
+  }
+  for (const auto& [machine, info] : running_) {
+    const auto known = known_.find(machine);
+    const bool is_present = known != known_.end() && known->second.info.is_present();
+    if (is_present || !world_.are_connected(self_, machine)) continue;
+    known_[machine] = {info, now};
+    if (machine == self_)
+      known_[machine].info.self = true;
+    else
+      events.push_back({Kind::joined, info.id, info.node->remoting_address()});
+  }
+  const auto all = members();
+  const auto oldest = std::ranges::find_if(all, &cluster::MemberInfo::is_present);
+  if (oldest != all.end() && std::exchange(leader_, oldest->id) != oldest->id)
+    events.push_back({Kind::leader_changed, leader_});
+  return events;
+}
+
+std::vector<cluster::NodeMeta> Members::peers() const {
+  std::vector<cluster::NodeMeta> nodes;
+  for (const auto& [machine, member] : known_)
+    if (machine != self_ && member.info.is_present()) nodes.push_back(*member.info.node);
+  return nodes;
+}
+
+std::vector<cluster::NodeAddress> Members::peer_addresses() const {
+  std::vector<cluster::NodeAddress> addresses;
+  for (const cluster::NodeMeta& peer : peers()) addresses.push_back(peer.remoting_address());
+  return addresses;
+}
+
+std::vector<cluster::MemberInfo> Members::members() const {
+  std::vector<cluster::MemberInfo> all;
+  for (const auto& [machine, member] : known_) all.push_back(member.info);
+  std::ranges::stable_sort(all, {}, &cluster::MemberInfo::birthdate);
+  return all;
+}
+
+}  // namespace goakt::testkit

@@ -1,0 +1,130 @@
+#pragma once
+
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/config/settings.h"
+#include "goakt/node/kinds.h"
+#include "goakt/testkit/cluster/members.h"
+#include "goakt/testkit/cluster/servers.h"
+#include "goakt/testkit/cluster/sockets.h"
+#include "goakt/testkit/cluster/test_cluster.h"
+#include "goakt/testkit/cluster/world.h"
+#include "goakt/testkit/test_run.h"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace goakt::cluster {
+class ActorDirectory;
+class ActorPlacer;
+class GrainPlacer;
+class Registry;
+class Relocator;
+class RemotePeers;
+class RemoteTopics;
+}  // namespace goakt::cluster
+
+namespace goakt::node {
+class Application;
+}
+
+namespace goakt::remoting {
+class Client;
+class Service;
+}  // namespace goakt::remoting
+
+namespace goakt::testkit {
+
+// What the processes of a test cluster share.
+struct Site {
+  Site(std::uint64_t seed, TestClusterOptions chosen, TestPlugin body)
+      : options(std::move(chosen)),
+        plugin(std::move(body)),
+        run(std::make_shared<internal::TestRun>(seed)),
+        world(Rng::local()(), *run->clock),
+        servers(world, run->clock) {}
+
+  const TestClusterOptions options;
+  const TestPlugin plugin;
+  const std::shared_ptr<internal::TestRun> run;
+  World world;
+  Servers servers;
+  Sockets::Listeners listeners;
+  Members::Running running;
+};
+
+// Returns HOST:PORT of the node's remoting.
+std::string address_of(Machine machine);
+
+// A node from one start to its crash or stop. It connects the same parts as node::Node does.
+//
+// It must exist until the world is closed: events refer to it, and the test may keep its handles.
+// The functions that return a Status run the world while they wait.
+class Process {
+ public:
+  // `site` must outlive it.
+  Process(Site& site, Machine machine);
+  ~Process();
+
+  // Loads the plugin and joins the cluster. After an error, call crash().
+  [[nodiscard]] Status start();
+  [[nodiscard]] Status run_start_hooks();
+  // The two steps of the end of a test. All processes take the first before any takes the second.
+  [[nodiscard]] Status prepare_stop();
+  [[nodiscard]] Status stop();
+  // Has no effect after a crash or stop.
+  void crash();
+
+  // Notices members that have joined or failed.
+  void update_members();
+
+  // Requires that start() has succeeded.
+  TestKit& kit() { return *kit_; }
+
+  bool is_up() const { return !time_since_crash_; }
+
+  // Returns true while the actors wait, because the store of names does not respond.
+  bool is_paused() const { return is_paused_; }
+
+ private:
+  class Clock;
+
+  [[nodiscard]] Status load_plugin();
+  [[nodiscard]] Status create_system();
+  void open_remoting();
+  [[nodiscard]] Status open_registry();
+  void open_placement();
+  void set_paused(bool is_paused);
+  void tick();
+  void sleep(Duration duration);
+
+  Site& site_;
+  const Machine machine_;
+  const Logger log_;
+  const WallTime birthdate_;
+  const std::shared_ptr<Channel> to_servers_;
+  const std::shared_ptr<cluster::Store> store_;
+  const std::shared_ptr<cluster::ActorDirectory> directory_;
+  const std::shared_ptr<cluster::GrainPlacer> grains_;
+  // The system of a crashed process stops in a time of its own, without the world.
+  std::optional<Duration> time_since_crash_;
+  bool is_paused_ = false;
+  Kinds kinds_;
+  config::Settings settings_;
+  std::unique_ptr<node::Application> application_;
+  std::shared_ptr<Members> members_;
+  std::shared_ptr<cluster::RemoteTopics> topics_;
+  std::shared_ptr<cluster::ActorPlacer> placer_;
+  std::unique_ptr<TestKit> kit_;
+  // These use the system of the kit.
+  std::shared_ptr<Sockets> sockets_;
+  std::shared_ptr<remoting::Client> client_;
+  std::unique_ptr<remoting::Service> service_;
+  std::shared_ptr<cluster::Registry> registry_;
+  std::unique_ptr<cluster::RemotePeers> peers_;
+  std::unique_ptr<cluster::Relocator> relocator_;
+};
+
+}  // namespace goakt::testkit

@@ -1,0 +1,128 @@
+#include "goakt/testkit/cluster/servers.h"
+
+#include "goakt/cluster/store/io/etcd_store.h"
+#include "goakt/state/memory.h"
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace goakt::testkit {
+
+class Servers::EtcdClient final : public etcd::Api {
+ public:
+  EtcdClient(Servers& servers, std::shared_ptr<Channel> channel)
+      : servers_(servers), etcd_(servers.etcd_), channel_(std::move(channel)) {}
+
+  void get(std::string key, Callback<std::optional<etcd::KeyValue>> done) override {
+    call(std::move(done), [this, key] { return etcd_.get(key); });
+  }
+
+  void list(std::string prefix, Callback<std::vector<etcd::KeyValue>> done) override {
+    call(std::move(done), [this, prefix] { return etcd_.list(prefix); });
+  }
+
+  void commit(etcd::Transaction transaction, Callback<etcd::TransactionResult> done) override {
+    call(std::move(done), [this, transaction] { return etcd_.commit(transaction); });
+  }
+
+  void grant(std::chrono::seconds ttl, Callback<etcd::LeaseId> done) override {
+    call(std::move(done), [this, ttl] { return etcd_.grant(ttl); });
+  }
+
+  void keep_key_alive(std::string key, etcd::LeaseId lease, Callback<etcd::Renewal> done) override {
+    call(std::move(done), [this, key, lease] {
+      return etcd::Renewal{etcd_.keep_alive(lease),
+                           etcd_.get(key).value_or(etcd::KeyValue()).lease};
+    });
+  }
+
+  void revoke(etcd::LeaseId lease, Callback<void> done) override {
+    call(std::move(done), [this, lease] { return etcd_.revoke(lease); });
+  }
+
+  etcd::Watch watch(std::string prefix, bool only_deletions,
+                    etcd::WatchListener& listener) override {
+    const auto watcher = std::make_shared<Watcher>();
+    const auto notify = [this, weak = std::weak_ptr(watcher)](auto call_listener) {
+      channel_->send([weak, call_listener] {
+        if (!weak.expired()) call_listener();
+      });
+    };
+    *watcher = [=, &listener](const etcd::Event& event) {
+      if (!event.entry.key.starts_with(prefix) || (only_deletions && !event.deleted)) return;
+      notify([event, &listener] {
+        if (event.deleted) return listener.on_delete(event.entry.key, event.entry.revision);
+        listener.on_put(event.entry);
+      });
+    };
+    servers_.watchers_.push_back(watcher);
+    notify([&listener] { listener.on_reset(); });
+    return watcher;
+  }
+
+ private:
+  template <class T, class Request>
+  void call(Callback<T> done, Request request) {
+    // Empty when the call has ended. Only the channel owns it, so it is gone after a crash.
+    const auto open = std::make_shared<Callback<T>>(std::move(done));
+    channel_->send([this, open, request] {
+      if (!*open) return;
+      etcd_.expire();
+      channel_->send([open, result = Result<T>(request())]() mutable {
+        if (*open) std::exchange(*open, nullptr)(std::move(result));
+      });
+    });
+    servers_.world_.after(etcd::Options().timeout, [weak = std::weak_ptr(open)] {
+      if (const auto late = weak.lock(); late && *late)
+        std::exchange(*late, nullptr)(fail(ErrorCode::request_timeout));
+    });
+  }
+
+  Servers& servers_;
+  EtcdModel& etcd_;
+  const std::shared_ptr<Channel> channel_;
+};
+
+class Servers::DatabasePool final : public state::Pool {
+ public:
+  DatabasePool(state::Engine& engine, std::shared_ptr<Channel> channel)
+      : connection_(engine.connect()), channel_(std::move(channel)) {}
+
+  void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
+    if (is_closed_) return;
+    channel_->send([this, request = std::move(request), done = std::move(done)] {
+      request(*connection_);
+      channel_->send([this, done] {
+        if (!is_closed_) done();
+      });
+    });
+  }
+
+  void close() override { is_closed_ = true; }
+
+ private:
+  const std::unique_ptr<state::Connection> connection_;
+  const std::shared_ptr<Channel> channel_;
+  bool is_closed_ = false;
+};
+
+Servers::Servers(World& world, const std::shared_ptr<FakeClock>& clock)
+    : world_(world), etcd_(*clock), engine_(state::open_memory(clock)) {
+  etcd_.on_event = [this](const etcd::Event& event) {
+    for (const auto& weak : watchers_)
+      if (const auto watcher = weak.lock()) (*watcher)(event);
+  };
+}
+
+std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> channel) {
+  return std::make_shared<cluster::EtcdStore>(
+      std::make_unique<EtcdClient>(*this, std::move(channel)), "");
+}
+
+std::shared_ptr<state::Pool> Servers::connect_database(std::shared_ptr<Channel> channel) {
+  return std::make_shared<DatabasePool>(*engine_, std::move(channel));
+}
+
+}  // namespace goakt::testkit

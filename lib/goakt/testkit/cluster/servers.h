@@ -1,0 +1,42 @@
+#pragma once
+
+#include "goakt/cluster/store/store.h"
+#include "goakt/state/engine.h"
+#include "goakt/state/pool.h"
+#include "goakt/testkit/cluster/etcd_model.h"
+#include "goakt/testkit/cluster/world.h"
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+namespace goakt::testkit {
+
+// The etcd and the database of a test cluster. They never fail. All requests and responses of a
+// process travel through one channel, so they end when that is closed.
+class Servers {
+ public:
+  // `world` must outlive it. `clock` is that of the world.
+  Servers(World& world, const std::shared_ptr<FakeClock>& clock);
+  Servers(const Servers&) = delete;
+  Servers& operator=(const Servers&) = delete;
+
+  const std::shared_ptr<state::Engine>& engine() const { return engine_; }
+
+  // The results must not outlive this object.
+  std::shared_ptr<cluster::Store> connect_store(std::shared_ptr<Channel> channel);
+  std::shared_ptr<state::Pool> connect_database(std::shared_ptr<Channel> channel);
+
+ private:
+  class EtcdClient;
+  class DatabasePool;
+
+  using Watcher = std::function<void(const etcd::Event&)>;
+
+  World& world_;
+  EtcdModel etcd_;
+  std::vector<std::weak_ptr<Watcher>> watchers_;
+  const std::shared_ptr<state::Engine> engine_;
+};
+
+}  // namespace goakt::testkit

@@ -1,0 +1,188 @@
+#include "goakt/testkit/cluster/test_cluster.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/testkit/cluster/process.h"
+#include "goakt/testkit/test_run.h"
+
+#include <algorithm>
+#include <exception>
+
+namespace goakt {
+
+using testkit::Process;
+
+class TestCluster::Impl {
+ public:
+  Impl(std::uint64_t seed, TestClusterOptions options, TestPlugin plugin)
+      : site(seed, std::move(options), std::move(plugin)), random(site.world.random()()) {
+    site.run->run_cluster = std::bind_front(&testkit::World::run_until, &site.world);
+  }
+
+  ~Impl() {
+    for (const auto& process : processes) process->crash();
+    site.world.close();
+    site.run->failures.clear();  // The test has already failed if any are left.
+  }
+
+  [[noreturn]] void fail(const std::string& text, TestLine at) const {
+    throw TestFailure(site.run->describe(text, at));
+  }
+
+  void check(const Status& status, std::size_t number, const char* what, TestLine at) const {
+    if (!status)
+      fail("node " + std::to_string(number) + " has not " + what + ": " + status.error().message(),
+           at);
+  }
+
+  Process& process(std::size_t number, TestLine at = {}) const {
+    if (number >= nodes.size()) fail("the cluster has no node " + std::to_string(number), at);
+    return *nodes[number];
+  }
+
+  void start(std::size_t number, TestLine at) {
+    Process& process = *processes.emplace_back(std::make_unique<Process>(site, number));
+    const Status started = process.start();
+    if (!started) process.crash();
+    check(started, number, "started", at);
+    nodes[number] = &process;
+    for (Process* other : nodes)
+      if (other != nullptr && other->is_up()) other->update_members();
+  }
+
+  template <class Has>
+  std::optional<std::size_t> find_node(const Has& has) const {
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      if (nodes[i]->is_up() && !nodes[i]->is_paused() && has(nodes[i]->kit())) return i;
+    return std::nullopt;
+  }
+
+  // Every kit runs all nodes, even if its own has crashed.
+  TestKit& any_kit() const { return nodes.front()->kit(); }
+
+  const int exceptions = std::uncaught_exceptions();  // when the cluster was created
+  testkit::Site site;
+  Rng random;
+  std::vector<std::unique_ptr<Process>> processes;  // including those that have crashed
+  std::vector<Process*> nodes;                      // the latest process of each
+};
+
+TestCluster::TestCluster(std::uint64_t seed, TestClusterOptions options, TestPlugin plugin,
+                         TestLine at)
+    : impl_(std::make_unique<Impl>(seed, std::move(options), std::move(plugin))) {
+  constexpr std::size_t kMaxNodes = 254;  // Their addresses differ in one byte.
+  const std::size_t count = impl_->site.options.nodes;
+  if (count == 0 || count > kMaxNodes)
+    fail("a cluster has 1 to 254 nodes, not " + std::to_string(count), at);
+  impl_->nodes.resize(count);
+  for (std::size_t i = 0; i < count; ++i) impl_->start(i, at);
+  for (std::size_t i = 0; i < count; ++i)
+    impl_->check(impl_->process(i).run_start_hooks(), i, "started", at);
+}
+
+TestCluster::~TestCluster() {
+  if (std::uncaught_exceptions() > impl_->exceptions) return;  // the test has already failed
+  internal::finish_or_abort([this] { finish({}); });
+}
+
+std::uint64_t TestCluster::seed() const {
+  return impl_->site.run->seed;
+}
+
+Rng& TestCluster::random() {
+  return impl_->random;
+}
+
+std::size_t TestCluster::size() const {
+  return impl_->nodes.size();
+}
+
+TestKit& TestCluster::node(std::size_t number, TestLine at) {
+  Process& process = impl_->process(number, at);
+  if (!process.is_up()) fail("node " + std::to_string(number) + " is down", at);
+  return process.kit();
+}
+
+std::string TestCluster::address(std::size_t number) const {
+  return testkit::address_of(number);
+}
+
+bool TestCluster::is_up(std::size_t number) const {
+  return impl_->process(number).is_up();
+}
+
+std::optional<std::size_t> TestCluster::node_of(std::string_view name) const {
+  return impl_->find_node(
+      [&](TestKit& kit) { return static_cast<bool>(RemoteAccess(kit.system()).find({}, name)); });
+}
+
+std::optional<std::size_t> TestCluster::node_of(const GrainId& grain) const {
+  return impl_->find_node([&](const TestKit& kit) { return kit.is_active(grain); });
+}
+
+void TestCluster::crash(std::size_t number, TestLine at) {
+  node(number, at);
+  impl_->process(number).crash();
+}
+
+void TestCluster::restart(std::size_t number, TestLine at) {
+  if (impl_->process(number, at).is_up()) fail("node " + std::to_string(number) + " is up", at);
+  impl_->start(number, at);
+  const Status started = impl_->process(number).run_start_hooks();
+  if (!started) impl_->process(number).crash();
+  impl_->check(started, number, "started", at);
+}
+
+void TestCluster::partition(const std::vector<std::size_t>& one,
+                            const std::vector<std::size_t>& other) {
+  for (const std::size_t a : one)
+    for (const std::size_t b : other) {
+      impl_->process(std::max(a, b));  // fails for a wrong number
+      impl_->site.world.disconnect(a, b);
+    }
+}
+
+void TestCluster::isolate(std::size_t number) {
+  for (std::size_t other = 0; other < size(); ++other) partition({number}, {other});
+  impl_->site.world.disconnect(number, testkit::kServers);
+}
+
+void TestCluster::heal() {
+  impl_->site.world.heal();
+}
+
+void TestCluster::advance(Duration time, TestLine at) {
+  impl_->any_kit().advance(time, at);
+}
+
+void TestCluster::run_until(const std::function<bool()>& condition, Duration within, TestLine at) {
+  impl_->any_kit().run_until(condition, within, at);
+}
+
+void TestCluster::finish(TestLine at) {
+  const auto for_each_node = [&](const auto& step) {
+    for (std::size_t i = 0; i < size(); ++i)
+      if (is_up(i)) impl_->check(step(impl_->process(i)), i, "stopped", at);
+  };
+  advance(Duration::zero(), at);
+  for_each_node(std::mem_fn(&Process::prepare_stop));
+  // Otherwise actors could fail because the nodes before theirs have stopped.
+  for (std::size_t i = 0; i < size(); ++i)
+    if (is_up(i)) RemoteAccess(node(i).system()).pause_actors();
+  for_each_node(std::mem_fn(&Process::stop));
+  impl_->any_kit().finish(at);  // reports the failures of post_stop
+}
+
+void TestCluster::fail(const std::string& text, TestLine at) const {
+  impl_->fail(text, at);
+}
+
+void with_seeds(std::uint64_t count, const TestClusterOptions& options, const TestPlugin& plugin,
+                const std::function<void(TestCluster&)>& test) {
+  internal::for_each_seed(count, [&](std::uint64_t seed) {
+    TestCluster cluster(seed, options, plugin, {});
+    test(cluster);
+    cluster.finish({});
+  });
+}
+
+}  // namespace goakt

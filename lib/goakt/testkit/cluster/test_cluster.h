@@ -1,0 +1,129 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/log.h"
+#include "goakt/base/random.h"
+#include "goakt/node/plugin.h"
+#include "goakt/testkit/testkit.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+// Tests of a plugin on several nodes. docs/testing-actors.md is an introduction.
+
+namespace goakt {
+
+// The body of a plugin, as after GOAKT_PLUGIN(). It runs again for each start of each node.
+using TestPlugin = std::function<void(Plugin&)>;
+
+// The nodes of a TestCluster.
+struct TestClusterOptions {
+  // Pairs of a configuration key and its value as text: {{"shop.limit", "5"}}.
+  using Settings = std::vector<std::pair<std::string, std::string>>;
+
+  std::size_t nodes = 3;        // from 1 to 254
+  std::string plugin = "test";  // the name of the plugin, as in GOAKT_PLUGIN()
+  Settings settings = {};       // of all nodes
+  // Further settings by the number of the node, such as cluster.roles. They take precedence.
+  std::map<std::size_t, Settings> node_settings = {};
+  Logger log = {};  // of all nodes; discards everything by default
+};
+
+// A cluster for one test. Its nodes run the remoting, registry, placement and relocation of goaktd
+// over a simulated network, and share an etcd and a database in memory. Everything runs on the
+// test's thread and on one fake clock. The seed determines the order of turns and all latencies.
+//
+// The nodes are numbered from 0. Each is a TestKit, and all of them run whenever one of the kits or
+// the cluster waits. An unexpected failure of an actor on any node fails the test. All methods
+// throw TestFailure if they cannot do what they say.
+//
+// Use a cluster on one thread, and not from its actors. It must outlive its probes and asks.
+class GOAKT_API TestCluster {
+ public:
+  // Starts the nodes in the order of their numbers, and then runs their start hooks.
+  TestCluster(std::uint64_t seed, TestClusterOptions options, TestPlugin plugin,
+              TestLine at = TestLine::current());
+  // Calls finish(), as the destructor of TestKit does.
+  ~TestCluster();
+  TestCluster(const TestCluster&) = delete;
+  TestCluster& operator=(const TestCluster&) = delete;
+
+  // Returns the seed that determines the run.
+  std::uint64_t seed() const;
+  // Returns random numbers that depend on the seed, for choices of the test such as the time of a
+  // crash.
+  Rng& random();
+
+  // -- Nodes
+
+  // Returns the number of nodes, including those that have crashed.
+  std::size_t size() const;
+  // Returns the kit of a node that is up. After a crash, its system has stopped, and a restart
+  // creates another kit.
+  TestKit& node(std::size_t number, TestLine at = TestLine::current());
+  // Returns HOST:PORT of the node, for SpawnOnOptions::node.
+  std::string address(std::size_t number) const;
+  // Returns false between the crash of the node and its restart.
+  bool is_up(std::size_t number) const;
+
+  // Returns the node that runs the top-level actor of that name, if any does. Nodes that have
+  // paused their actors do not count.
+  std::optional<std::size_t> node_of(std::string_view name) const;
+  // The same for an active grain.
+  std::optional<std::size_t> node_of(const GrainId& grain) const;
+
+  // -- Faults
+
+  // Kills the process of a node. Whatever it has sent but has not arrived yet is lost, and its
+  // connections are reset. The other nodes declare it dead after 5 seconds, and its names are free
+  // when its lease has expired. No time passes during the call.
+  void crash(std::size_t number, TestLine at = TestLine::current());
+  // Starts a crashed node again, with its start hooks. As goaktd does, it first waits for the lease
+  // of the previous process to expire; the other nodes run meanwhile.
+  void restart(std::size_t number, TestLine at = TestLine::current());
+  // Cuts the links between two groups of nodes. Both still reach etcd and the database, so they
+  // keep their actors.
+  void partition(const std::vector<std::size_t>& one, const std::vector<std::size_t>& other);
+  // Cuts a node off from all others, etcd and the database. It pauses its actors before its lease
+  // expires, and the other nodes take them over.
+  void isolate(std::size_t number);
+  // Restores all links. Bytes that were sent over open connections meanwhile arrive now.
+  void heal();
+
+  // -- Time
+
+  // As TestKit::advance.
+  void advance(Duration time, TestLine at = TestLine::current());
+  // As TestKit::run_until. The default leaves enough time for a relocation.
+  void run_until(const std::function<bool()>& condition, Duration within = 6 * kTestTimeout,
+                 TestLine at = TestLine::current());
+
+  // -- The end
+
+  // Stops the nodes that are up, with their stop hooks. Throws TestFailure if a hook or an actor
+  // fails meanwhile.
+  void finish(TestLine at = TestLine::current());
+  // Throws TestFailure with that text, the line and the seed.
+  [[noreturn]] void fail(const std::string& text, TestLine at = TestLine::current()) const;
+
+ private:
+  class Impl;
+
+  const std::unique_ptr<Impl> impl_;
+};
+
+// As with_seeds() for a kit, each time with a new cluster.
+GOAKT_API void with_seeds(std::uint64_t count, const TestClusterOptions& options,
+                          const TestPlugin& plugin, const std::function<void(TestCluster&)>& test);
+
+}  // namespace goakt

@@ -1,0 +1,101 @@
+#include "goakt/testkit/cluster/world.h"
+
+#include "goakt/actor/system.h"
+#include "goakt/actor/virtual_time.h"
+#include "goakt/base/checked_time.h"
+
+#include <chrono>
+
+namespace goakt::testkit {
+
+void World::after(Duration delay, Task task) {
+  if (!is_closed_) events_.emplace(time_after(clock_.now(), delay), std::move(task));
+}
+
+Duration World::latency() {
+  // The slow ones let messages on other connections overtake whole exchanges.
+  const std::uint64_t spread = random_.chance(0.05) ? 20'000 : 2'000;
+  return std::chrono::microseconds(100 + random_.below(spread));
+}
+
+bool World::run_until(const std::function<bool()>& done, Duration limit) {
+  const TimePoint deadline = time_after(clock_.now(), limit);
+  while (!done()) {
+    if (step()) continue;
+    if (done()) break;  // Timers may have fired without causing a turn.
+    const TimePoint now = clock_.now();
+    const TimePoint due = next();
+    if (now >= deadline && due > now) return false;
+    clock_.advance(std::max(std::min(due, deadline) - now, Duration::zero()));
+  }
+  return true;
+}
+
+void World::step_or_wait(Duration limit) {
+  if (!step()) clock_.advance(std::max(std::min(next() - clock_.now(), limit), Duration::zero()));
+}
+
+bool World::step() {
+  const std::size_t choices = systems_.size() + 1;
+  const std::size_t first = random_.below(choices);
+  for (std::size_t i = first; i < first + choices; ++i) {
+    const std::size_t choice = i % choices;
+    if (choice == systems_.size() ? run_event() : !systems_[choice]->run_until_idle(1)) return true;
+  }
+  return false;
+}
+
+bool World::run_event() {
+  if (events_.empty() || events_.begin()->first > clock_.now()) return false;
+  events_.extract(events_.begin()).mapped()();
+  return true;
+}
+
+TimePoint World::next() const {
+  TimePoint due = events_.empty() ? TimePoint::max() : events_.begin()->first;
+  for (const ActorSystem* system : systems_) due = std::min(due, next_timer(*system));
+  return due;
+}
+
+void World::disconnect(Machine a, Machine b) {
+  if (a != b) cut_.insert(std::minmax(a, b));
+}
+
+void World::heal() {
+  cut_.clear();
+  for (Task& task : std::exchange(held_, {})) after(latency(), std::move(task));
+}
+
+void World::close() {
+  is_closed_ = true;
+  // Destructors of tasks may call this object.
+  const auto events = std::exchange(events_, {});
+  const auto held = std::exchange(held_, {});
+}
+
+void Channel::send(World::Task task) {
+  if (is_closed_) return;
+  tasks_.push_back(std::move(task));
+  world_.after(world_.latency(), [self = shared_from_this()] { self->arrive(); });
+}
+
+// There is one call for each task, but it takes the oldest, so that they keep their order.
+void Channel::arrive() {
+  if (!deliver_now() && !tasks_.empty())
+    world_.after_heal([self = shared_from_this()] { self->arrive(); });
+}
+
+bool Channel::deliver_now() {
+  if (tasks_.empty() || !world_.are_connected(from_, to_)) return false;
+  World::Task task = std::move(tasks_.front());
+  tasks_.pop_front();
+  task();
+  return true;
+}
+
+void Channel::close() {
+  is_closed_ = true;
+  const auto dropped = std::exchange(tasks_, {});
+}
+
+}  // namespace goakt::testkit

@@ -1,0 +1,107 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/random.h"
+#include "goakt/net/function.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <limits>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace goakt {
+class ActorSystem;
+}
+
+// The parts of a TestCluster. None of them is thread-safe.
+namespace goakt::testkit {
+
+// The number of a node, or kServers.
+using Machine = std::size_t;
+// Has the store of names and the database.
+inline constexpr Machine kServers = std::numeric_limits<Machine>::max();
+
+// Runs the turns of several seeded actor systems, and the events between them, on one clock. The
+// seed decides which of those that are due comes next. Turns take no time.
+class World {
+ public:
+  using Task = net::Function<void()>;
+
+  // `clock` must outlive it.
+  World(std::uint64_t seed, FakeClock& clock) : clock_(clock), random_(seed) {}
+
+  FakeClock& clock() const { return clock_; }
+
+  Rng& random() { return random_; }
+
+  void add(ActorSystem& system) { systems_.push_back(&system); }
+
+  void remove(ActorSystem& system) { std::erase(systems_, &system); }
+
+  // Tasks with the same time run in the order of the calls.
+  void after(Duration delay, Task task);
+  // Draws the time that a message takes between two machines.
+  Duration latency();
+
+  // As goakt::run_until().
+  bool run_until(const std::function<bool()>& done, Duration limit);
+  // Runs one turn or event or, if none is due, lets at most `limit` pass.
+  void step_or_wait(Duration limit);
+
+  void disconnect(Machine a, Machine b);
+
+  bool are_connected(Machine a, Machine b) const { return !cut_.contains(std::minmax(a, b)); }
+
+  // Connects all machines again.
+  void heal();
+
+  void after_heal(Task task) { held_.push_back(std::move(task)); }
+
+  // Drops all tasks, also later ones.
+  void close();
+
+ private:
+  // These return false if nothing is due.
+  bool step();
+  bool run_event();
+  TimePoint next() const;
+
+  FakeClock& clock_;
+  Rng random_;
+  std::vector<ActorSystem*> systems_;
+  std::multimap<TimePoint, Task> events_;
+  std::set<std::pair<Machine, Machine>> cut_;
+  std::vector<Task> held_;
+  bool is_closed_ = false;
+};
+
+// Carries tasks between two machines, in order and with a latency. As with TCP, a partition delays
+// them until it is healed. Its pending events own it.
+class Channel : public std::enable_shared_from_this<Channel> {
+ public:
+  Channel(World& world, Machine from, Machine to) : world_(world), from_(from), to_(to) {}
+
+  void send(World::Task task);
+  // Runs the oldest task without its latency. Returns false if there is none, or if it cannot pass.
+  bool deliver_now();
+  // Drops all tasks, also later ones.
+  void close();
+
+ private:
+  void arrive();
+
+  World& world_;
+  const Machine from_;
+  const Machine to_;
+  std::deque<World::Task> tasks_;
+  bool is_closed_ = false;
+};
+
+}  // namespace goakt::testkit

@@ -1,0 +1,12 @@
+cmake_minimum_required(VERSION 3.25)
+project(hello LANGUAGES CXX)
+
+find_package(goakt 1.2 REQUIRED)
+goakt_add_plugin(NAME hello SOURCES plugin.cc PROTOS hello.proto)
+
+enable_testing()
+find_package(doctest REQUIRED)
+add_executable(greeter_test greeter_test.cc)
+goakt_protobuf(greeter_test hello.proto)
+target_link_libraries(greeter_test PRIVATE goakt::goakt doctest::doctest)
+add_test(NAME greeter COMMAND greeter_test)

@@ -1,0 +1,203 @@
+"""The web console in Chromium, against real nodes: scripts/test console."""
+import hashlib
+import json
+import re
+from urllib.parse import quote
+
+import pytest
+
+from support import build
+from support.admin import create_actor, get, post
+from support.browser import Browser
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
+from support.node import Node
+from support.ports import free_ports
+from support.waiting import eventually
+
+TOKEN = "the-token-of-ada"
+DIALOG = "//dialog"
+NAVIGATION = "//aside"
+MARKUP = '<img src="x" onerror="alert(1)"><b>é</b>'
+
+
+@pytest.fixture
+def page():
+    with Browser() as browser:
+        yield browser
+        assert browser.errors() == []
+
+
+@pytest.fixture
+def port():
+    return free_ports(1)[0]
+
+
+@pytest.fixture
+def flags(folder):
+    """The flags of nodes with the bank, the demo kinds and the token of an operator."""
+    tokens = folder / "tokens"
+    tokens.touch(mode=0o600)
+    tokens.write_text(f"operator:ada:{hashlib.sha256(TOKEN.encode()).hexdigest()}\n")
+    return (f"--admin.token-file={tokens}", f"--plugin={build.plugin('bank')}", f"--state.sqlite.path={folder}/bank.db",
+            "--demo.kinds=true")
+
+
+def enter_token(page, token):
+    page.type("//input[@type='password']", token)
+    page.click("Sign in", "//form")
+
+
+def sign_in(page, port):
+    page.driver.get(f"http://127.0.0.1:{port}/ui/")
+    page.click("Sign in", NAVIGATION)
+    enter_token(page, TOKEN)
+    page.shows("token:ada", NAVIGATION)
+
+
+def confirm(page, verb, outcome):
+    """Confirms the open dialog until it shows the pattern `outcome`, closes it, and returns the match.
+
+    On a busy machine, the dry run or the change may time out. The dialog then offers to repeat it.
+    """
+    def step():
+        if found := re.search(outcome, page.text(DIALOG)):
+            return found
+        if page.has(f"{DIALOG}//form/*[@role='alert']"):
+            page.try_click("Check again", DIALOG)
+            page.try_click("Back", DIALOG)
+        page.try_click(verb, DIALOG)
+        return None
+
+    found = page.eventually(f"the outcome of {verb}", step, CRASH_DETECTION)
+    page.click("Close", DIALOG)
+    return found
+
+
+def change(node, path, body):
+    eventually(f"POST {path} succeeds", lambda: post(node, path, body)[0] < 300)
+
+
+def deposit(node, account):
+    change(node, f"/v1/grains/bank.account/{quote(account, safe='')}/ask", {"type": "bank.Credit", "message": {"amount": 500}})
+
+
+def row_of(text):
+    return f"//tr[td[1][contains(., '{text}')]]"
+
+
+def find_and_ask_a_grain(page, node):
+    for account in ("alice", "bob"):
+        deposit(node, account)
+    page.click("Actors", NAVIGATION)
+    page.click("Grains")
+    page.type("//section[@aria-label='Active grains']//input", "ali")
+    page.shows("goaktctl grain list bank.account/ali")
+    page.click("bank.account/alice")
+
+    page.click("Ask", "//main")
+    page.choose("bank.Credit")
+    page.type("//input[@name='amount']", "500")
+    page.shows("""goaktctl grain ask bank.account/alice --type bank.Credit --json '{"amount":"500"}'""", DIALOG)
+    amount = int(confirm(page, "Ask", r'Reply bank\.Balance[^{]*{\s*"amount": "(\d+)"')[1])
+    assert amount % 500 == 0
+    page.shows('"amount"', "//section[@aria-label='State']")
+
+
+def replay_a_dead_letter(page, node):
+    def dead_letters():
+        return json.loads(get(node, "/v1/deadletters/stats")[1])["total"]
+
+    change(node, "/v1/actors", {"name": "counter", "kind": "demo.counter", "ifAbsent": True})
+    change(node, "/v1/actors/counter/messages", {"type": "bank.Audit", "message": {}})
+    page.click("Dead letters", NAVIGATION)
+    page.click("Replay", "//tr[contains(., 'bank.Audit')]")
+    confirm(page, "Replay", "succeeded")
+    eventually("the counter refuses the message again", lambda: dead_letters() >= 2)
+
+
+def drain_while_another_node_is_killed(page, member, victim):
+    def drain():
+        page.click("Drain", row_of(member))
+        victim.kill()
+        # The first drain may fail, because it chooses the killed node as a target.
+        return confirm(page, "Drain", r"(?m)^(succeeded|partial|failed)\b")[1] == "succeeded"
+
+    page.click("Members", NAVIGATION)
+    page.eventually("a complete drain", drain, CRASH_DETECTION)
+    page.shows("drained", row_of(member), CRASH_DETECTION)
+
+
+def test_an_operator_works_with_a_cluster(folder, page, port, flags):
+    # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
+    cluster = Cluster(folder, 3, *flags, *PATIENT_MAP, "--remoting.trust-loopback=true", "--cluster.split-brain.strategy=off")
+    with three_nodes(cluster, [f"--admin.listen=127.0.0.1:{port}"], [], []) as (first, second, third):
+        sign_in(page, port)
+        page.shows("The cluster is healthy", deadline=CRASH_DETECTION)
+        find_and_ask_a_grain(page, first)
+        replay_a_dead_letter(page, second)
+        drain_while_another_node_is_killed(page, cluster.id(1), third)
+
+        # A failed member is listed only for some time.
+        page.eventually("the page reports the killed node", lambda: (
+            cluster.id(2) in page.text("//*[@role='status'][contains(., 'Unreachable')]") or not page.has(row_of(cluster.id(2)))),
+            CRASH_DETECTION)
+        page.click("Operations", NAVIGATION)
+        page.shows("token:ada", row_of("node.drain"))
+        page.click("Partitions", NAVIGATION)
+        page.shows(cluster.id(0), "//table")
+
+
+def test_a_viewer_reads_all_views_and_names_are_not_markup(folder, page, port, flags):
+    def visit(*views):
+        for link, text in views:
+            page.click(link)
+            page.shows(text, "//main")
+            assert not page.has("//main//img | //main//b")
+
+    with Node(folder, f"--admin.listen=127.0.0.1:{port}", *flags).ready() as node:
+        create_actor(node, {"name": "root", "kind": "demo.tree"})
+        node.ctl("schedule", "once", "root", "--in", "24h", "--int", "1", "--ref", "tomorrow")
+        page.driver.get(f"http://127.0.0.1:{port}/ui/")
+        page.shows("not a member of a cluster")
+        visit(("Members", "leader"), ("Schedules", "tomorrow"), ("Operations", "No operations"),
+              ("Dead letters", "No dead letters"), ("Actors", "demo.tree"))
+        deposit(node, MARKUP)
+        visit(("Tree", "1 grain"), ("Grains", MARKUP), ("Top", MARKUP), (f"bank.account/{MARKUP}", "requires the role operator"))
+        page.shows(f"goaktctl grain get 'bank.account/{MARKUP}'")
+        assert page.has("//button[. = 'Ask'][@disabled]")
+
+        page.click("Events", NAVIGATION)
+        page.shows("actor.started")
+        page.click("Pause")
+        node.ctl("ask", "root", "--int", "500", "--ask-timeout", "50s", "--timeout", "55s")
+        page.click("Resume")
+        page.shows("Some events are missing")
+        page.shows("root/root-500")
+
+        page.click("Actors", NAVIGATION)
+        page.click("Next")
+        page.shows("Page 2")
+        page.type("//input[@type='search']", "root-499")
+        page.shows("root/root-499")
+
+
+def test_the_page_survives_its_node_and_its_token(folder, page, port, flags):
+    flags = (f"--admin.listen=127.0.0.1:{port}", "--admin.loopback-role=none", *flags)
+    with Node(folder / "first", *flags).ready():
+        page.driver.get(f"http://127.0.0.1:{port}/ui/#/actors")
+        enter_token(page, "wrong")
+        page.shows("does not accept this token")
+        enter_token(page, TOKEN)
+        page.shows("No actor matches")
+        assert page.driver.execute_script("return [localStorage.length, sessionStorage.length, document.cookie]") == [0, 0, ""]
+    page.shows("The node does not respond")
+
+    with Node(folder / "second", *flags).ready() as node:
+        create_actor(node, {"name": "newcomer", "kind": "demo.echo"})
+        page.shows("newcomer")
+        page.eventually("the banner is gone", lambda: "does not respond" not in page.text())
+
+        (folder / "tokens").write_text("")
+        node.ctl("config", "reload")
+        page.shows("no longer accepts your token")
+        assert "newcomer" not in page.text()

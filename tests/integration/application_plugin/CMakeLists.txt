@@ -1,0 +1,2 @@
+find_package(Protobuf REQUIRED)
+goakt_add_plugin(NAME application_plugin SOURCES plugin.cc LINK protobuf::libprotobuf)

@@ -1,0 +1,402 @@
+#include "goakt/testkit/cluster/test_cluster.h"
+
+#include <doctest/doctest.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace testkit_cluster_test {
+
+using namespace std::chrono_literals;
+using goakt::ErrorCode;
+using goakt::GrainOf;
+using goakt::Pid;
+using goakt::Result;
+using goakt::TestCluster;
+using goakt::TestFailure;
+using goakt::TestKit;
+using Number = google::protobuf::Int64Value;
+using Text = google::protobuf::StringValue;
+
+Number number(std::int64_t value) {
+  return goakt::make<Number>([&](Number& made) { made.set_value(value); });
+}
+
+Text text(const std::string& value) {
+  return goakt::make<Text>([&](Text& made) { made.set_value(value); });
+}
+
+struct Unregistered {};
+
+// Replies with its own address.
+class Echo final : public goakt::Actor {
+  Text where(const Text& m, goakt::ReceiveContext& ctx) {
+    if (m.value() == "throw") throw std::runtime_error("thrown");
+    return text(ctx.self().path());
+  }
+
+  int local(const Unregistered&) { return 1; }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Echo::where, &Echo::local);
+};
+
+// Counts the seats that are booked.
+class Seats final : public goakt::Durable<Number> {
+  Number book(const Number& seats) {
+    if (seats.value() != 0) change().set_value(state().value() + seats.value());
+    return state();
+  }
+
+ public:
+  static constexpr std::string_view kind = "seats";
+  static constexpr auto handles = goakt::handlers(&Seats::book);
+};
+
+const GrainOf<Seats> kConcert("concert");
+
+struct Order {
+  std::string id;
+};
+
+struct Elect {};
+
+class Agency final : public goakt::Actor {
+  // The planted bug: without a key, an attempt whose reply was lost is applied again.
+  goakt::Task<Result<Number>> order(const Order& m, goakt::ReceiveContext& ctx) {
+    const std::string key = uses_keys_ ? m.id : "";
+    for (;;) {
+      auto booking = goakt::with_key(key, number(1));
+      auto booked = co_await ctx.ask(kConcert, std::move(booking), 2s);
+      if (booked) co_return booked;
+      co_await ctx.sleep(1s);
+    }
+  }
+
+  goakt::Task<Result<Pid>> elect(const Elect&, goakt::ReceiveContext& ctx) {
+    co_return co_await ctx.spawn_singleton("chief", "echo");
+  }
+
+  const bool uses_keys_;
+
+ public:
+  explicit Agency(bool uses_keys) : uses_keys_(uses_keys) {}
+
+  static constexpr auto handles = goakt::handlers(&Agency::order, &Agency::elect);
+};
+
+void box_office(goakt::Plugin& plugin) {
+  plugin.actor<Echo>("echo");
+  plugin.grain<Seats>();
+}
+
+Pid spawn_echo(TestCluster& cluster, std::size_t node) {
+  return cluster.node(0).spawn_on("echo", "echo", {.node = cluster.address(node)});
+}
+
+std::string echo_path(const TestCluster& cluster, std::size_t node) {
+  return "goakt://test@" + cluster.address(node) + "/echo";
+}
+
+std::string ask_echo(TestKit& node) {
+  return node.ask<Text>(node.named("echo"), text("where")).value();
+}
+
+// Returns the text of the TestFailure, or an empty text.
+template <class Test>
+std::string failure_of(const Test& test) {
+  try {
+    test();
+  } catch (const TestFailure& failure) {
+    return failure.what();
+  }
+  return {};
+}
+
+TEST_CASE("messages between the nodes of a test cluster are serialized") {
+  TestCluster cluster(1, {}, box_office);
+  const Pid echo = spawn_echo(cluster, 2);
+  CHECK(cluster.node_of("echo") == 2);
+  CHECK(cluster.node(0).ask<Text>(echo, text("where")).value() == echo_path(cluster, 2));
+  CHECK(ask_echo(cluster.node(1)) == echo_path(cluster, 2));
+  CHECK(cluster.node(0).ask_error(echo, Unregistered{}).is(ErrorCode::invalid_message));
+  CHECK(cluster.node(2).ask<int>(cluster.node(2).named("echo"), Unregistered{}) == 1);
+}
+
+TEST_CASE("a failure on any node of a test cluster fails the test unless it is expected") {
+  TestCluster cluster(1, {}, box_office);
+  cluster.node(0).ask_error(spawn_echo(cluster, 1), text("throw"));
+  cluster.advance(1s);
+  cluster.node(0).tell(spawn_echo(cluster, 2), text("throw"));
+  CHECK(failure_of([&] { cluster.advance(1s); }).starts_with("actor \"echo\" has failed"));
+}
+
+TEST_CASE("a crash of the node of a durable grain loses no acknowledged change") {
+  goakt::with_seeds(10, {}, box_office, [](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    cluster.node(1).ask(kConcert, number(0));
+    REQUIRE(cluster.node_of(kConcert) == 1);
+    std::vector<goakt::TestAsk<Number>> asks;
+    for (int i = 0; i < 8; ++i) {
+      asks.push_back(cluster.node(0).begin_ask(kConcert, number(1)));
+      cluster.advance(1ms);
+    }
+    const std::size_t acknowledged = 1 + cluster.random().below(asks.size());
+    std::int64_t booked = 0;
+    for (std::size_t i = 0; i < acknowledged; ++i) booked = std::max(booked, asks[i].get().value());
+    cluster.crash(1);
+    cluster.advance(15s);
+    const std::int64_t kept = cluster.node(2).ask(kConcert, number(0)).value();
+    CHECK(kept >= booked);
+    CHECK(kept <= 8);
+  });
+}
+
+TEST_CASE("nothing of a crashed node reaches the database") {
+  TestCluster cluster(1, {.nodes = 1}, box_office);
+  cluster.node(0).ask(kConcert, number(1));
+  auto lost = cluster.node(0).begin_ask(kConcert, number(1));
+  cluster.node(0).run();
+  cluster.crash(0);
+  lost.error();
+  CHECK(failure_of([&] { cluster.node(0); }).starts_with("node 0 is down"));
+  cluster.restart(0);
+  CHECK(cluster.node(0).ask(kConcert, number(0)).value() == 1);
+}
+
+TEST_CASE("the actors and singletons of a crashed node start on other nodes") {
+  goakt::with_seeds(5, {}, box_office, [](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    spawn_echo(cluster, 0);
+    std::vector<goakt::TestAsk<Pid>> elections;
+    for (std::size_t i = 0; i < cluster.size(); ++i) {
+      TestKit& node = cluster.node(i);
+      const auto agency = node.spawn<Agency>("agency-" + std::to_string(i), {}, false);
+      elections.push_back(node.begin_ask(agency, Elect{}));
+    }
+    for (auto& election : elections) CHECK(election.get().name() == "chief");
+    CHECK(cluster.node_of("chief") == 0);
+    CHECK(ask_echo(cluster.node(2)) == echo_path(cluster, 0));
+
+    cluster.crash(0);
+    cluster.run_until([&] { return cluster.node_of("echo") && cluster.node_of("chief"); });
+    CHECK(cluster.node_of("chief") == 1);
+    const std::string relocated = echo_path(cluster, *cluster.node_of("echo"));
+    CHECK(ask_echo(cluster.node(2)) == relocated);
+    cluster.restart(0);
+    CHECK(ask_echo(cluster.node(0)) == relocated);
+  });
+}
+
+TEST_CASE("a partition separates nodes, which keep their actors, until it is healed") {
+  TestCluster cluster(1, {}, box_office);
+  spawn_echo(cluster, 0);
+  ask_echo(cluster.node(1));
+  cluster.partition({0}, {1, 2});
+  cluster.node(1).ask_error(cluster.node(1).named("echo"), text("where"), 1s);
+  cluster.advance(30s);
+  CHECK(cluster.node_of("echo") == 0);
+  cluster.heal();
+  cluster.advance(1s);
+  CHECK(ask_echo(cluster.node(1)) == echo_path(cluster, 0));
+}
+
+TEST_CASE("an isolated node loses its actors and grains to the others") {
+  TestCluster cluster(1, {}, box_office);
+  spawn_echo(cluster, 0);
+  cluster.node(0).ask(kConcert, number(1));
+  cluster.isolate(0);
+  cluster.run_until([&] { return cluster.node_of("echo").value_or(0) != 0; });
+  CHECK(cluster.node(1).ask(kConcert, number(1)).value() == 2);
+  cluster.heal();
+  cluster.advance(15s);
+  CHECK(cluster.node(0).system().num_actors() == 0);
+  CHECK(ask_echo(cluster.node(0)) == echo_path(cluster, *cluster.node_of("echo")));
+  CHECK(cluster.node(0).ask(kConcert, number(1)).value() == 3);
+}
+
+TEST_CASE("a test cluster can end while a node is isolated") {
+  TestCluster cluster(1, {}, box_office);
+  cluster.node(0).ask(kConcert, number(1));
+  cluster.isolate(0);
+  cluster.node(0).tell(kConcert, number(1));
+  cluster.finish();
+}
+
+class Listener final : public goakt::Actor {
+  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) { ctx.subscribe("news"); }
+
+  void hear(const Text& m, goakt::ReceiveContext& ctx) { ctx.tell("probe", m); }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Listener::begin, &Listener::hear);
+};
+
+TEST_CASE("published messages and probes reach across the nodes of a test cluster") {
+  TestCluster cluster(1, {}, {});
+  goakt::TestProbe probe = cluster.node(2).probe("probe");
+  cluster.node(1).spawn<Listener>("listener");
+  cluster.advance(1ms);
+  REQUIRE(cluster.node(0).system().publish("news", text("sold out")));
+  probe.expect(text("sold out"));
+}
+
+struct ShopSettings {
+  int limit = 0;
+};
+
+struct Stock final : goakt::Extension {
+  int items = 0;
+};
+
+struct Quote {
+  int items = 0;
+  static constexpr auto fields = goakt::wire::describe(goakt::wire::field("items", &Quote::items));
+};
+
+class Shop final : public goakt::Actor {
+  Quote quote(const Quote& m, goakt::ReceiveContext& ctx) {
+    return {std::min(m.items, ctx.extension<Stock>().items)};
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Shop::quote);
+};
+
+TEST_CASE(
+    "each start of a node has the settings, extensions, serializers and hooks of the plugin") {
+  std::string calls;
+  const auto shop = [&](goakt::Plugin& plugin) {
+    const auto settings = plugin.settings<ShopSettings>("shop", {{"limit", &ShopSettings::limit}});
+    plugin.extension([settings] {
+      auto stock = std::make_shared<Stock>();
+      stock->items = settings->limit;
+      return stock;
+    });
+    plugin.message<Quote>("shop.Quote");
+    plugin.actor<Shop>("shop");
+    const auto note = [&calls, settings](const char* what) {
+      return [&calls, settings, what](goakt::ActorSystem&) {
+        calls += what + std::to_string(settings->limit);
+        return goakt::Status();
+      };
+    };
+    plugin.on_start(note(" start"));
+    plugin.on_stop(note(" stop"));
+    plugin.after_stop(note(" end"));
+  };
+  TestCluster cluster(1,
+                      {.nodes = 2,
+                       .settings = {{"shop.limit", "5"}},
+                       .node_settings = {{1, {{"shop.limit", "7"}, {"cluster.roles", "sales"}}}}},
+                      shop);
+  cluster.crash(1);
+  cluster.restart(1);
+  const Pid till = cluster.node(0).spawn_on("till", "shop", {.actor = {.role = "sales"}});
+  CHECK(cluster.node(0).ask<Quote>(till, Quote{10}).items == 7);
+  cluster.finish();
+  CHECK(calls == " start5 start7 start7 stop5 stop7 end5 end7");
+  CHECK(failure_of([&] {
+          TestCluster(1, {.settings = {{"shop.limit", "many"}}}, shop);
+        }).starts_with("node 0 has not started"));
+}
+
+// Books one seat while the node of the grain crashes. Returns when each step has ended.
+std::vector<goakt::TimePoint> book_during_crash(TestCluster& cluster, bool uses_keys) {
+  TestKit& front = cluster.node(0);
+  cluster.node(1).ask(kConcert, number(0));
+  front.ask(kConcert, number(0));
+  auto order = front.begin_ask(front.spawn<Agency>("agency", {}, uses_keys), Order{"o-1"}, 1min);
+  std::vector trace{front.clock().now()};
+  cluster.advance(1us * cluster.random().below(8'000));
+  cluster.crash(1);
+  order.get();
+  trace.push_back(front.clock().now());
+  cluster.advance(15s);  // The order may have ended before the crash.
+  const std::int64_t booked = front.ask(kConcert, number(0)).value();
+  if (booked != 1) cluster.fail(std::to_string(booked) + " seats are booked");
+  trace.push_back(front.clock().now());
+  return trace;
+}
+
+TEST_CASE("the seed determines the run of a test cluster") {
+  const auto trace_of = [](std::uint64_t seed) {
+    TestCluster cluster(seed, {}, box_office);
+    return book_during_crash(cluster, true);
+  };
+  CHECK(trace_of(7) == trace_of(7));
+  CHECK(trace_of(7) != trace_of(8));
+}
+
+TEST_CASE("a sweep finds a retry without an idempotency key, and its seed repeats the failure") {
+  constexpr std::uint64_t kSeeds = 30;
+  std::uint64_t seed = 0;
+  const std::string found = failure_of([&] {
+    goakt::with_seeds(kSeeds, {}, box_office, [&](TestCluster& cluster) {
+      seed = cluster.seed();
+      book_during_crash(cluster, false);
+    });
+  });
+  REQUIRE(found.starts_with("2 seats are booked"));
+  CHECK(found.ends_with("seed " + std::to_string(seed)));
+  CHECK(found == failure_of([&] {
+          TestCluster cluster(seed, {}, box_office);
+          book_during_crash(cluster, false);
+        }));
+  goakt::with_seeds(kSeeds, {}, box_office,
+                    [](TestCluster& cluster) { book_during_crash(cluster, true); });
+}
+
+TEST_CASE("a test cluster recovers from random faults, in the same way for the same seed") {
+  const auto run = [](TestCluster& cluster) {
+    goakt::Rng& random = cluster.random();
+    cluster.node(0).spawn_on("echo", "echo");
+    for (int round = 0; round < 20; ++round) {
+      for (std::size_t i = 0; i < cluster.size(); ++i) {
+        if (!cluster.is_up(i)) continue;
+        TestKit& node = cluster.node(i);
+        node.tell(kConcert, number(1));
+        node.begin_ask(node.named("echo"), text("where"));
+        node.begin_ask(kConcert, number(1));
+      }
+      cluster.advance(1ms * random.below(random.chance(0.5) ? 10 : 15'000));
+      const std::size_t victim = random.below(cluster.size());
+      if (!cluster.is_up(victim)) {
+        cluster.heal();
+        cluster.restart(victim);
+      } else if (random.chance(0.4)) {
+        cluster.crash(victim);
+      } else if (random.chance(0.5)) {
+        cluster.isolate(victim);
+      } else {
+        cluster.partition({victim}, {random.below(cluster.size())});
+      }
+    }
+    cluster.heal();
+    for (std::size_t i = 0; i < cluster.size(); ++i)
+      if (!cluster.is_up(i)) cluster.restart(i);
+    cluster.advance(1min);
+    const std::string echo = ask_echo(cluster.node(1));
+    const std::int64_t booked = cluster.node(2).ask(kConcert, number(0)).value();
+    return std::tuple(echo, booked, cluster.node(0).clock().now());
+  };
+  goakt::with_seeds(3, {}, box_office, [&](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    const auto first = run(cluster);
+    TestCluster again(cluster.seed(), {}, box_office);
+    CHECK(run(again) == first);
+  });
+}
+
+}  // namespace testkit_cluster_test
