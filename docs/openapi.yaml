@@ -49,7 +49,7 @@ paths:
   /readyz: {get: {tags: [health], operationId: readyz, x-role: none, summary: Whether the node is ready for requests, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
   /startupz: {get: {tags: [health], operationId: startupz, x-role: none, summary: Whether startup has completed, parameters: [{$ref: "#/components/parameters/verbose"}], responses: {"200": {$ref: "#/components/responses/Health"}, "503": {$ref: "#/components/responses/Unhealthy"}}}}
   /metrics: {get: {tags: [observation], operationId: metrics, x-role: viewer, summary: "Metrics in the text format of Prometheus, or OpenMetrics if Accept has it", responses: {"200": {description: metrics, content: {text/plain: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1: {get: {tags: [meta], operationId: index, x-role: none, summary: Versions and links of this API, responses: {"200": {description: index, content: {application/json: {schema: {$ref: "#/components/schemas/Index"}}}}}}}
+  /v1: {get: {tags: [meta], operationId: index, x-role: none, summary: "Versions and links of this API, and the role of the caller", responses: {"200": {description: index, content: {application/json: {schema: {$ref: "#/components/schemas/Index"}}}}}}}
   /v1/openapi.yaml: {get: {tags: [meta], operationId: openapi, x-role: none, summary: This document, responses: {"200": {description: YAML, content: {application/yaml: {schema: {type: string}}}}}}}
   /v1/schemas: {get: {tags: [meta], operationId: listSchemas, x-role: none, summary: Names of the schemas in this document, responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/SchemaList"}}}}}}}
   /v1/schemas/{kind}:
@@ -483,6 +483,8 @@ components:
         impl: {type: string}
         version: {type: string}
         links: {type: object, additionalProperties: {type: string}}
+        caller: {type: string, description: "the name of the caller, as in the audit log", examples: [socket, loopback, "token:ci"]}
+        role: {type: string, description: "the role of the caller; none if its token is unknown", examples: [none, viewer, operator, admin]}
     SchemaList: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [name, href], properties: {name: {type: string}, href: {type: string}}}}}}
     Version:
       type: object
@@ -968,7 +970,7 @@ components:
         name: {type: string}
         from: {type: string, description: the file of its descriptor set; absent if the type is compiled in}
         fields: {type: array, items: {type: object, required: [name, type, repeated], properties: {name: {type: string}, type: {type: string}, repeated: {type: boolean}}}}
-        skeleton: {description: a message with all fields at their defaults}
+        skeleton: {description: a message with all fields at their defaults and the first member of each oneof}
     ScheduleRequest:
       type: object
       additionalProperties: false

@@ -104,7 +104,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: goaktd
-          image: goaktd:1.1.0
+          image: goaktd:1.2.0
           env:
             - name: GOAKTD_REMOTING_BIND
               valueFrom: {fieldRef: {fieldPath: status.podIP}}

@@ -39,7 +39,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: goaktd
-          image: goaktd:1.1.0
+          image: goaktd:1.2.0
           env:
             - name: GOAKTD_ADMIN_LISTEN
               value: "127.0.0.1:4258"
