@@ -85,7 +85,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Members of {{ $labels.job }} lack their quorum."
+          summary: "Members of {{ $labels.job }} have no quorum."
           description: They spawn and relocate no actors. Run goaktctl cluster check.
           runbook_url: docs/operations/troubleshooting.md#quorum
 
@@ -141,7 +141,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The actors of {{ $labels.instance }} handle no messages."
-          description: The node has lost the registry or a split. Run goaktctl health against it.
+          description: The node cannot reach the registry, or is on the losing side of a split. Run goaktctl health against it.
           runbook_url: docs/operations/troubleshooting.md#paused
 
       - alert: GoaktDatabaseDown
@@ -149,8 +149,8 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The database of durable actors does not serve {{ $labels.instance }}."
-          description: Restore the database. Restarting nodes does not help, and loses waiting tells.
+          summary: "{{ $labels.instance }} cannot use the database of durable actors."
+          description: Restore the database. Restarting nodes does not help, and discards queued messages.
           runbook_url: docs/operations/troubleshooting.md#state-store
 
       - alert: GoaktApplicationNotReady

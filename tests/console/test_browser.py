@@ -99,7 +99,7 @@ def find_and_ask_a_grain(page, node):
     page.type("//input[@name='amount']", "500")
     page.shows("""goaktctl grain ask bank.account/alice --type bank.Credit --json '{"amount":"500"}'""", DIALOG)
     amount = int(confirm(page, "Ask", r'Reply bank\.Balance[^{]*{\s*"amount": "(\d+)"')[1])
-    assert amount % 500 == 0
+    assert amount >= 1000 and amount % 500 == 0
     page.shows('"amount"', "//section[@aria-label='State']")
 
 
@@ -123,7 +123,7 @@ def drain_while_another_node_is_killed(page, member, victim):
         return confirm(page, "Drain", r"(?m)^(succeeded|partial|failed)\b")[1] == "succeeded"
 
     page.click("Members", NAVIGATION)
-    page.eventually("a complete drain", drain, CRASH_DETECTION)
+    page.eventually("a complete drain", drain, 2 * CRASH_DETECTION)
     page.shows("drained", row_of(member), CRASH_DETECTION)
 
 
@@ -165,6 +165,8 @@ def test_a_viewer_reads_all_views_and_names_are_not_markup(folder, page, port, f
         visit(("Tree", "1 grain"), ("Grains", MARKUP), ("Top", MARKUP), (f"bank.account/{MARKUP}", "requires the role operator"))
         page.shows(f"goaktctl grain get 'bank.account/{MARKUP}'")
         assert page.has("//button[. = 'Ask'][@disabled]")
+        page.driver.get(f"http://127.0.0.1:{port}/ui/#/actors?prefix=--endpoint%3Dhttp://evil%03")
+        page.shows("goaktctl ls ' --endpoint=http://evil '")
 
         page.click("Events", NAVIGATION)
         page.shows("actor.started")

@@ -62,6 +62,7 @@ def test_other_paths_and_other_sites_are_refused(port):
 
     link = {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"}
     assert fetch(port, "/ui/", headers=link).status == 200
+    assert fetch(port, "/v1/actors", headers=link).status == 403
     own = {"Origin": f"http://127.0.0.1:{port}", "Sec-Fetch-Site": "same-origin", "Sec-Fetch-Dest": "empty"}
     assert fetch(port, "/v1/nodes/self/ping", "POST", own).status == 200
     index = json.loads(fetch(port, "/v1", headers=own).body)

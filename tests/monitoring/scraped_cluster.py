@@ -92,7 +92,9 @@ class ScrapedCluster:
         self.prometheus = Prometheus(folder, monitor, self.instances)
         self.prometheus.start()
 
-        flags = (*PATIENT_MAP, "--cluster.bootstrap-timeout=60s", f"--admin.listen=0.0.0.0:{ADMIN_PORT}",
+        # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
+        flags = (*PATIENT_MAP, "--cluster.split-brain.strategy=off", "--cluster.bootstrap-timeout=60s",
+                 f"--admin.listen=0.0.0.0:{ADMIN_PORT}",
                  f"--admin.tls.cert={certificate}", f"--admin.tls.key={key}", f"--admin.token-file={folder}/tokens",
                  f"--api.listen=127.0.0.1:{API_PORT}", *flags)
         self.nodes = [start_node(folder, self.hosts, number, flags=flags) for number in range(len(self.hosts))]

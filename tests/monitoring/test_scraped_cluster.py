@@ -38,13 +38,14 @@ def test_a_killed_node_fires_alerts(folder, network):
 
 
 def test_a_split_fires_alerts_for_the_losing_side(folder, network):
-    cluster = ScrapedCluster(folder, network)
+    cluster = ScrapedCluster(folder, network, "--cluster.split-brain.strategy=keep-majority")
     *majority, minority = cluster.hosts
     begin = time.monotonic()
     minority.drop(*majority)
     for host in majority:
         host.drop(minority)
-    cluster.prometheus.wait_for_alerts({("GoaktSplitBrain", cluster.instances[2]), ("GoaktActorsPaused", cluster.instances[2])}, begin)
+    cluster.prometheus.wait_for_alerts({("GoaktSplitBrain", cluster.instances[2]), ("GoaktActorsPaused", cluster.instances[2])}, begin,
+                                       CRASH_DETECTION)
 
 
 def test_a_database_outage_fires_an_alert_for_each_node_until_it_ends(folder, network, database):

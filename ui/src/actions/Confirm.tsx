@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
-import { request } from "../api/client";
+import { useRef, useState } from "preact/hooks";
+import { newKey, request } from "../api/client";
 import { Problem } from "../api/problem";
 import { Command } from "../components/Command";
 import { closeDialog, Dialog } from "../components/Dialog";
@@ -22,21 +22,31 @@ interface Props {
   children?: ComponentChildren;
 }
 
+interface Sent {
+  response?: object;
+  problem?: Problem;
+}
+
 /** The dialog of every action: it shows the dry run of a change, and makes the change after a confirmation. */
 export function Confirm({ verb, subject, change, isRepeatable, children }: Props) {
   const { plan, problem, repeat } = useDryRun(change);
-  const [sent, setSent] = useState<{ response?: object; problem?: Problem }>();
+  const [sent, setSent] = useState<Sent>();
+  // A change without a response may have been made, so its repetition has the same idempotency key.
+  const unanswered = useRef<{ text: string; key: string } | undefined>(undefined);
 
   async function submit(event: Event) {
     event.preventDefault();
     if (!change || !plan || sent) return;
     setSent({});
-    setSent(
-      await request<object>(change.path, { query: change.query, body: change.body ?? {} }).then(
-        (response) => ({ response }),
-        (error) => ({ problem: Problem.from(error) }),
-      ),
+    const { path, query, body = {} } = change;
+    const text = JSON.stringify([path, query, body]);
+    const key = unanswered.current?.text === text ? unanswered.current.key : newKey();
+    const outcome: Sent = await request<object>(path, { query, body, key }).then(
+      (response) => ({ response }),
+      (error) => ({ problem: Problem.from(error) }),
     );
+    unanswered.current = outcome.problem?.status === 0 ? { text, key } : undefined;
+    setSent(outcome);
     refreshAll();
   }
 

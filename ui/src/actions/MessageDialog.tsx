@@ -31,7 +31,7 @@ export function MessageDialog({
   target: Target;
   kind?: string;
 }) {
-  const [form, setForm] = useState({ type: "", asJson: false, entries: {} as Entries });
+  const [form, setForm] = useState({ type: "", asJson: false, entries: new Map() as Entries });
   const types = usePoll((get) => acceptedTypes(get, kind), [kind], RARELY);
   const type = form.type || types.data?.[0];
   const schema = usePoll(
@@ -60,7 +60,7 @@ export function MessageDialog({
         <select
           name="@type"
           value={type}
-          onChange={(event) => setForm({ ...form, type: event.currentTarget.value, entries: {} })}
+          onChange={(event) => setForm({ ...form, type: event.currentTarget.value, entries: new Map() })}
         >
           {types.data?.map((name) => (
             <option key={name}>{name}</option>
@@ -71,9 +71,9 @@ export function MessageDialog({
         <MessageInput
           key={input.name}
           input={input}
-          text={form.entries[input.name]}
+          text={form.entries.get(input.name)}
           onEdit={(text) =>
-            setForm((latest) => ({ ...latest, entries: { ...latest.entries, [input.name]: text } }))
+            setForm((latest) => ({ ...latest, entries: new Map(latest.entries).set(input.name, text) }))
           }
         />
       ))}
@@ -81,7 +81,7 @@ export function MessageDialog({
         <input
           type="checkbox"
           checked={form.asJson}
-          onChange={() => setForm({ ...form, asJson: !form.asJson, entries: {} })}
+          onChange={() => setForm({ ...form, asJson: !form.asJson, entries: new Map() })}
         />
         Enter the whole message as JSON
       </label>

@@ -10,7 +10,7 @@ export interface Input {
 }
 
 /** The texts that the user has entered, by the names of the inputs. */
-export type Entries = Record<string, string>;
+export type Entries = ReadonlyMap<string, string>;
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null;
@@ -33,7 +33,7 @@ export function inputsOf({ name, fields, skeleton }: MessageType, asJson: boolea
   if (asJson || !hasFields)
     return [{ name: "", type: name, control: asJson ? "json" : controlFor(skeleton), example: skeleton }];
   return fields.map((field) => {
-    const example = skeleton[field.name] ?? exampleOf(field.type);
+    const example = Object.hasOwn(skeleton, field.name) ? skeleton[field.name] : exampleOf(field.type);
     const control = field.repeated ? "json" : controlFor(example);
     return {
       name: field.name,
@@ -56,7 +56,7 @@ function parseJson(text: string): unknown {
 export function messageOf(inputs: Input[], entries: Entries): unknown {
   const fields: [string, unknown][] = [];
   for (const { name, control, example } of inputs) {
-    const text = entries[name];
+    const text = entries.get(name);
     const value = text ? (control === "text" ? text : parseJson(text)) : undefined;
     if (name === "") return value ?? example;
     if (value !== undefined) fields.push([name, value]);

@@ -10,14 +10,18 @@ interface Options {
   query?: Query;
   /** Makes the request a POST. */
   body?: object;
+  /** Of a POST. By default, it is a new one. */
+  key?: string;
   signal?: AbortSignal;
   timeoutMs?: number;
   token?: string;
 }
 
+export const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
 /** Sends one request to the node that has served the page. Fails with a Problem. */
 export async function request<T>(path: string, options: Options = {}): Promise<T> {
-  const { query, body, signal, timeoutMs = TIMEOUT_MS, token = session.get().token } = options;
+  const { query, body, key, signal, timeoutMs = TIMEOUT_MS, token = session.get().token } = options;
   if (/\/\.\.?(\/|$)/.test(path)) {
     throw new Problem({
       status: 400,
@@ -32,7 +36,7 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
   if (body) {
     headers.set("Content-Type", "application/json");
     // Browsers repeat a request by themselves if a connection that they have reused is closed.
-    headers.set("Idempotency-Key", crypto.getRandomValues(new Uint32Array(4)).join("-"));
+    headers.set("Idempotency-Key", key ?? newKey());
   }
 
   let response: Response, text: string;

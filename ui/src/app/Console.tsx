@@ -13,7 +13,8 @@ import { sectionOf } from "./views";
 
 function CurrentView({ route: { view, parameters } }: { route: Route }) {
   const View = sectionOf(view)?.views[view];
-  if (!View) return <Notice tone="info" title="There is no such view." />;
+  const lacksSubject = (view === "actor" && !parameters.name) || (view === "grain" && !parameters.id);
+  if (!View || lacksSubject) return <Notice tone="info" title="There is no such view." />;
   // The parameters come from the address, so they must not become props with a meaning, such as `ref`.
   return View(parameters);
 }

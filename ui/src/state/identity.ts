@@ -19,6 +19,7 @@ export function useIdentity(token?: string): Polled<Index> {
     return index;
   }, [token]);
 
-  useRefreshOnChange(identity.data && (identity.problem ? "lost" : "connected"));
+  const isLost = identity.problem !== undefined && identity.problem.status !== 429;
+  useRefreshOnChange(identity.data && (isLost ? "lost" : "connected"));
   return identity;
 }

@@ -5,9 +5,14 @@ export function flag(name: string, value?: string): Words {
   return value ? [`--${name}`, value] : [];
 }
 
-/** Quotes for POSIX shells, so that no name in a copied command can run another command. */
+/**
+ * Names may come from a link that a stranger has sent. So a copied command must neither run another command, nor
+ * have a hidden character or an option such as --endpoint=URL, which would send the user's token elsewhere.
+ */
 function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  const isInjectedOption = word.startsWith("-") && !/^(--[a-z-]+|-[a-z]|-[\d.]+)$/.test(word);
+  const safe = (isInjectedOption ? ` ${word}` : word).replace(/\p{Cc}/gu, " ");
+  return /^[\w@%+=:,./-]+$/.test(safe) ? safe : `'${safe.replaceAll("'", `'\\''`)}'`;
 }
 
 export function commandLine(words: Words): string {

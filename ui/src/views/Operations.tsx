@@ -44,8 +44,8 @@ const COLUMNS: Column<Operation>[] = [
       operation.cancellable &&
       !operation.finishedAt && (
         <ActionButton
-          label="Stop"
-          opens={<Confirm verb="Stop" subject={operation.id} change={cancel(operation)} />}
+          label="Cancel"
+          opens={<Confirm verb="Cancel operation" subject={operation.id} change={cancel(operation)} />}
         />
       ),
   },

@@ -418,8 +418,10 @@ void Durability::end_message(ReceiveContext& ctx) {
                                   ? failure_of(*handling.due_message, *refusal)
                                   : Effect{Effect::Op::done, {}, *handling.due_message});
   if (handling.context && (changes.state || !changes.effects.empty()))
-    gate_.trace_commit(Span(ctx.system(), handling.context.get(),
-                            "commit " + std::string(kind_.name), SpanKind::client));
+    if (Span span(ctx.system(), handling.context.get(), "commit " + std::string(kind_.name),
+                  SpanKind::client);
+        span.is_recording())
+      gate_.hold(std::move(span));
   const std::uint64_t origin = message.get()->origin;
   const bool is_ask = origin_kind(origin) == OriginKind::slot;
   if (forwards && !is_rolled_back) {

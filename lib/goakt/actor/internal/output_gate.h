@@ -51,6 +51,7 @@ class OutputGate {
 
   // Any other output, such as a publication.
   using Action = std::function<void()>;
+  // A span ends when its step is confirmed or discarded.
   using Output = std::variant<Reply, Delivery, Handled, Action, Span>;
 
   explicit OutputGate(Cell& cell) : cell_(cell) {}
@@ -60,11 +61,6 @@ class OutputGate {
 
   // Takes ownership.
   void hold(const Pid& to, Envelope* message, bool is_handled_tell = false);
-
-  // Ends the span when the running step is confirmed, before its other outputs leave.
-  void trace_commit(Span span) {
-    if (span.is_recording()) staged_.emplace(staged_.begin(), std::move(span));
-  }
 
   bool has_staged() const { return !staged_.empty(); }
 

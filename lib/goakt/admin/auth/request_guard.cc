@@ -24,11 +24,15 @@ bool is_json(std::string_view type) {
 }
 
 // Browsers send no Origin for images, scripts and frames, but they say who wants to load them.
-// Other sites may still link to the node.
+// Other sites may still link to the console.
 bool is_loaded_by_other_site(const httpd::Request& request) {
   const std::string_view site = request.header("sec-fetch-site");
   return (site == "cross-site" || site == "same-site") &&
-         request.header("sec-fetch-dest") != "document";
+         !(request.header("sec-fetch-dest") == "document" && request.path().starts_with("/ui"));
+}
+
+ProblemDetails other_site_refusal() {
+  return {Problem::forbidden, "requests from web pages of other sites are not accepted"};
 }
 
 }  // namespace
@@ -45,8 +49,7 @@ std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_
   }
   const std::string_view origin = request.header("origin");
   if (!origin.empty() && origin != std::string(is_tls ? "https://" : "http://").append(full_host))
-    return ProblemDetails(Problem::forbidden,
-                          "requests from web pages of other sites are not accepted");
+    return other_site_refusal();
   return std::nullopt;
 }
 
@@ -57,9 +60,7 @@ std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_
     return ProblemDetails(Problem::invalid_argument, "a request needs one Host header");
   if (!is_unix)
     if (auto refusal = check_site(request, is_tls, names)) return refusal;
-  if (is_loaded_by_other_site(request))
-    return ProblemDetails(Problem::forbidden,
-                          "requests from web pages of other sites are not accepted");
+  if (is_loaded_by_other_site(request)) return other_site_refusal();
   if (request.body.empty()) return std::nullopt;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
     return ProblemDetails(Problem::invalid_argument, request.method + " must not have a body");

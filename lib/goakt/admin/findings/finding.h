@@ -28,7 +28,7 @@ namespace goakt::admin {
     "cluster.peers-port of all members")                                                           \
   X(paused, "paused", "restore the connections of that member to the store and the other members") \
   X(state_store, "state-store", "check the database, and the settings state.* of that member")     \
-  X(application, "application", "repair what the check of the application needs")                  \
+  X(application, "application", "fix the cause that the readiness check reports")                  \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(messages_delayed, "messages-delayed",                                                          \
     "goaktctl state messages shows the receivers; spawn those that do not run")                    \

@@ -85,6 +85,8 @@ Response RequestPipeline::respond_while_starting(Request& request) const {
 
 Response RequestPipeline::process(Request& request) {
   const bool known = access_->identify(request);
+  // Not limited, because a page without its script could not report the limit.
+  if (is_console_path(request.path)) return console_routes_.dispatch(request);
   if (request.listener != ListenerKind::socket) {
     const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
     if (wait.count() > 0) {
@@ -96,7 +98,6 @@ Response RequestPipeline::process(Request& request) {
   }
   // Requests with invalid credentials continue without a role, so that health checks still work.
   if (!known) request.role = Role::none;
-  if (is_console_path(request.path)) return console_routes_.dispatch(request);
   if (!is_open_) return respond_while_starting(request);
   if (const auto routed = node_router_.route(request); !routed)
     return routed.error().to_response(request);

@@ -285,8 +285,8 @@ Status Process::prepare_stop() {
 
 Status Process::stop() {
   placer_->close();
-  GOAKT_CHECK(kit_->system().stop());
-  Status stopped = application_->stop(HookTime::after_actors, kit_->system());
+  Status stopped = kit_->system().stop().and_then(
+      [this] { return application_->stop(HookTime::after_actors, kit_->system()); });
   crash();
   return stopped;
 }

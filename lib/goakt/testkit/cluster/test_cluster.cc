@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <exception>
+#include <optional>
+#include <utility>
 
 namespace goakt {
 
@@ -159,9 +161,13 @@ void TestCluster::run_until(const std::function<bool()>& condition, Duration wit
 }
 
 void TestCluster::finish(TestLine at) {
+  // All nodes stop before the first error is reported, so that another call has nothing to do.
+  std::optional<std::pair<std::size_t, Status>> failure;
   const auto for_each_node = [&](const auto& step) {
     for (std::size_t i = 0; i < size(); ++i)
-      if (is_up(i)) impl_->check(step(impl_->process(i)), i, "stopped", at);
+      if (is_up(i))
+        if (Status done = step(impl_->process(i)); !done && !failure)
+          failure.emplace(i, std::move(done));
   };
   advance(Duration::zero(), at);
   for_each_node(std::mem_fn(&Process::prepare_stop));
@@ -169,6 +175,7 @@ void TestCluster::finish(TestLine at) {
   for (std::size_t i = 0; i < size(); ++i)
     if (is_up(i)) RemoteAccess(node(i).system()).pause_actors();
   for_each_node(std::mem_fn(&Process::stop));
+  if (failure) impl_->check(std::move(failure->second), failure->first, "stopped", at);
   impl_->any_kit().finish(at);  // reports the failures of post_stop
 }
 
