@@ -6,18 +6,15 @@ foreach(file IN LISTS pages)
     execute_process(COMMAND gzip -9nf ${file} COMMAND_ERROR_IS_FATAL ANY)
   endif()
 endforeach()
-# The library is in a default directory of the loader, so programs need no RPATH.
-file(GLOB programs ${all}/*/usr/bin/*)
-foreach(program IN LISTS programs)
-  file(RPATH_REMOVE FILE ${program})
-endforeach()
 
-# Move symbols to goaktd-dbg, below the path that debuggers derive from the build id.
-file(GLOB libraries ${all}/*/usr/lib/*/libgoakt.so.*)
-foreach(binary IN LISTS programs libraries)
+file(GLOB binaries ${all}/*/usr/bin/* ${all}/*/usr/lib/*/libgoakt*.so.*)
+foreach(binary IN LISTS binaries)
   if(IS_SYMLINK ${binary})
     continue()
   endif()
+  # The libraries are in a default directory of the loader.
+  file(RPATH_REMOVE FILE ${binary})
+  # Moves the symbols to goaktd-dbg, below the path that debuggers derive from the build id.
   execute_process(COMMAND readelf --notes ${binary} OUTPUT_VARIABLE notes COMMAND_ERROR_IS_FATAL ANY)
   if(NOT notes MATCHES "Build ID: ([0-9a-f][0-9a-f])([0-9a-f]+)")
     message(FATAL_ERROR "${binary} has no build id")
