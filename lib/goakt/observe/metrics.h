@@ -43,17 +43,24 @@ class GOAKT_API Metric {
   void write(goakt::observe::Exposition& out) const;
 
  protected:
+  // The TYPE line of the metric.
   enum class Type { counter, gauge, histogram };
+  // Names or values of labels.
   using Texts = std::initializer_list<std::string_view>;
 
+  // Creates a metric. One without labels has its only series at once.
   Metric(Type type, std::string name, std::string help, Texts labels,
          std::vector<double> bounds = {});
   // Refers to the series of `metric` that has these values of its labels.
   Metric(const Metric& metric, Texts values);
 
+  // This and the next three methods require that all labels have values.
   void add(double amount) const noexcept;
+  // Replaces the value.
   void set(double value) const noexcept;
+  // Counts the value in its bucket, and adds it to the sum.
   void observe(double value) const noexcept;
+  // Returns the value, or the sum of a histogram.
   double value() const noexcept;
 
  private:
@@ -156,10 +163,13 @@ class Histogram : public Metric {
   Histogram(const Metric& metric, Texts values) : Metric(metric, values) {}
 };
 
+// Deduces the number of labels.
 template <class... Labels>
 Counter(std::string, std::string, const Labels&...) -> Counter<sizeof...(Labels)>;
+// Deduces the number of labels.
 template <class... Labels>
 Gauge(std::string, std::string, const Labels&...) -> Gauge<sizeof...(Labels)>;
+// Deduces the number of labels.
 template <class... Labels>
 Histogram(std::string, std::string, std::vector<double>, const Labels&...)
     -> Histogram<sizeof...(Labels)>;

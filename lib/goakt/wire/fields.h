@@ -34,22 +34,26 @@
 // of bytes is sent as a byte string.
 namespace goakt::wire {
 
+// A member of a struct, and its name on the wire.
 template <class Struct, class T>
 struct Field {
-  std::string_view name;
-  T Struct::*member;
+  std::string_view name;  // as in the tag of the Go struct
+  T Struct::*member;      // has the value
 };
 
+// Describes one member.
 template <class Struct, class T>
 constexpr Field<Struct, T> field(std::string_view name, T Struct::*member) {
   return {name, member};
 }
 
+// Returns the value for the static member `fields` of a struct.
 template <class... F>
 constexpr std::tuple<F...> describe(F... fields) {
   return {fields...};
 }
 
+// A struct that has the member `fields`.
 template <class T>
 concept Described = requires {
   std::tuple_size<std::remove_cvref_t<decltype(T::fields)>>::value;
@@ -77,6 +81,7 @@ inline constexpr bool kAlwaysFalse = false;
 
 }  // namespace internal
 
+// Encodes a value of any of the supported types.
 template <class T>
 void write_value(ValueWriter& out, const T& value) {
   using namespace internal;
