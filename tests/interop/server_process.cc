@@ -4,12 +4,15 @@
 
 #include <arpa/inet.h>
 #include <csignal>
+#include <cstddef>
 #include <cstdlib>
 #include <fcntl.h>
 #include <fstream>
 #include <netinet/in.h>
+#include <random>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <system_error>
 #include <unistd.h>
@@ -74,16 +77,39 @@ ServerProcess::~ServerProcess() {
   kill();
 }
 
-std::uint16_t free_tcp_port() {
-  const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
+namespace {
+
+// As in tests/support/ports.py: a socket in the abstract namespace, which all test processes share,
+// reserves the number until this process ends.
+bool reserve_port(std::uint16_t port) {
+  const std::string name = "goakt-test-port-" + std::to_string(port);
+  sockaddr_un reserved{};
+  reserved.sun_family = AF_UNIX;
+  name.copy(reserved.sun_path + 1, name.size());
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
   sockaddr_in address{};
   address.sin_family = AF_INET;
+  address.sin_port = htons(port);
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof address;
-  REQUIRE(::bind(socket, reinterpret_cast<sockaddr*>(&address), size) == 0);
-  REQUIRE(::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &size) == 0);
-  ::close(socket);
-  return ntohs(address.sin_port);
+
+  const int reservation = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const int probe = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  REQUIRE((reservation >= 0 && probe >= 0));
+  const bool is_free = ::bind(reservation, reinterpret_cast<sockaddr*>(&reserved), size) == 0 &&
+                       ::bind(probe, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
+  ::close(probe);
+  if (!is_free) ::close(reservation);
+  return is_free;
+}
+
+}  // namespace
+
+// The range is below that from which the kernel chooses the ports of outgoing connections.
+std::uint16_t free_tcp_port() {
+  std::random_device random;
+  std::uniform_int_distribution<std::uint16_t> ports(20'000, 31'999);
+  for (;;)
+    if (const std::uint16_t port = ports(random); reserve_port(port)) return port;
 }
 
 }  // namespace goakt

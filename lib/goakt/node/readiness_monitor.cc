@@ -50,7 +50,7 @@ ReadinessMonitor::ReadinessMonitor(std::function<Status()> check, Logger log)
 
 std::string ReadinessMonitor::failure() const {
   MutexLock lock(state_->mutex);
-  const auto& since = state_->running_since;
+  const std::optional<TimePoint> since = state_->running_since;
   if (since && SystemClock::instance().now() - *since > kReadinessTimeout)
     return "it has not returned for more than 5 s";
   return state_->failure;

@@ -47,7 +47,7 @@ bool eventually(Call is_done) {
   const TimePoint limit = SystemClock::instance().now() + kTimeout;
   while (SystemClock::instance().now() < limit) {
     if (is_done()) return true;
-    std::this_thread::yield();
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
   }
   return false;
 }
