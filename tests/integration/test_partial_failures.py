@@ -10,7 +10,7 @@ from support import build
 from support.actors import actors_of
 from support.admin import request, status_of
 from support.certificates import make_certificate, tls_flags
-from support.cluster import start_node, wait_for_members
+from support.cluster import start_node, wait_for_members, wait_for_partitions
 from support.findings import check_says, check_says_healthy
 from support.history import overlap
 from support.network import PORTS, closed_port
@@ -67,11 +67,7 @@ class Members(contextlib.ExitStack):
         for node in self.nodes:
             eventually("the node is ready", lambda node=node: status_of(node, "/readyz") == 200, 2 * DEADLINE)
             wait_for_members(node, [id_of(host) for host in self.hosts[:len(self.nodes)]])
-
-        def has_its_partitions(node):
-            partitions = request(node, "GET", "/v1/cluster")[1]["partitions"]
-            return partitions["owned"] > 0 and partitions["moving"] == 0
-        eventually("the partitions are distributed", lambda: all(map(has_its_partitions, self.nodes)))
+        wait_for_partitions(*self.nodes)
         check_says_healthy(*self.nodes)
 
     def assert_each_answers_once(self, nodes):

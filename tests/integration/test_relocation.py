@@ -10,7 +10,8 @@ import pytest
 from support import build
 from support.actors import ask_while_relocated, places, wait_until_relocated
 from support.admin import create_actor, metric
-from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members
+from support.cluster import (CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members,
+                             wait_for_partitions)
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy, findings, wait_until_announced
 from support.waiting import eventually
@@ -68,13 +69,16 @@ def test_listed_actors_are_relocated_like_others(folder):
         wait_until_relocated(first, ["listed"], [cluster.id(0)])
 
 
-def check_relocation_after_crashes(cluster, killed):
+def check_relocation_after_crashes(cluster, killed, has_map=True):
     """Kills the nodes with these numbers at once."""
     ids = [cluster.id(number) for number in range(3)]
     names = [f"n{number}" for number in range(12)]
     with three_nodes(cluster) as nodes:
         for number, name in enumerate(names):
             nodes[number % 3].ctl("spawn", name, "--kind", "demo.counter")
+        if has_map:
+            wait_for_partitions(*nodes)
+            wait_for_markers(nodes[0])
         for number in killed:
             nodes[number].process.kill()
         for number in killed:
@@ -132,7 +136,7 @@ def test_the_names_of_a_killed_node_are_free_when_its_lease_in_etcd_has_expired(
 
 @pytest.mark.slow
 def test_actors_of_two_killed_nodes_continue_on_the_last_one(folder, etcd):
-    check_relocation_after_crashes(Cluster(folder, 3, *etcd.store_flags, SHORT_LEASE), [0, 1])
+    check_relocation_after_crashes(Cluster(folder, 3, *etcd.store_flags, SHORT_LEASE), [0, 1], has_map=False)
 
 
 @pytest.mark.slow

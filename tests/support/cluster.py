@@ -3,6 +3,7 @@ import contextlib
 import json
 
 from support import build
+from support.admin import request
 from support.node import Node
 from support.ports import free_ports
 from support.waiting import eventually
@@ -69,6 +70,14 @@ def wait_for_members(node, ids):
     return eventually(f"the members are {ids}", lambda: (
         found := members(node)) and set(found) == set(ids) and all(
             one["state"] == "active" for one in found.values()) and found)
+
+
+def wait_for_partitions(*nodes):
+    """Waits until each node owns partitions and none is moving. Until then, the first node can have the only copy of an entry."""
+    def has_its_partitions(node):
+        partitions = request(node, "GET", "/v1/cluster")[1]["partitions"]
+        return partitions["owned"] > 0 and partitions["moving"] == 0
+    eventually("the partitions are distributed", lambda: all(map(has_its_partitions, nodes)))
 
 
 def wait_for_markers(node):
