@@ -10,7 +10,7 @@ from support import build
 from support.actors import actors_of
 from support.admin import metric
 from support.certificates import make_certificate, tls_flags
-from support.cluster import events, members, wait_for_markers
+from support.cluster import NO_DRAIN, PATIENT_MAP, events, members, wait_for_markers
 from support.findings import check_says, check_says_healthy, findings
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.map_client import MapClient
@@ -50,6 +50,19 @@ def test_actors_are_found_by_name_if_goakt_leads(folder):
 
 
 @pytest.mark.slow
+def test_a_goaktd_does_not_change_its_metadata_beside_a_go_member(folder):
+    """After a change, a Go member closes its connections to the map of that node, which fails its lookups and spawns in flight."""
+    log = folder / "go.log"
+    flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db", NO_DRAIN, *PATIENT_MAP)
+    with mixed_cluster(folder, "go", *flags, go_flags=["-log", log]) as (node, go):
+        node.ctl("spawn", "counter", "--kind", "durable.counter")
+        node.ctl("cordon", "self")
+        eventually("the Go member finds the actor", lambda: go.finds("counter"))
+        node.stop()
+        eventually("the Go member notices the leave", lambda: "Node left" in log.read_text(encoding="utf-8"))
+    assert "Node updated" not in log.read_text(encoding="utf-8")
+
+
 def test_a_go_member_with_tls_is_probed_as_goakt_does_it_and_by_the_check(folder):
     make_certificate(folder, "nodes")
     with mixed_cluster(folder, "goaktd", *tls_flags(folder, "nodes", authority="nodes"),

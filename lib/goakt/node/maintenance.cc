@@ -1,7 +1,6 @@
 #include "goakt/node/maintenance.h"
 
 #include "goakt/actor/remote.h"
-#include "goakt/base/host_port.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 
@@ -22,12 +21,6 @@ Maintenance::Maintenance(Node& node, cluster::PlacementService& placement,
       rules_(std::make_shared<cluster::SharedRules>(store)),
       drainer_(node, placement, *rules_, std::move(log), std::move(on_leave)),
       rebalancer_(node, placement, *rules_) {
-  const cluster::MemberStatus initial{.id = node.id(),
-                                      .remoting = cluster::NodeAddress(join_host_port(
-                                          node.remoting()->host(), node.remoting()->port())),
-                                      .birthdate = node.birthdate().time_since_epoch().count(),
-                                      .app_version = node.settings().text("cluster.app-version")};
-  placement_.states()->change_own([&](cluster::MemberStatus& status) { status = initial; });
   placement_.open({*node.cluster(), node.remoting()->client(), *store, *rules_,
                    *RemoteAccess(node.system()).ports().directory, *node.mover()});
   // The first spawns already need both. After a failure, the thread tries again.

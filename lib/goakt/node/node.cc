@@ -131,7 +131,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
               open_state_engine(settings, [url] { return url->get(); }));
   }
   const auto agreement = std::make_shared<DatabaseAgreement>(options.log.named("cluster"));
-  if (settings.flag("cluster.enabled"))
+  if (has_cluster_names(settings))
     system_options.state.admit = std::bind_front(&DatabaseAgreement::admit, agreement);
   auto shutdown = std::make_shared<ShutdownState>();
   shutdown->on_failure = options.on_failure;
@@ -212,6 +212,13 @@ Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
     if (has_cluster_names(settings)) {
       departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
       placement_ = std::make_shared<cluster::PlacementService>();
+      placement_->states()->change_own([&](cluster::MemberStatus& status) {
+        const auto self = describe_node(settings, remoting_->host(), remoting_->port());
+        status = {.id = self.peers_address(),
+                  .remoting = self.remoting_address(),
+                  .birthdate = birthdate_.time_since_epoch().count(),
+                  .app_version = settings.text("cluster.app-version")};
+      });
     }
     remoting_->serve(*system_, *kinds_, *audit_log_, departed_go_nodes_, placement_);
     reloader_.set_hook("remoting", [this](const config::Settings&) -> Result<PreparedReload> {
@@ -352,10 +359,10 @@ Status Node::join() {
                                                birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
   peer_finder_ = std::move(joined.peer_finder);
-  database_agreement_->open(cluster_);
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {
+    database_agreement_->open(cluster_, placement_->states(), remoting_->shared_client());
     GOAKT_TRY(names_,
               ActorNames::open(
                   *store_, *system_, *remoting_, cluster_, birthdate_, placement_->singletons(),

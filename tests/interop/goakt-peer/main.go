@@ -317,6 +317,19 @@ var ownHost = flag.String("host", "127.0.0.1", "the IP address of this node, wit
 
 var identity = flag.String("tls", "", "NAME of the files NAME.pem and NAME.key; empty: no TLS")
 
+var logPath = flag.String("log", "", "the file for the debug log of GoAkt; empty: no log")
+
+func newLogger() (log.Logger, error) {
+	if *logPath == "" {
+		return log.DiscardLogger, nil
+	}
+	file, err := os.Create(*logPath)
+	if err != nil {
+		return nil, err
+	}
+	return log.NewSlog(log.DebugLevel, file), nil
+}
+
 // Parses GOSSIP-PORT,PEERS-PORT,PLACE,... with the URL of etcd, Consul, NATS or Kubernetes, or the addresses of other members.
 func clusterOf(system, text string) actor.Option {
 	words := strings.Split(text, ",")
@@ -344,7 +357,11 @@ func start(name, compression, cluster string, port int) (*node, error) {
 		}
 		port = free
 	}
-	options := []actor.Option{actor.WithLogger(log.DiscardLogger), actor.WithPubSub(),
+	logger, err := newLogger()
+	if err != nil {
+		return nil, err
+	}
+	options := []actor.Option{actor.WithLogger(logger), actor.WithPubSub(),
 		actor.WithRemote(remote.NewConfig(*ownHost, port, append(structOptions(), remote.WithCompression(kind))...))}
 	if cluster != "" {
 		options = append(options, clusterOf(name, cluster))

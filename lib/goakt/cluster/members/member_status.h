@@ -26,7 +26,7 @@ struct GOAKT_API MemberStatus {
   NodeAddress remoting = {};
   // When the process started, in nanoseconds since 1970.
   std::int64_t birthdate = 0;
-  // Counts the changes within one process.
+  // Counts the changes within one process. It is 0 for a member that has not reported.
   std::uint64_t sequence = 0;
 
   NodeState state = NodeState::active;
@@ -39,6 +39,9 @@ struct GOAKT_API MemberStatus {
   std::string reason = {};
   std::string by = {};
   std::int64_t since = 0;
+
+  // Identifies the database of its durable actors. Empty if it uses none.
+  std::string database = {};
 
   std::string encode() const;
   // Returns nothing if the text is invalid.

@@ -48,7 +48,6 @@ std::string NodeMeta::to_json() const {
     json += ",\"Goaktd\":{\"v\":" + std::to_string(goaktd->version) +
             ",\"admin\":" + std::to_string(goaktd->admin_port);
     if (!goaktd->store.empty()) json += ",\"store\":" + quoted(goaktd->store);
-    if (!goaktd->state.empty()) json += ",\"state\":" + quoted(goaktd->state);
     json += "}";
   }
   return json + "}";
@@ -66,8 +65,7 @@ std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
   for (const Json& role : json.items("Roles"))
     if (role.is_string()) meta.roles.push_back(role.text());
   if (const Json* mark = json.find("Goaktd"); mark != nullptr && mark->is_object())
-    meta.goaktd = Mark{port_of(*mark, "v"), port_of(*mark, "admin"), text_of(*mark, "store"),
-                       text_of(*mark, "state")};
+    meta.goaktd = Mark{port_of(*mark, "v"), port_of(*mark, "admin"), text_of(*mark, "store")};
   return meta;
 }
 

@@ -13,7 +13,7 @@ namespace goakt::cluster {
 
 // What other nodes learn about a node, in GoAkt's JSON format. It is part of the node's record in
 // the distributed map (dmap::MemberRecord), which gossip distributes as metadata. Only `store`
-// and `state` change while the process runs.
+// changes while the process runs.
 struct GOAKT_API NodeMeta {
   // Marks a goaktd. GoAkt's nodes ignore this additional field.
   struct Mark {
@@ -24,8 +24,6 @@ struct GOAKT_API NodeMeta {
     // cannot register any: it is starting, or the store does not respond. Always empty if the
     // cluster has no actor registry.
     std::string store = {};
-    // Identifies the database of its durable actors. Empty if it uses none.
-    std::string state = {};
 
     bool operator==(const Mark&) const = default;
   };

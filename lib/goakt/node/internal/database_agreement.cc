@@ -1,35 +1,57 @@
 #include "goakt/node/internal/database_agreement.h"
 
 #include "goakt/base/hash.h"
+#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/state/engine.h"
-
-#include <algorithm>
 
 namespace goakt::node {
 
 namespace {
 
+using cluster::MemberInfo;
+using cluster::MemberList;
+using cluster::MemberStates;
+using cluster::MemberStatus;
+
 // Returns a member whose database takes precedence over `own`, or an empty text.
-std::string find_dissenter(const cluster::Membership& membership, const std::string& own,
-                           bool only_older) {
-  const auto uses_another = [&](const cluster::NodeMeta& node) {
-    return node.goaktd && !node.goaktd->state.empty() && node.goaktd->state != own;
+std::string find_dissenter(const MemberList& membership, const MemberStates& states,
+                           const std::string& own, bool only_older) {
+  const auto uses_another = [&](const MemberStatus& status) {
+    return !status.database.empty() && status.database != own;
   };
   // Unlike members(), this does not wait for the gossip thread.
-  if (std::ranges::none_of(membership.peers(), uses_another)) return {};
-  for (const cluster::MemberInfo& member : membership.members()) {
+  if (!states.any_other(uses_another)) return {};
+  for (const MemberInfo& member : membership.members()) {
     if (member.self && only_older) break;
-    if (member.is_present() && member.node && uses_another(*member.node)) return member.id;
+    if (member.is_present() && uses_another(states.of(member))) return member.id;
   }
   return {};
 }
 
+// Returns a goaktd that has not reported its status, or an empty text. Such a member does not
+// matter if another one already uses `own`.
+std::string find_unreported(const MemberList& membership, const MemberStates& states,
+                            const std::string& own) {
+  std::string unreported;
+  for (const MemberInfo& member : membership.members()) {
+    if (member.self || !member.is_present() || !member.node || !member.node->goaktd) continue;
+    const MemberStatus status = states.of(member);
+    if (status.database == own) return {};
+    if (status.sequence == 0) unreported = member.id;
+  }
+  return unreported;
+}
+
 }  // namespace
 
-void DatabaseAgreement::open(std::weak_ptr<cluster::Membership> membership) {
+void DatabaseAgreement::open(std::weak_ptr<const MemberList> membership,
+                             std::shared_ptr<MemberStates> states,
+                             std::weak_ptr<remoting::Client> client) {
   MutexLock lock(mutex_);
   membership_ = std::move(membership);
+  states_ = std::move(states);
+  client_ = std::move(client);
 }
 
 Status DatabaseAgreement::admit(state::Connection& connection) {
@@ -37,29 +59,48 @@ Status DatabaseAgreement::admit(state::Connection& connection) {
   if (!refusal_.empty()) return fail(ErrorCode::state_unavailable, refusal_);
   const auto membership = membership_.lock();
   if (!membership) return fail(ErrorCode::state_unavailable, "the node has not joined the cluster");
-  if (!announced_.empty()) return compare(*membership, announced_);
+  if (announced_.empty()) {
+    lock.unlock();
+    const Result<Uuid> id = connection.store_id();
+    lock.lock();
+    // The request that waits for this one has not been sent, so its outcome is known.
+    if (!id) return fail(ErrorCode::state_unavailable, id.error().message());
+    if (announced_.empty())
+      GOAKT_CHECK(announce(*membership, stable_hash_text(id->to_string(), 8)));
+  }
+  return compare(*membership, announced_);
+}
 
-  lock.unlock();
-  const Result<Uuid> id = connection.store_id();
-  lock.lock();
-  // The request that waits for this one has not been sent, so its outcome is known.
-  if (!id) return fail(ErrorCode::state_unavailable, id.error().message());
-  const std::string own = stable_hash_text(id->to_string(), 8);
-  GOAKT_CHECK(compare(*membership, own));
-  if (std::exchange(announced_, own).empty()) membership->announce_database(own);
+Status DatabaseAgreement::announce(const MemberList& membership, const std::string& own) {
+  exchange_statuses(membership);
+  GOAKT_CHECK(compare(membership, own));
+  if (const std::string member = find_unreported(membership, *states_, own); !member.empty())
+    return fail(ErrorCode::state_unavailable,
+                "the member " + member + " has not reported which database it uses");
+  set_announced(membership, own);
   return {};
 }
 
-Status DatabaseAgreement::compare(cluster::Membership& membership, const std::string& own) {
+Status DatabaseAgreement::compare(const MemberList& membership, const std::string& own) {
   if (refusal_.empty()) {
-    const std::string dissenter = find_dissenter(membership, own, !announced_.empty());
+    const std::string dissenter = find_dissenter(membership, *states_, own, !announced_.empty());
     if (dissenter.empty()) return {};
     refusal_ = "this node refuses its database, because " + dissenter +
                " uses another one; correct the settings state.* and restart it";
     log_.error("this node runs no durable actors", {{"reason", refusal_}});
-    if (!announced_.empty()) membership.announce_database({});
+    if (!announced_.empty()) set_announced(membership, {});
   }
   return fail(ErrorCode::state_unavailable, refusal_);
+}
+
+void DatabaseAgreement::set_announced(const MemberList& membership, const std::string& database) {
+  announced_ = database;
+  states_->change_own([&](MemberStatus& status) { status.database = database; });
+  exchange_statuses(membership);
+}
+
+void DatabaseAgreement::exchange_statuses(const MemberList& membership) {
+  if (const auto client = client_.lock()) states_->announce(membership.members(), *client);
 }
 
 }  // namespace goakt::node

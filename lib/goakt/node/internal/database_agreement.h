@@ -9,7 +9,12 @@
 #include <utility>
 
 namespace goakt::cluster {
-class Membership;
+class MemberList;
+class MemberStates;
+}  // namespace goakt::cluster
+
+namespace goakt::remoting {
+class Client;
 }
 
 namespace goakt::state {
@@ -19,8 +24,9 @@ class Connection;
 namespace goakt::node {
 
 // Ensures that all members use the same database. In a different one, a durable actor would
-// start empty. Each member announces the id of its database before its first request. The database
-// that was announced first wins; after simultaneous announcements, that of the older member.
+// start empty. Each member announces the id of its database in its status before its first request.
+// The database that was announced first wins; after simultaneous announcements, that of the older
+// member.
 //
 // A refusal lasts until the node restarts, even if all other members leave. Thread-safe.
 class DatabaseAgreement {
@@ -28,17 +34,27 @@ class DatabaseAgreement {
   explicit DatabaseAgreement(Logger log) : log_(std::move(log)) {}
 
   // Call it when the node has joined the cluster.
-  void open(std::weak_ptr<cluster::Membership> membership);
+  void open(std::weak_ptr<const cluster::MemberList> membership,
+            std::shared_ptr<cluster::MemberStates> states, std::weak_ptr<remoting::Client> client);
 
-  // For state::Options::admit. Errors: state_unavailable, and those of the connection.
+  // For state::Options::admit. The first call blocks while it exchanges statuses with the members.
+  // Errors: state_unavailable.
   Status admit(state::Connection& connection);
 
  private:
-  Status compare(cluster::Membership& membership, const std::string& own) GOAKT_REQUIRES(mutex_);
+  Status announce(const cluster::MemberList& membership, const std::string& own)
+      GOAKT_REQUIRES(mutex_);
+  Status compare(const cluster::MemberList& membership, const std::string& own)
+      GOAKT_REQUIRES(mutex_);
+  void set_announced(const cluster::MemberList& membership, const std::string& database)
+      GOAKT_REQUIRES(mutex_);
+  void exchange_statuses(const cluster::MemberList& membership) GOAKT_REQUIRES(mutex_);
 
   const Logger log_;
   Mutex mutex_;
-  std::weak_ptr<cluster::Membership> membership_ GOAKT_GUARDED_BY(mutex_);
+  std::weak_ptr<const cluster::MemberList> membership_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<cluster::MemberStates> states_ GOAKT_GUARDED_BY(mutex_);
+  std::weak_ptr<remoting::Client> client_ GOAKT_GUARDED_BY(mutex_);
   std::string announced_ GOAKT_GUARDED_BY(mutex_);
   std::string refusal_ GOAKT_GUARDED_BY(mutex_);
 };

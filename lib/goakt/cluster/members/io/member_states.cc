@@ -47,6 +47,11 @@ MemberStatus MemberStates::of(const MemberInfo& member) const {
           .remoting = member.node ? member.node->remoting_address() : NodeAddress()};
 }
 
+bool MemberStates::any_other(const std::function<bool(const MemberStatus&)>& matches) const {
+  MutexLock lock(mutex_);
+  return std::ranges::any_of(others_, [&](const auto& one) { return matches(one.second.status); });
+}
+
 void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged) {
   MutexLock lock(mutex_);
   if (others_.size() >= kMaxStatuses && !others_.contains(status.id)) return;

@@ -28,6 +28,9 @@ class GOAKT_API MemberStates {
   void change_own(const std::function<void(MemberStatus&)>& change);
   // Returns the defaults for a member whose current process has not reported.
   MemberStatus of(const MemberInfo& member) const;
+  // Returns true if the last report of another node matches. That node may have left meanwhile.
+  // `matches` must not call this object.
+  bool any_other(const std::function<bool(const MemberStatus&)>& matches) const;
 
   // Takes the encoded status of another member. Ignores an invalid one.
   void receive(const std::string& encoded);

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/io/membership.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
@@ -140,7 +141,7 @@ class Membership::Impl {
   void stop();
 
   void set_seeds(const std::vector<net::Endpoint>& seeds);
-  void announce(std::string NodeMeta::Mark::*field, std::string value);
+  void announce_store(std::string store);
 
   const std::string& id() const { return id_; }
 
@@ -221,10 +222,6 @@ class Membership::Impl {
   // Constant after open(). Null if partial failures are only reported.
   std::unique_ptr<LinkService> links_;
   std::thread join_thread_;
-
-  // Held while an announcement is published, so that the last one has all fields.
-  Mutex announcement_mutex_;
-  NodeMeta announced_ GOAKT_GUARDED_BY(announcement_mutex_) = options_.node;
 
   mutable Mutex mutex_;
   CondVar changed_;
@@ -614,15 +611,16 @@ void Membership::Impl::set_seeds(const std::vector<net::Endpoint>& seeds) {
   changed_.notify_all();
 }
 
-void Membership::Impl::announce(std::string NodeMeta::Mark::*field, std::string value) {
-  MutexLock announcing(announcement_mutex_);
-  if (!announced_.goaktd) return;
-  (*announced_.goaktd).*field = std::move(value);
+void Membership::Impl::announce_store(std::string store) {
+  GOAKT_ASSERT(!options_.map);
+  NodeMeta node = options_.node;
+  if (!node.goaktd) return;
   {
     MutexLock lock(mutex_);
-    store_ = announced_.goaktd->store;
+    store_ = store;
   }
-  auto meta = encode_record(id_, birthdate_, announced_, options_.log);
+  node.goaktd->store = std::move(store);
+  auto meta = encode_record(id_, birthdate_, std::move(node), options_.log);
   if (meta) service_->update(*std::move(meta), kUpdateTimeout);
 }
 
@@ -683,11 +681,7 @@ void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {
 }
 
 void Membership::announce_store(std::string store) {
-  impl_->announce(&NodeMeta::Mark::store, std::move(store));
-}
-
-void Membership::announce_database(std::string database) {
-  impl_->announce(&NodeMeta::Mark::state, std::move(database));
+  impl_->announce_store(std::move(store));
 }
 
 const std::string& Membership::id() const noexcept {

@@ -164,10 +164,10 @@ class GOAKT_API Membership final : public MemberList {
   void set_seeds(const std::vector<net::Endpoint>& seeds);
 
   // Tells the other members in which store this node registers the names of its actors; empty if in
-  // none. Omitted if the node's metadata has no room for it.
+  // none. Omitted if the node's metadata has no room for it. Not for clusters with a distributed
+  // map, which can have Go members: they close their connections to a member whose metadata
+  // changes.
   void announce_store(std::string store);
-  // The same for the database of its durable actors.
-  void announce_database(std::string database);
 
   const std::string& id() const noexcept;
 
