@@ -88,8 +88,10 @@ std::optional<std::string> value_error(const Key& key, const std::string& text) 
       return "must be a number from " + std::to_string(key.min) + " to " + std::to_string(key.max);
     }
     case KeyType::duration:
-      if (parse_duration(text, duration) && duration.count() > 0) return std::nullopt;
-      return with_choices(key, "must be a duration such as 250ms, 5s, 2m or 1h30m");
+      if (!parse_duration(text, duration))
+        return with_choices(key, "must be a duration such as 250ms, 5s, 2m or 1h30m");
+      if (duration.count() <= 0) return with_choices(key, "must be a duration of at least 1ms");
+      return std::nullopt;
     case KeyType::flag:
       if (text == "true" || text == "false") return std::nullopt;
       return "must be true or false";

@@ -77,7 +77,8 @@ TEST_CASE("all errors are reported together, each with its location") {
         std::string::npos);
   CHECK(text.find("--system.dispatcher-workers: \"many\" must be a whole number from 0 to 1024") !=
         std::string::npos);
-  CHECK(text.find("--system.ask-timeout: \"0s\" must be a duration") != std::string::npos);
+  CHECK(text.find("--system.ask-timeout: \"0s\" must be a duration of at least 1ms") !=
+        std::string::npos);
   CHECK(text.find("--log.level: \"loud\" must be one of debug|info") != std::string::npos);
   CHECK(text.find("GOAKTD_DEMO_KINDS: \"maybe\" must be one of auto|true|false") !=
         std::string::npos);
