@@ -14,9 +14,10 @@ from support import build
 from support.actors import actors_of
 from support.admin import metric, request, status_of
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, Cluster, events, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, events, start_node, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy
+from support.network import PORTS, closed_port
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.sanitizers import OPTIONS
@@ -278,6 +279,24 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
     with running(cluster.start(0, shared(folder))) as first, running(cluster.start(1, shared(folder))) as second:
         spawn(second, "a")
         assert ask(first, "a") == 0
+
+
+@pytest.mark.parametrize("database", ["state.db", "other.db"])
+def test_a_member_uses_no_database_until_the_others_have_reported_theirs(folder, network, database):
+    hosts = network.hosts[:2]
+    flags = (PLUGIN, "--cluster.split-brain.strategy=off", "--state.timeout=3s")
+    with start_node(folder, hosts, 0, flags=(*flags, shared(folder))) as first, contextlib.ExitStack() as stack:
+        spawn(first.ready(), "a")
+        with closed_port(hosts[0], hosts[1:], PORTS["remoting"]), closed_port(hosts[1], hosts[:1], PORTS["remoting"]):
+            second = stack.enter_context(start_node(folder, hosts, 1, flags=(*flags, shared(folder, database)))).ready()
+            eventually("the health fails", lambda: "has not reported which database it uses" in second.try_ctl("health").stdout)
+            assert ask(first, "a", "Add", amount=1) == 1
+        if database == "state.db":
+            eventually("the database is used", lambda: status_of(second, "/readyz") == 200)
+            spawn(second, "b")
+        else:
+            second.said("this node runs no durable actors")
+        assert ask(first, "a", "Add", amount=1) == 2
 
 
 def test_of_members_that_start_together_with_different_databases_one_is_refused(folder):

@@ -49,7 +49,6 @@ def test_actors_are_found_by_name_if_goakt_leads(folder):
         use_each_other(node, go)
 
 
-@pytest.mark.slow
 def test_a_goaktd_does_not_change_its_metadata_beside_a_go_member(folder):
     """After a change, a Go member closes its connections to the map of that node, which fails its lookups and spawns in flight."""
     log = folder / "go.log"
@@ -63,6 +62,7 @@ def test_a_goaktd_does_not_change_its_metadata_beside_a_go_member(folder):
     assert "Node updated" not in log.read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_a_go_member_with_tls_is_probed_as_goakt_does_it_and_by_the_check(folder):
     make_certificate(folder, "nodes")
     with mixed_cluster(folder, "goaktd", *tls_flags(folder, "nodes", authority="nodes"),

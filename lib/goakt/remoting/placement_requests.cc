@@ -5,6 +5,7 @@
 #include "goakt/remoting/internal/typed_handlers.h"
 
 #include <algorithm>
+#include <future>
 #include <internal/placement.pb.h>
 #include <utility>
 
@@ -60,15 +61,26 @@ Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
 
 }  // namespace
 
-std::future<Result<std::string>> send_status(Client& client, const HostPort& node,
+std::vector<Result<std::string>> send_status(Client& client, const std::vector<HostPort>& nodes,
                                              const std::string& status, Duration timeout) {
   StatusExchange ours;
   ours.set_status(status);
-  auto read = [pending = client.send(node.host, node.port, ours, timeout)]() mutable {
+  // The timeouts of the client are timers of the actor system, which never fire after it has
+  // stopped.
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  std::vector<std::future<Result<std::string>>> pending;
+  for (const HostPort& node : nodes)
+    pending.push_back(client.send(node.host, node.port, ours, timeout));
+  std::vector<Result<std::string>> statuses;
+  for (auto& response : pending) {
     StatusExchange theirs;
-    return read_response(pending.get(), theirs).map([&] { return theirs.status(); });
-  };
-  return std::async(std::launch::deferred, std::move(read));
+    if (response.wait_until(deadline) == std::future_status::ready)
+      statuses.push_back(
+          read_response(response.get(), theirs).map([&] { return theirs.status(); }));
+    else
+      statuses.emplace_back(fail(ErrorCode::request_timeout));
+  }
+  return statuses;
 }
 
 Result<std::vector<Status>> request_move(Client& client, const HostPort& node,

@@ -9,7 +9,6 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <future>
 #include <memory>
 #include <optional>
 #include <string>
@@ -90,12 +89,12 @@ class PlacementHandler {
   virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
 };
 
-// Calls PlacementHandler::exchange_status of another goaktd. Does not block: get() of the result
-// does. Errors: those of Client::call.
-[[nodiscard]] GOAKT_API std::future<Result<std::string>> send_status(Client& client,
-                                                                     const HostPort& node,
-                                                                     const std::string& status,
-                                                                     Duration timeout);
+// Calls PlacementHandler::exchange_status of other goaktd concurrently, and returns a result for
+// each. Blocks for `timeout` at most, even if the actor system stops meanwhile. Errors: those of
+// Client::call.
+[[nodiscard]] GOAKT_API std::vector<Result<std::string>> send_status(
+    Client& client, const std::vector<HostPort>& nodes, const std::string& status,
+    Duration timeout);
 // Calls PlacementHandler::move_away of another goaktd. Blocks, but not after `is_stopping` has
 // become true. After an error, which is system_shutting_down or one of Client::call, it is unknown
 // whether the actors have moved.

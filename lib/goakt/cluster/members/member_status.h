@@ -26,7 +26,7 @@ struct GOAKT_API MemberStatus {
   NodeAddress remoting = {};
   // When the process started, in nanoseconds since 1970.
   std::int64_t birthdate = 0;
-  // Counts the changes within one process. It is 0 for a member that has not reported.
+  // Counts the changes within one process.
   std::uint64_t sequence = 0;
 
   NodeState state = NodeState::active;

@@ -29,20 +29,6 @@ std::string find_dissenter(const MemberList& membership, const MemberStates& sta
   return {};
 }
 
-// Returns a goaktd that has not reported its status, or an empty text. Such a member does not
-// matter if another one already uses `own`.
-std::string find_unreported(const MemberList& membership, const MemberStates& states,
-                            const std::string& own) {
-  std::string unreported;
-  for (const MemberInfo& member : membership.members()) {
-    if (member.self || !member.is_present() || !member.node || !member.node->goaktd) continue;
-    const MemberStatus status = states.of(member);
-    if (status.database == own) return {};
-    if (status.sequence == 0) unreported = member.id;
-  }
-  return unreported;
-}
-
 }  // namespace
 
 void DatabaseAgreement::open(std::weak_ptr<const MemberList> membership,
@@ -65,20 +51,29 @@ Status DatabaseAgreement::admit(state::Connection& connection) {
     lock.lock();
     // The request that waits for this one has not been sent, so its outcome is known.
     if (!id) return fail(ErrorCode::state_unavailable, id.error().message());
-    if (announced_.empty())
-      GOAKT_CHECK(announce(*membership, stable_hash_text(id->to_string(), 8)));
+    // Another connection may have been faster.
+    if (announced_.empty() && refusal_.empty()) {
+      const std::string own = stable_hash_text(id->to_string(), 8);
+      exchange_statuses(*membership);
+      GOAKT_CHECK(compare(*membership, own));
+      set_announced(own);
+    }
   }
-  return compare(*membership, announced_);
+  return is_confirmed_ ? compare(*membership, announced_) : confirm(*membership);
 }
 
-Status DatabaseAgreement::announce(const MemberList& membership, const std::string& own) {
-  exchange_statuses(membership);
-  GOAKT_CHECK(compare(membership, own));
-  if (const std::string member = find_unreported(membership, *states_, own); !member.empty())
-    return fail(ErrorCode::state_unavailable,
-                "the member " + member + " has not reported which database it uses");
-  set_announced(membership, own);
-  return {};
+// Responses contain the databases of the members, so of two that announce theirs at once, at least
+// one sees the other's here.
+Status DatabaseAgreement::confirm(const MemberList& membership) {
+  const std::vector<std::string> silent = exchange_statuses(membership);
+  GOAKT_CHECK(compare(membership, announced_));
+  const auto uses_same = [own = announced_](const MemberStatus& status) {
+    return status.database == own;
+  };
+  is_confirmed_ = silent.empty() || states_->any_other(uses_same);
+  if (is_confirmed_) return {};
+  return fail(ErrorCode::state_unavailable,
+              "the member " + silent.front() + " has not reported which database it uses");
 }
 
 Status DatabaseAgreement::compare(const MemberList& membership, const std::string& own) {
@@ -88,19 +83,20 @@ Status DatabaseAgreement::compare(const MemberList& membership, const std::strin
     refusal_ = "this node refuses its database, because " + dissenter +
                " uses another one; correct the settings state.* and restart it";
     log_.error("this node runs no durable actors", {{"reason", refusal_}});
-    if (!announced_.empty()) set_announced(membership, {});
+    set_announced({});
+    exchange_statuses(membership);
   }
   return fail(ErrorCode::state_unavailable, refusal_);
 }
 
-void DatabaseAgreement::set_announced(const MemberList& membership, const std::string& database) {
+void DatabaseAgreement::set_announced(const std::string& database) {
   announced_ = database;
   states_->change_own([&](MemberStatus& status) { status.database = database; });
-  exchange_statuses(membership);
 }
 
-void DatabaseAgreement::exchange_statuses(const MemberList& membership) {
-  if (const auto client = client_.lock()) states_->announce(membership.members(), *client);
+std::vector<std::string> DatabaseAgreement::exchange_statuses(const MemberList& membership) {
+  const auto client = client_.lock();
+  return client ? states_->announce(membership.members(), *client) : std::vector<std::string>();
 }
 
 }  // namespace goakt::node

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace goakt::cluster {
 class MemberList;
@@ -37,18 +38,19 @@ class DatabaseAgreement {
   void open(std::weak_ptr<const cluster::MemberList> membership,
             std::shared_ptr<cluster::MemberStates> states, std::weak_ptr<remoting::Client> client);
 
-  // For state::Options::admit. The first call blocks while it exchanges statuses with the members.
+  // For state::Options::admit. It fails until all other goaktd have acknowledged the announcement,
+  // or one has announced the same database; until then, each call waits for their responses.
   // Errors: state_unavailable.
   Status admit(state::Connection& connection);
 
  private:
-  Status announce(const cluster::MemberList& membership, const std::string& own)
-      GOAKT_REQUIRES(mutex_);
+  Status confirm(const cluster::MemberList& membership) GOAKT_REQUIRES(mutex_);
   Status compare(const cluster::MemberList& membership, const std::string& own)
       GOAKT_REQUIRES(mutex_);
-  void set_announced(const cluster::MemberList& membership, const std::string& database)
+  void set_announced(const std::string& database) GOAKT_REQUIRES(mutex_);
+  // See MemberStates::announce.
+  std::vector<std::string> exchange_statuses(const cluster::MemberList& membership)
       GOAKT_REQUIRES(mutex_);
-  void exchange_statuses(const cluster::MemberList& membership) GOAKT_REQUIRES(mutex_);
 
   const Logger log_;
   Mutex mutex_;
@@ -56,6 +58,7 @@ class DatabaseAgreement {
   std::shared_ptr<cluster::MemberStates> states_ GOAKT_GUARDED_BY(mutex_);
   std::weak_ptr<remoting::Client> client_ GOAKT_GUARDED_BY(mutex_);
   std::string announced_ GOAKT_GUARDED_BY(mutex_);
+  bool is_confirmed_ GOAKT_GUARDED_BY(mutex_) = false;
   std::string refusal_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -65,26 +65,34 @@ void MemberStates::receive(const std::string& encoded) {
   if (const auto status = read_status(encoded)) remember(*status, 0);
 }
 
-void MemberStates::announce(const std::vector<MemberInfo>& members, remoting::Client& client) {
+std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& members,
+                                                remoting::Client& client) {
   const MemberStatus ours = own();
+  std::vector<std::string> ids;
   std::vector<HostPort> uninformed;
   {
     MutexLock lock(mutex_);
     std::set<std::string_view> present;
     for (const MemberInfo& member : members) {
-      if (member.self || !member.is_present() || !member.node || !member.node->goaktd) continue;
+      if (!member.is_other_goaktd()) continue;
       present.insert(member.id);
-      if (const Other* const other = find(member); !other || other->acknowledged < ours.sequence)
+      if (const Other* const other = find(member); !other || other->acknowledged < ours.sequence) {
+        ids.push_back(member.id);
         uninformed.push_back({member.node->host, member.node->remoting_port});
+      }
     }
     std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
   }
-  std::vector<std::future<Result<std::string>>> responses;
-  for (const HostPort& node : uninformed)
-    responses.push_back(remoting::send_status(client, node, ours.encode(), kStatusExchangeTimeout));
-  for (auto& response : responses)
-    if (const auto theirs = read_status(response.get().value_or("")))
+  const auto responses =
+      remoting::send_status(client, uninformed, ours.encode(), kStatusExchangeTimeout);
+  std::vector<std::string> silent;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    if (const auto theirs = read_status(responses[i].value_or("")))
       remember(*theirs, ours.sequence);
+    else
+      silent.push_back(ids[i]);
+  }
+  return silent;
 }
 
 }  // namespace goakt::cluster

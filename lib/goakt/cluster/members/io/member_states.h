@@ -36,7 +36,9 @@ class GOAKT_API MemberStates {
   void receive(const std::string& encoded);
   // Exchanges statuses with the members that have not acknowledged the current one of this node,
   // and forgets those that are absent. Blocks for a second at most. Call it again periodically.
-  void announce(const std::vector<MemberInfo>& members, remoting::Client& client);
+  // Returns the ids of the members that have not responded.
+  std::vector<std::string> announce(const std::vector<MemberInfo>& members,
+                                    remoting::Client& client);
 
  private:
   struct Other {

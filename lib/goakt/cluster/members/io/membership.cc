@@ -117,7 +117,7 @@ StoreUsers find_store_users(const std::vector<MemberInfo>& members) {
   const std::string own = self == members.end() ? std::string() : store_of(self->node);
   if (own.empty()) return users;
   for (const MemberInfo& member : members) {
-    if (member.self || !member.is_present() || !member.node || !member.node->goaktd) continue;
+    if (!member.is_other_goaktd()) continue;
     const std::string store = store_of(member.node);
     auto& list = store.empty() ? users.none : store == own ? users.same : users.another;
     list.push_back(member.id);

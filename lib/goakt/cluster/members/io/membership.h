@@ -107,6 +107,9 @@ struct MemberInfo {
   bool is_present() const {
     return state == gossip::State::alive || state == gossip::State::suspect;
   }
+
+  // Returns true for a goaktd that is present and is not this node.
+  bool is_other_goaktd() const { return !self && is_present() && node && node->goaktd; }
 };
 
 // The other members that are present, by the store in which they register the names of their actors
