@@ -16,7 +16,7 @@ import pytest
 
 from support.actors import actors_of
 from support.admin import UnixConnection, admin_of, metric
-from support.cluster import events, start_node, wait_for_members
+from support.cluster import events, start_node, wait_for_members, wait_for_partitions
 from support.etcd import SESSIONS, Etcd
 from support.findings import check_says, check_says_healthy
 from support.history import FREE, NEVER, Call, conflict, overlap
@@ -249,8 +249,7 @@ def cluster_with_a_singleton(folder, hosts, *flags):
             nodes.append(stack.enter_context(start_node(
                 folder, hosts[:number + 1], number, flags=("--cluster.split-brain.stable-after=2s", *flags))))
             nodes[-1].ready()
-        for node in nodes:
-            eventually("the partitions are distributed", lambda node=node: has_partitions(node))
+        wait_for_partitions(*nodes)
         nodes[0].ctl("spawn", "one", "--kind", "ping.reader", "--singleton", "--dependency",
                      json.dumps({"type": "ping.Note", "text": "one"}))
         yield nodes
@@ -258,11 +257,6 @@ def cluster_with_a_singleton(folder, hosts, *flags):
 
 def cluster_of(node):
     return Admin(node).ask("GET", "/v1/cluster")[1]
-
-
-def has_partitions(node):
-    partitions = cluster_of(node)["partitions"]
-    return partitions["owned"] > 0 and partitions["moving"] == 0
 
 
 def own_actors(node):

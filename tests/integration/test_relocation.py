@@ -10,8 +10,7 @@ import pytest
 from support import build
 from support.actors import ask_while_relocated, places, wait_until_relocated
 from support.admin import create_actor, metric
-from support.cluster import (CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members,
-                             wait_for_partitions)
+from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy, findings, wait_until_announced
 from support.waiting import eventually
@@ -77,7 +76,6 @@ def check_relocation_after_crashes(cluster, killed, has_map=True):
         for number, name in enumerate(names):
             nodes[number % 3].ctl("spawn", name, "--kind", "demo.counter")
         if has_map:
-            wait_for_partitions(*nodes)
             wait_for_markers(nodes[0])
         for number in killed:
             nodes[number].process.kill()

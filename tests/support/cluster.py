@@ -73,10 +73,13 @@ def wait_for_members(node, ids):
 
 
 def wait_for_partitions(*nodes):
-    """Waits until each node owns partitions and none is moving. Until then, the first node can have the only copy of an entry."""
+    """Waits until each node owns partitions and none is moving. Until then, the first node can have the only copy of an entry.
+
+    Returns at once if the cluster has no distributed map.
+    """
     def has_its_partitions(node):
-        partitions = request(node, "GET", "/v1/cluster")[1]["partitions"]
-        return partitions["owned"] > 0 and partitions["moving"] == 0
+        partitions = request(node, "GET", "/v1/cluster")[1].get("partitions")
+        return partitions is None or (partitions["owned"] > 0 and partitions["moving"] == 0)
     eventually("the partitions are distributed", lambda: all(map(has_its_partitions, nodes)))
 
 
@@ -101,4 +104,5 @@ def three_nodes(cluster, *flags):
             for node in (first, second, third):
                 node.ready()
                 wait_for_members(node, ids)
+            wait_for_partitions(first, second, third)
             yield first, second, third
