@@ -1,4 +1,8 @@
 """Tests that the registry follows the running actors when etcd is restored, edited or unreachable."""
+import re
+import subprocess
+import sys
+
 import pytest
 
 from support.actors import places, spawned
@@ -9,6 +13,7 @@ from support.waiting import eventually
 
 # The registry agrees with the running actors within 15 s. A busy machine gets as much again.
 REPAIR = 2 * 15
+FETCH = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())"
 
 
 def spawn_with_state(node, name):
@@ -46,6 +51,29 @@ def test_the_registry_agrees_with_the_running_actors_after_a_restore_of_etcd(fol
             ("kept", cluster.id(0)), ("moved", cluster.id(1)), ("new", cluster.id(1)), ("old", cluster.id(2))]
         assert f"127.0.0.1:{cluster.remoting[0]}".encode() not in etcd.value(ACTORS + "moved"), "the former node"
         check_says_healthy(third)
+
+
+def test_a_node_notices_a_restore_although_etcd_has_dropped_its_watch_unnoticed(folder, network):
+    host, store = network.hosts[0], network.hosts[-1]
+
+    def watchers():
+        metrics = subprocess.check_output([sys.executable, "-c", FETCH, f"{etcd.endpoint}/metrics"], preexec_fn=store.enter, env={}, text=True)
+        return int(re.search(r"^etcd_debugging_mvcc_watcher_total (\d+)", metrics, re.MULTILINE)[1])
+
+    with Etcd(folder, host=store) as etcd, start_node(folder, [host], 0, etcd, ("--demo.kinds=true",)) as node:
+        spawn_with_state(node.ready(), "old")
+        # The firewall resets etcd's end of the watch when that reports a removal. The node's end learns nothing.
+        etcd.put(ACTORS + "other", "text")
+        host.reject(store)
+        assert etcd.succeeds("del", ACTORS + "other")
+        eventually("etcd has dropped the watch", lambda: watchers() == 0)
+        host.heal()
+
+        assert etcd.succeeds("snapshot", "save", str(folder / "snapshot"))
+        node.ctl("kill", "old", "-y")
+        eventually("the name is released", lambda: etcd.actor_names() == [])
+        etcd.restore(folder / "snapshot")
+        eventually("the record of the stopped actor is removed", lambda: etcd.actor_names() == [], REPAIR)
 
 
 def test_a_record_that_is_deleted_in_etcd_is_written_again(folder, etcd):

@@ -12,6 +12,9 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 #include <thread>
 #include <unistd.h>
 
@@ -97,6 +100,16 @@ class ResponseTimeout {
 };
 
 constexpr std::size_t kMaxErrorBody = 1024 * 1024;
+
+void enable_keep_alive(int socket, int seconds) {
+  const auto set = [socket](int level, int name, int value) {
+    ::setsockopt(socket, level, name, &value, sizeof value);
+  };
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+  set(IPPROTO_TCP, TCP_KEEPIDLE, seconds);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, seconds);
+  set(IPPROTO_TCP, TCP_KEEPCNT, 3);
+}
 
 std::string host_header(const Address& address) {
   if (address.is_unix()) return "localhost";
@@ -225,6 +238,8 @@ Client::Client(Address address, Timeouts timeouts, const Tls& tls)
   client.set_connection_timeout(timeouts_.connect);
   client.set_read_timeout(timeouts_.request);
   client.set_write_timeout(timeouts_.request);
+  if (const auto interval = static_cast<int>(timeouts_.keep_alive.count()); interval > 0)
+    client.set_socket_options([interval](int socket) { enable_keep_alive(socket, interval); });
 }
 
 Client::Client(Client&&) noexcept = default;

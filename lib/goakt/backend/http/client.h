@@ -62,6 +62,9 @@ class GOAKT_API Client {
     std::chrono::milliseconds connect{5'000};
     // Maximum time for the response. For a stream: maximum time between two chunks of the body.
     std::chrono::milliseconds request{10'000};
+    // The interval of TCP keepalive probes, or 0 for none. They end a silent connection that the
+    // server has forgotten, or when three in a row get no response.
+    std::chrono::seconds keep_alive{0};
   };
 
   // Receives a chunk of a response body. Returns false to end the request.

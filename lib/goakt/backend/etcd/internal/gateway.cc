@@ -49,8 +49,9 @@ void SharedState::discard_token(const std::string& token) {
   if (token_ == token) token_.clear();
 }
 
-Gateway::Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence)
-    : options_(options), shared_(shared), silence_(silence) {}
+Gateway::Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence,
+                 std::chrono::seconds keep_alive)
+    : options_(options), shared_(shared), silence_(silence), keep_alive_(keep_alive) {}
 
 Result<std::string> Gateway::post(std::string_view path, const std::string& body, TimePoint limit) {
   is_repeated_ = false;
@@ -137,7 +138,8 @@ Result<http::Client*> Gateway::connect() {
     auto client = std::make_unique<http::Client>(
         address,
         http::Client::Timeouts{.connect = std::min(options_.endpoint_timeout, silence_),
-                               .request = silence_},
+                               .request = silence_,
+                               .keep_alive = keep_alive_},
         options_.tls);
     current_ = client.get();
     MutexLock lock(mutex_);

@@ -39,8 +39,10 @@ class SharedState {
 // one thread, except cancel().
 class Gateway {
  public:
-  // `silence` is the time without data after which an endpoint counts as unreachable.
-  Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence);
+  // `silence` is the time without data after which an endpoint counts as unreachable. For
+  // `keep_alive`, see http::Client::Timeouts.
+  Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence,
+          std::chrono::seconds keep_alive = {});
 
   // Returns the body of the response. If an endpoint does not respond, the request is repeated on
   // the next one until `limit`. Errors: unreachable (no endpoint has received the request),
@@ -82,6 +84,7 @@ class Gateway {
   const Options& options_;
   SharedState& shared_;
   const std::chrono::milliseconds silence_;
+  const std::chrono::seconds keep_alive_;
   std::size_t endpoint_ = 0;
   // Number of attempts that have failed since the last response.
   std::size_t failures_ = 0;

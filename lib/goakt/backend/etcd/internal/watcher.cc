@@ -9,15 +9,18 @@ namespace goakt::etcd {
 
 namespace {
 
-// A connection that has been silent for so long is replaced, because it may be broken.
+// A connection that has been silent for so long is replaced, because its member of etcd may hang.
 constexpr auto kMaxSilence = std::chrono::seconds(15);
+// A watch sends nothing, so only probes show that etcd has dropped its connection. That must be
+// known well within a session's ttl, after which other nodes trust the records of a restored etcd.
+constexpr auto kKeepAlive = std::chrono::seconds(1);
 constexpr auto kReconnectDelay = std::chrono::milliseconds(100);
 
 }  // namespace
 
 Watcher::Watcher(const Options& options, SharedState& shared, std::string prefix,
                  bool only_deletions, WatchListener& listener)
-    : gateway_(options, shared, kMaxSilence),
+    : gateway_(options, shared, kMaxSilence, kKeepAlive),
       prefix_(std::move(prefix)),
       only_deletions_(only_deletions),
       cursor_(listener),
@@ -48,7 +51,8 @@ void Watcher::work() {
                           has_begun = has_begun || (response && !response->canceled);
                           return response && cursor_.handle(*response) && !gateway_.is_canceled();
                         });
-    // A connection that this side has replaced for its silence is no sign of a restart.
+    // A connection that this side has replaced for its silence is no sign of a restart: it has
+    // responded to the probes.
     const auto silence = std::chrono::steady_clock::now() - last_line;
     if (!has_begun || silence < kMaxSilence - kReconnectDelay) cursor_.interrupt();
     if (!result || !has_begun) gateway_.sleep(kReconnectDelay);
