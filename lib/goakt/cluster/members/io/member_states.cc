@@ -83,6 +83,7 @@ std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& m
     }
     std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
   }
+  if (uninformed.empty()) return {};
   const auto responses =
       remoting::send_status(client, uninformed, ours.encode(), kStatusExchangeTimeout);
   std::vector<std::string> silent;
