@@ -9,7 +9,7 @@ namespace goakt::etcd {
 
 namespace {
 
-// A connection that has been silent for so long is replaced, because its member of etcd may hang.
+// The watch reconnects after this time without data, because the etcd server may be unresponsive.
 constexpr auto kMaxSilence = std::chrono::seconds(15);
 // A watch sends nothing, so only probes show that etcd has dropped its connection. That must be
 // known well within a session's ttl, after which other nodes trust the records of a restored etcd.
