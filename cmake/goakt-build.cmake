@@ -29,7 +29,8 @@ endif()
 
 find_program(GOAKT_MOLD mold)
 if(GOAKT_MOLD)
-  add_link_options(-fuse-ld=mold)
+  # The thread library of older versions is reported to abort under heavy load, and links are short.
+  add_link_options(-fuse-ld=mold LINKER:--no-threads)
 endif()
 
 if(GOAKT_SANITIZE)
