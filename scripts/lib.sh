@@ -100,9 +100,9 @@ build() {
   cmake --build --preset "$preset" --parallel "$(jobs)" --target "$@"
 }
 
-# Sets failed_part to NAME if it fails. Never call it in a condition (`part … ||`): bash would then
+# Adds NAME to failed_parts if it fails. Never call it in a condition (`part … ||`): bash would then
 # ignore errexit inside, and a failed build would go on to old binaries.
-failed_part=''
+failed_parts=()
 part() {
   local name=$1 start=$SECONDS result=ok
   shift
@@ -112,7 +112,8 @@ part() {
     set -e
     "$@"
   )
-  [ $? -eq 0 ] || result=FAILED failed_part=$name
+  local status=$?
+  [ $status -eq 0 ] || result="FAILED with exit status $status" failed_parts+=("$name")
   set -e
   part_names+=("$name")
   part_results+=("$result")

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Sums up the JUnit reports of ctest and pytest in a folder, and names the failed and the skipped tests."""
+"""Sums up the JUnit reports of ctest and pytest in a folder.
+
+The failures and their causes come last, because the end of a long log is often all that is shown.
+"""
 
 import argparse
 import collections
@@ -8,19 +11,28 @@ import re
 import sys
 from xml.etree import ElementTree
 
+EXCERPT_LINES = 15
+
 
 def outcome(case):
-    """Returns "passed", "failed" or "skipped", and the reason for a skip."""
-    if case.find("failure") is not None or case.find("error") is not None:
-        return "failed", None
+    """Returns "passed", "failed" or "skipped", and the cause of a failure or a skip."""
+    output = case.findtext("system-out", "")
+    for tag in ("failure", "error"):
+        if (failure := case.find(tag)) is not None:
+            # pytest writes the traceback into the element; ctest only has the program's output.
+            return "failed", failure.text or output
     skipped = case.find("skipped")
     if skipped is None:
         return "passed", None
     if skipped.get("type") == "pytest.skip":
         return "skipped", skipped.get("message")
     # ctest also reports a test as skipped if it could not start the program.
-    reason = re.search(r"SKIPPED: (.*)", case.findtext("system-out", ""))
-    return ("skipped", reason.group(1)) if reason else ("failed", None)
+    reason = re.search(r"SKIPPED: (.*)", output)
+    return ("skipped", reason.group(1)) if reason else ("failed", output)
+
+
+def excerpt(text):
+    return [row[:200] for row in text.splitlines() if row.strip()][-EXCERPT_LINES:]
 
 
 def line(counts):
@@ -30,27 +42,36 @@ def line(counts):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=pathlib.Path)
-    parser.add_argument("--failed", action="store_true", help="a step has failed, perhaps outside of the tests")
+    parser.add_argument("--failed", nargs="*", default=[], metavar="PART",
+                        help="the parts that have failed; each has PART.log, and perhaps PART.xml or PART-*.xml")
     options = parser.parse_args()
 
-    total, failed, skipped = collections.Counter(), [], collections.defaultdict(set)
+    total, table = collections.Counter(), []
+    failures, skipped, explained_parts = [], collections.defaultdict(set), set()
     for report in sorted(options.folder.glob("*.xml"), key=lambda path: path.stat().st_mtime):
         counts = collections.Counter()
         for case in ElementTree.parse(report).iter("testcase"):
-            result, reason = outcome(case)
+            result, cause = outcome(case)
             counts[result] += 1
             if result == "failed":
-                failed.append(f"{case.get('name')} ({report.stem})")
+                failures.append((f"{case.get('name')} ({report.stem})", cause))
+                explained_parts.add(report.stem.split("-")[0])
             elif result == "skipped":
-                skipped[reason].add(case.get("name"))
-        print(f"    {report.stem:<20} {line(counts)}")
+                skipped[cause].add(case.get("name"))
+        table.append(f"    {report.stem:<20} {line(counts)}")
         total += counts
+    for part in options.failed:
+        if part not in explained_parts:
+            failures.append((f"the part {part}", (options.folder / f"{part}.log").read_text(errors="replace")))
+    total["failed"] = len(failures)
+
     for reason, names in sorted(skipped.items()):
         print(f"skipped: {reason}", *sorted(names), sep="\n    ")
-    if failed:
-        print("FAILED:", *failed, sep="\n    ")
-    if options.failed:
-        total["failed"] = max(total["failed"], 1)
+    print("reports:", *table, sep="\n")
+    for name, cause in failures:
+        print(f"output of {name}:", *excerpt(cause), sep="\n    ")
+    if failures:
+        print("FAILED:", *(name for name, _ in failures), sep="\n    ")
     print(line(total))
     sys.exit(1 if total["failed"] else 0)
 

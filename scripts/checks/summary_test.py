@@ -1,0 +1,30 @@
+"""The end of the output of scripts/test says what has failed, and why."""
+import pathlib
+import subprocess
+import sys
+
+SUMMARY = pathlib.Path(__file__).parent.parent / "test_summary.py"
+PASSED = '<testcase name="good"/>'
+SKIPPED = '<testcase name="absent"><skipped type="pytest.skip" message="no server"/></testcase>'
+
+
+def summarize(folder, cases, *failed_parts):
+    (folder / "asan-processes.xml").write_text(f"<testsuite>{cases}</testsuite>")
+    result = subprocess.run([sys.executable, SUMMARY, folder, "--failed", *failed_parts], capture_output=True, text=True)
+    return result.returncode, [row.strip() for row in result.stdout.splitlines()]
+
+
+def test_the_summary_succeeds_without_failures(tmp_path):
+    status, rows = summarize(tmp_path, PASSED + SKIPPED)
+    assert (status, rows[-1]) == (0, "1 passed, 0 failed, 1 skipped")
+
+
+def test_the_summary_ends_with_each_failure_and_its_cause(tmp_path):
+    (tmp_path / "programs.log").write_text("ld terminated with signal 6\n")
+    failed = '<testcase name="bad"><failure>assert 1 == 2</failure></testcase>'
+    status, rows = summarize(tmp_path, PASSED + SKIPPED + failed, "programs", "asan")
+    assert status == 1
+    assert rows[-8:] == ["output of bad (asan-processes):", "assert 1 == 2",
+                         "output of the part programs:", "ld terminated with signal 6",
+                         "FAILED:", "bad (asan-processes)", "the part programs",
+                         "1 passed, 2 failed, 1 skipped"]
