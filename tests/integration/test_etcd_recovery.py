@@ -1,7 +1,5 @@
 """Tests that the registry follows the running actors when etcd is restored, edited or unreachable."""
 import re
-import subprocess
-import sys
 
 import pytest
 
@@ -13,7 +11,6 @@ from support.waiting import eventually
 
 # The registry agrees with the running actors within 15 s. A busy machine gets as much again.
 REPAIR = 2 * 15
-FETCH = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())"
 
 
 def spawn_with_state(node, name):
@@ -57,7 +54,7 @@ def test_a_node_notices_a_restore_although_etcd_has_dropped_its_watch_unnoticed(
     host, store = network.hosts[0], network.hosts[-1]
 
     def watchers():
-        metrics = subprocess.check_output([sys.executable, "-c", FETCH, f"{etcd.endpoint}/metrics"], preexec_fn=store.enter, env={}, text=True)
+        metrics = store.curl(f"{etcd.endpoint}/metrics")
         return int(re.search(r"^etcd_debugging_mvcc_watcher_total (\d+)", metrics, re.MULTILINE)[1])
 
     with Etcd(folder, host=store) as etcd, start_node(folder, [host], 0, etcd, ("--demo.kinds=true",)) as node:

@@ -1,7 +1,6 @@
 """Three nodes in network namespaces, and a Prometheus on a fourth host that scrapes them with TLS and a token."""
 import json
 import math
-import subprocess
 import time
 import urllib.parse
 
@@ -17,12 +16,6 @@ from support.waiting import DEADLINE, until_it_passes
 
 ADMIN_PORT = 4258
 API_PORT = 8080
-
-
-def curl(host, *words):
-    """Returns the output of curl on that host, which is empty if the request has failed."""
-    return subprocess.run(["curl", "--silent", "--noproxy", "*", "--max-time", str(DEADLINE), *words], preexec_fn=host.enter,
-                          capture_output=True, text=True, check=False).stdout
 
 
 class Prometheus(Server):
@@ -46,12 +39,12 @@ class Prometheus(Server):
                           f"--web.listen-address={self.ADDRESS}"], folder / "prometheus.log", preexec_fn=host.enter)
 
     def is_ready(self):
-        return "is Ready" in curl(self.host, f"http://{self.ADDRESS}/-/ready")
+        return "is Ready" in self.host.curl(f"http://{self.ADDRESS}/-/ready")
 
     def query_all(self, expressions):
         """Returns the series of each expression, by expression. Leaves out those whose value is not a number."""
         urls = [f"http://{self.ADDRESS}/api/v1/query?{urllib.parse.urlencode({'query': one})}" for one in expressions]
-        lines = curl(self.host, "--write-out", r"\n", *urls).splitlines()
+        lines = self.host.curl("--write-out", r"\n", *urls).splitlines()
         assert len(lines) == len(urls) and all(lines), "Prometheus has not responded"
         results = {}
         for expression, response in zip(expressions, map(json.loads, lines)):
@@ -63,7 +56,7 @@ class Prometheus(Server):
         return self.query_all([expression])[expression]
 
     def scrape_errors(self):
-        targets = json.loads(curl(self.host, f"http://{self.ADDRESS}/api/v1/targets") or "{}").get("data", {})
+        targets = json.loads(self.host.curl(f"http://{self.ADDRESS}/api/v1/targets") or "{}").get("data", {})
         return [target["lastError"] for target in targets.get("activeTargets", [])]
 
     def wait_for_alerts(self, expected, since, deadline=DEADLINE):
@@ -109,4 +102,4 @@ class ScrapedCluster:
 
     def call(self, number, path, body):
         """Posts to the API for applications of a node, and ignores the outcome."""
-        curl(self.hosts[number], "--insecure", "--json", json.dumps(body), f"https://127.0.0.1:{API_PORT}{path}")
+        self.hosts[number].curl("--insecure", "--json", json.dumps(body), f"https://127.0.0.1:{API_PORT}{path}")

@@ -12,6 +12,7 @@ import pytest
 
 from support.processes import LIBC, call
 from support.server import requires
+from support.waiting import DEADLINE
 
 CLONE_NEWUSER = 0x10000000
 CLONE_NEWNET = 0x40000000
@@ -38,6 +39,11 @@ class Namespace:
 
     def ip(self, *words):
         subprocess.run(["ip", *words], preexec_fn=self.enter, capture_output=True, text=True, check=True)
+
+    def curl(self, *words):
+        """Returns the output of curl in this namespace, which is empty if the request has failed."""
+        return subprocess.run(["curl", "--silent", "--noproxy", "*", "--max-time", str(DEADLINE), *words], preexec_fn=self.enter,
+                              capture_output=True, text=True, check=False).stdout
 
 
 class Switch(Namespace):
