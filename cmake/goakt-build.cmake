@@ -10,6 +10,8 @@ add_compile_options(-fno-semantic-interposition)
 add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsized-deallocation>)
 # Programs too, instead of -fPIE: files that share a precompiled header need the same options.
 add_compile_options(-fPIC)
+# g++ collects its garbage only above a gigabyte, which saves about a tenth of its time.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
 set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # libgoakt links what its folders find
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
