@@ -30,7 +30,7 @@ std::vector<Command> log_commands() {
                    "goaktctl logs --grep timeout -o ndjson"},
       .flags = {{"--level", &o->level, "minimum level: debug, info, warn, error or fatal", false,
                  "debug|info|warn|error|fatal"},
-                {"--logger", &o->logger, "only lines of this logger (actor, admin, plugin, ...)"},
+                {"--logger", &o->logger, "only lines of this logger (actor, audit, cluster, ...)"},
                 {"--grep", &o->grep, "only lines that contain this text"},
                 {"--since", &o->since,
                  "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},

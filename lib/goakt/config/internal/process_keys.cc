@@ -147,7 +147,7 @@ constexpr Key kProcessKeys[] = {
      .type = KeyType::map,
      .default_value = "",
      .reload = true,
-     .doc = "levels of individual loggers, for example admin=debug,actor=warn"},
+     .doc = "levels of individual loggers, for example cluster=debug,actor=warn"},
     {.name = "log.format",
      .type = KeyType::text,
      .default_value = "auto",
