@@ -383,7 +383,7 @@ class Spelling:
 
 def main():
     options = argparse.ArgumentParser()
-    options.add_argument("--bin", type=os.path.abspath, default="", help="where goaktd and goaktctl are")
+    options.add_argument("--bin", default="", help="where goaktd and goaktctl are")
     options.add_argument("--prefix", help="where the library and the programs are installed")
     options.add_argument("--machine", action="store_true", help="a fresh machine: run what root does there too")
     options.add_argument("--inside", default="", help="words before each command, such as: chroot FOLDER")
@@ -391,6 +391,8 @@ def main():
     options = options.parse_args()
     if options.prefix:
         options.bin = options.prefix + "/bin"
+    if options.bin:
+        options.bin = os.path.abspath(options.bin)  # The sessions run in other folders.
     report, spelled = Report(), 0
     spelling = Spelling(options.bin) if options.bin else None
     for path in options.files:
