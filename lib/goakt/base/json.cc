@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace goakt {
@@ -14,11 +15,43 @@ using Library = nlohmann::ordered_json;
 // Destroying, copying and printing a value recurse once per level.
 constexpr std::size_t kMaxDepth = 500;
 
+using JsonMembers = std::vector<Json::Member>;
+
+// Leaves one member for each key, at the place of the first and with the value of the last. It
+// sorts, because a client could choose keys that collide in a hash table.
+void merge_duplicate_keys(JsonMembers& members) {
+  std::vector<std::size_t> by_key(members.size());
+  std::iota(by_key.begin(), by_key.end(), std::size_t{0});
+  std::sort(by_key.begin(), by_key.end(), [&members](std::size_t a, std::size_t b) {
+    const int order = members[a].key.compare(members[b].key);
+    return order != 0 ? order < 0 : a < b;
+  });
+  std::vector<bool> is_duplicate;
+  for (std::size_t first = 0, i = 1; i < by_key.size(); ++i) {
+    if (members[by_key[i]].key != members[by_key[first]].key) {
+      first = i;
+      continue;
+    }
+    members[by_key[first]].value = std::move(members[by_key[i]].value);
+    is_duplicate.resize(members.size());
+    is_duplicate[by_key[i]] = true;
+  }
+  if (is_duplicate.empty()) return;
+  JsonMembers unique;
+  for (std::size_t i = 0; i < members.size(); ++i)
+    if (!is_duplicate[i]) unique.push_back(std::move(members[i]));
+  members = std::move(unique);
+}
+
 // Receives the events of the library's parser. It keeps pointers to the open containers: these stay
 // valid, because a container grows only while none of its items is open.
 class JsonBuilder {
  public:
-  explicit JsonBuilder(Json& root) : root_(root) {}
+  // Gives access to the members of an object. Adding them with operator[] would take quadratic
+  // time.
+  using MembersOf = JsonMembers& (*)(Json& object);
+
+  JsonBuilder(Json& root, MembersOf members_of) : root_(root), members_of_(members_of) {}
 
   bool null() { return add({}); }
 
@@ -38,7 +71,10 @@ class JsonBuilder {
 
   bool start_array(std::size_t) { return open(Json::array()); }
 
-  bool end_object() { return close(); }
+  bool end_object() {
+    merge_duplicate_keys(members_of_(*open_.back()));
+    return close();
+  }
 
   bool end_array() { return close(); }
 
@@ -61,7 +97,10 @@ class JsonBuilder {
   Json& place(Json value) {
     if (open_.empty()) return root_ = std::move(value);
     Json& container = *open_.back();
-    if (container.is_object()) return container[key_] = std::move(value);
+    if (container.is_object())
+      return members_of_(container)
+          .emplace_back(Json::Member{std::move(key_), std::move(value)})
+          .value;
     container.push_back(std::move(value));
     return container.items().back();
   }
@@ -86,6 +125,7 @@ class JsonBuilder {
   }
 
   Json& root_;
+  const MembersOf members_of_;
   std::vector<Json*> open_;
   std::string key_;
   std::string error_;
@@ -139,7 +179,8 @@ Json Json::array() {
 
 Result<Json> Json::parse(std::string_view json) {
   Json document;
-  JsonBuilder builder(document);
+  JsonBuilder builder(document,
+                      [](Json& object) -> Object& { return std::get<Object>(object.value_); });
   if (!Library::sax_parse(json, &builder))
     return fail(ErrorCode::invalid_argument, builder.error());
   return document;

@@ -47,6 +47,9 @@ std::string nearest(const std::string& word, const std::vector<std::string>& kno
   std::string best;
   std::size_t best_distance = 3;
   for (const std::string& candidate : known) {
+    // The distance is at least the difference in length, so a long word from a client costs
+    // nothing.
+    if (word.size() >= candidate.size() + best_distance) continue;
     std::vector<std::size_t> row(candidate.size() + 1);
     std::iota(row.begin(), row.end(), std::size_t{0});
     for (std::size_t i = 0; i < word.size(); ++i) {

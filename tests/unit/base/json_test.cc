@@ -8,6 +8,12 @@ namespace json_test {
 
 using namespace goakt;
 
+TEST_CASE("a key that is repeated keeps its first place and gets its last value") {
+  const auto document = Json::parse(R"({"z":1,"a":{"":1,"":2},"z":[2],"m":0,"z":3,"m":{}})");
+  REQUIRE(document);
+  CHECK(document->dump() == R"({"z":3,"a":{"":2},"m":{}})");
+}
+
 TEST_CASE("a document keeps the order and the types of its members") {
   const std::string json =
       R"({"z":1,"a":-2,"big":18446744073709551615,"real":1.0,"on":true,"none":null,"list":[{},[]]})";
