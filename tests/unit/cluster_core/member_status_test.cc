@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <ctime>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,15 @@ TEST_CASE("an invalid status is rejected, and an unknown state gets no actors") 
   const auto later = MemberStatus::decode(R"({"id":"a","state":"asleep","more":[1]})");
   REQUIRE(later);
   CHECK(later->state == NodeState::cordoned);
+}
+
+TEST_CASE("an array of many objects from another node is parsed in linear time") {
+  std::string text = R"({"id":"a","unknown":[{})";
+  for (int i = 0; i < 200'000; ++i) text += ",{}";
+  const std::clock_t begin = std::clock();
+  CHECK(MemberStatus::decode(text + "]}"));
+  // It takes a tenth of a second of CPU time, or many minutes if it is quadratic.
+  CHECK(std::clock() - begin < 20 * CLOCKS_PER_SEC);
 }
 
 }  // namespace member_status_test

@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/links.h"
 
 #include "goakt/base/host_port.h"
+#include "goakt/cluster/members/integer_json.h"
 
 #include <nlohmann/json.hpp>
 
@@ -72,12 +73,8 @@ std::string LinkMessage::encode() const {
 
 std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
   if (bytes.size() > kMaxLinkMessage) return std::nullopt;
-  // The conversion of a huge fraction to an integer would be undefined.
-  const auto is_no_fraction = [](int, auto, const nlohmann::json& value) {
-    return !value.is_number_float();
-  };
   try {
-    return nlohmann::json::parse(bytes, is_no_fraction).get<LinkMessage>();
+    return parse_integer_json(bytes).get<LinkMessage>();
   } catch (const nlohmann::json::exception&) {
     return std::nullopt;
   }

@@ -1,3 +1,4 @@
+#include "goakt/cluster/members/integer_json.h"
 #include "goakt/cluster/members/member_status.h"
 #include "goakt/cluster/placement/journal_entry.h"
 #include "goakt/cluster/placement/move_progress.h"
@@ -56,12 +57,8 @@ std::string write_json(const nlohmann::json& json) {
 
 template <class T>
 std::optional<T> read_json(std::string_view text) {
-  // All numbers are integers. The conversion of another one could overflow.
-  const auto keeps = [](int, auto, const nlohmann::json& value) {
-    return !value.is_number_float();
-  };
   try {
-    return nlohmann::json::parse(text, keeps).template get<T>();
+    return parse_integer_json(text).template get<T>();
   } catch (const nlohmann::json::exception&) {
     return std::nullopt;
   }
