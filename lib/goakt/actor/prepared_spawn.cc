@@ -2,6 +2,9 @@
 
 #include "goakt/actor/extension.h"
 
+#include <algorithm>
+#include <set>
+#include <string>
 #include <utility>
 
 namespace goakt {
@@ -16,10 +19,14 @@ PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
   if (requested.supervisor) options.supervisor = requested.supervisor;
   options.stashing = options.stashing || requested.stashing;
   if (requested.reentrancy) options.reentrancy = requested.reentrancy;
-  for (const auto& added : requested.dependencies) {
-    std::erase_if(options.dependencies,
-                  [&](const auto& known) { return known->id() == added->id(); });
-    options.dependencies.push_back(added);
+  if (!requested.dependencies.empty()) {
+    auto& all = options.dependencies;
+    all.insert(all.end(), requested.dependencies.begin(), requested.dependencies.end());
+    // Of several dependencies with one id, the last one counts.
+    std::set<std::string> ids;
+    std::ranges::reverse(all);
+    std::erase_if(all, [&ids](const auto& each) { return !ids.emplace(each->id()).second; });
+    std::ranges::reverse(all);
   }
   if (requested.init_timeout) options.init_timeout = requested.init_timeout;
   options.relocatable = options.relocatable && requested.relocatable;
