@@ -1,4 +1,5 @@
 find_package(OpenSSL REQUIRED)
+find_library(GOAKT_RE2 re2 REQUIRED)
 
 # docs/openapi.yaml and its schemas become part of the program.
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
@@ -26,5 +27,5 @@ list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
 goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net httpd actor node observe
                 SOURCES ${sources} ${embedded} ${embedded_console}
-                EXTERNAL fmt::fmt OpenSSL::SSL Threads::Threads)
+                EXTERNAL fmt::fmt OpenSSL::SSL Threads::Threads ${GOAKT_RE2})
 target_compile_definitions(goakt_admin PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")

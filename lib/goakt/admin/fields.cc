@@ -6,6 +6,9 @@ namespace goakt::admin {
 
 namespace {
 
+// Without a limit, the response could be many times larger than the request.
+constexpr std::size_t kMaxFieldErrors = 32;
+
 // Removes the text up to the first separator, and returns it.
 std::string_view take_until(std::string_view& text, char separator) {
   const std::string_view first = text.substr(0, text.find(separator));
@@ -43,7 +46,8 @@ const Json* Fields::ask(std::string_view key) {
 }
 
 void Fields::add_error(std::string_view key, std::string detail) {
-  errors_.push_back({"/" + std::string(key), std::move(detail)});
+  if (errors_.size() < kMaxFieldErrors)
+    errors_.push_back({"/" + std::string(key), std::move(detail)});
 }
 
 std::optional<std::string> Fields::text(std::string_view key) {

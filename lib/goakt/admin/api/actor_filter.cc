@@ -11,32 +11,33 @@
 
 #include <algorithm>
 #include <charconv>
-#include <regex.h>
+#include <re2/re2.h>
 
 namespace goakt::admin {
 
-// A regular expression. The C library matches patterns without back references in linear time,
-// which std::regex does not guarantee.
+// A regular expression. RE2 compiles and matches in linear time, whereas regcomp() takes
+// exponential time and memory for nested repetitions such as "((a+)+)+".
 struct ActorFilter::Pattern {
   static constexpr std::size_t kMaxLength = 128;
 
-  explicit Pattern(const std::string& text)
-      : is_valid(text.size() <= kMaxLength && text.find_first_of("\\{") == std::string::npos &&
-                 ::regcomp(&compiled, text.c_str(), REG_EXTENDED | REG_NOSUB) == 0) {}
-
-  ~Pattern() {
-    if (is_valid) ::regfree(&compiled);
+  // Returns null if the text is invalid.
+  static std::shared_ptr<Pattern> compile(const std::string& text) {
+    if (text.size() > kMaxLength || text.find_first_of("\\{") != std::string::npos) return nullptr;
+    re2::RE2::Options options(re2::RE2::POSIX);
+    options.set_encoding(re2::RE2::Options::EncodingLatin1);
+    options.set_log_errors(false);
+    options.set_max_mem(256 << 10);
+    auto pattern = std::make_shared<Pattern>(text, options);
+    return pattern->compiled.ok() ? pattern : nullptr;
   }
 
-  Pattern(const Pattern&) = delete;
-  Pattern& operator=(const Pattern&) = delete;
+  Pattern(const std::string& text, const re2::RE2::Options& options) : compiled(text, options) {}
 
   bool matches(std::string_view name) const {
-    return ::regexec(&compiled, std::string(name).c_str(), 0, nullptr, 0) == 0;
+    return re2::RE2::PartialMatch({name.data(), name.size()}, compiled);
   }
 
-  regex_t compiled{};
-  const bool is_valid;
+  const re2::RE2 compiled;
 };
 
 bool metric_of(const Pid& pid, std::string_view name, double& value) {
@@ -149,8 +150,8 @@ tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(std::string_v
     if (term.test != Test::matches && !values.empty() && !list_contains(term.text, values))
       return invalid_term(text, "needs one of " + std::string(values));
     if (term.test == Test::matches) {
-      term.pattern = std::make_shared<Pattern>(term.text);
-      if (!term.pattern->is_valid)
+      term.pattern = Pattern::compile(term.text);
+      if (!term.pattern)
         return invalid_term(text,
                             "has an invalid pattern: use an extended regular expression of at most "
                             "128 characters, without braces and back references");
