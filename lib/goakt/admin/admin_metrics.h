@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -22,6 +23,8 @@ class AdminMetrics {
       : max_streams_(max_streams), max_waits_(max_waits) {}
 
   RequestMetrics requests;
+  // Refused requests that have no entry in the audit log, because there were too many.
+  std::atomic<std::uint64_t> unaudited_refusals = 0;
   // Writes the metrics of the layers above the admin API. Set it before the first request.
   std::function<void(observe::Exposition&)> write_others;
 

@@ -151,8 +151,9 @@ std::vector<const Router::Route*> Router::routes_of(const std::vector<std::strin
   return found;
 }
 
-HandlerResult Router::call(Request& request) const {
-  const std::vector<std::string> path = split_path(request.path);
+tl::expected<const Router::Route*, Response> Router::permitted_route(
+    Request& request, const std::vector<std::string>& path) const {
+  using Refusal = tl::unexpected<Response>;
   const std::string method = request.method == "HEAD" ? "GET" : request.method;
   const Route* route = nullptr;
   std::string allowed;
@@ -172,33 +173,50 @@ HandlerResult Router::call(Request& request) const {
             .with_hint("use a token, with --token-file FILE, or the node's unix socket")
             .to_response(request);
     response.set_header("WWW-Authenticate", "Bearer");
-    return response;
+    return Refusal(std::move(response));
   }
-  if (!route && allowed.empty()) return problem(Problem::not_found, "no resource " + request.path);
+  if (!route && allowed.empty())
+    return Refusal(
+        ProblemDetails(Problem::not_found, "no resource " + request.path).to_response(request));
   if (!route) {
     Response response =
         ProblemDetails(Problem::method_not_allowed,
                        request.path + " supports " + allowed + ", not " + request.method)
             .to_response(request);
     response.set_header("Allow", allowed);
-    return response;
+    return Refusal(std::move(response));
   }
   if (request.role < route->role) {
-    return problem(
+    return Refusal(
         ProblemDetails(Problem::forbidden,
                        "this needs the role " + std::string(role_name(route->role)) +
                            ", the caller has " + std::string(role_name(request.role)))
             .with_hint("use a token with this role, with --token-file FILE, or the node's "
-                       "unix socket: --endpoint unix:///PATH"));
+                       "unix socket: --endpoint unix:///PATH")
+            .to_response(request));
   }
+  return route;
+}
+
+std::optional<Response> Router::authorize(Request& request) const {
+  auto route = permitted_route(request, split_path(request.path));
+  if (route) return std::nullopt;
+  return std::move(route).error();
+}
+
+HandlerResult Router::call(Request& request) const {
+  const std::vector<std::string> path = split_path(request.path);
+  auto permitted = permitted_route(request, path);
+  if (!permitted) return std::move(permitted).error();
+  const Route* const route = *permitted;
   if (request.body.size() > route->max_body) {
     return problem(ProblemDetails(Problem::body_too_large,
                                   "the body has " + std::to_string(request.body.size()) +
                                       " bytes; the limit is " + std::to_string(route->max_body)));
   }
-  if (auto details = check_query_words(request, method + " " + route->path))
+  if (auto details = check_query_words(request, route->method + " " + route->path))
     return problem(*std::move(details));
-  if (request.dry_run && method != "GET" && !route->plans)
+  if (request.dry_run && route->method != "GET" && !route->plans)
     return problem(Problem::invalid_argument,
                    "this request does not support dryRun; nothing was changed");
   for (std::size_t i = 0; i < path.size(); ++i) {

@@ -71,6 +71,9 @@ class Router {
   // node. Therefore dry runs reach the handler.
   void forward(const Entry& like, Role role, Handler handler);
 
+  // Returns the response that refuses a request for its path, its method or the caller's role, if
+  // any. Sets the request's `route`, and does not use its body.
+  std::optional<Response> authorize(Request& request) const;
   // Calls the handler and sets the request's `route` and `params`. Unknown paths and methods,
   // missing rights and exceptions of the handler result in a problem document.
   Response dispatch(Request& request) const;
@@ -98,6 +101,8 @@ class Router {
 
   // The routes of the most specific pattern that matches: "/placement/move" is not a {kind}.
   std::vector<const Route*> routes_of(const std::vector<std::string>& path) const;
+  tl::expected<const Route*, Response> permitted_route(Request& request,
+                                                       const std::vector<std::string>& path) const;
   HandlerResult call(Request& request) const;
 
   std::vector<Route> routes_;

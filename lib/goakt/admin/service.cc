@@ -80,6 +80,7 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
     options.names = settings.list("admin.names");
     options.tls = tls_;
   }
+  options.admit = [this](Request& request) { return pipeline_->admit(request); };
   const auto handle = [this](Request& request) { return pipeline_->handle(request); };
   GOAKT_TRY(auto server, HttpServer::start(std::move(listener), std::move(options), handle));
   urls_.push_back(server->url());

@@ -34,7 +34,6 @@ void Exchange::fail(const admin::ProblemDetails& problem) {
 
 httpd::Stream Exchange::stream(std::string_view content_type) {
   httpd::Response head = response_with(content_type, {});
-  head.add_header("Cache-Control", "no-store");
   count(head.status);
   return responder_.stream(std::move(head));
 }

@@ -58,12 +58,32 @@ bool trusts_loopback(const config::Settings& settings) {
   return settings.text("api.loopback-role") == "caller";
 }
 
-void refuse_method(Exchange& exchange, const std::string& allowed) {
-  httpd::Response response = problem_response(
-      {Problem::method_not_allowed, std::string(exchange.route) + " supports " + allowed},
-      exchange.request);
-  response.add_header("Allow", allowed);
-  exchange.respond(std::move(response));
+// Returns the response that refuses a caller with this grant, if any.
+std::optional<httpd::Response> check_route(const httpd::Request& head,
+                                           const std::optional<Route>& route,
+                                           const admin::Grant& grant) {
+  if (!route)
+    return problem_response(
+        ProblemDetails(Problem::not_found, "no resource " + std::string(head.path()))
+            .with_hint("GET /v1/openapi.json lists the resources of this port"),
+        head);
+  const bool is_call = route->resource == Route::Resource::call;
+  if (is_call ? head.method != "POST" : head.method != "GET" && head.method != "HEAD") {
+    const std::string allowed = is_call ? "POST" : "GET, HEAD";
+    httpd::Response response = problem_response(
+        {Problem::method_not_allowed, std::string(route->pattern) + " supports " + allowed}, head);
+    response.add_header("Allow", allowed);
+    return response;
+  }
+  if (!is_call && head.has_body)
+    return problem_response({Problem::invalid_argument, head.method + " must not have a body"},
+                            head);
+  const std::optional<GrainId>& grain = route->target.grain;
+  if (is_call && !(grain ? grant.allows(grain->kind()) : grant.kinds.empty()))
+    return problem_response({Problem::forbidden, "the role " + grant.text() +
+                                                     " may call only the grains of these kinds"},
+                            head);
+  return std::nullopt;
 }
 
 }  // namespace
@@ -95,11 +115,8 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   httpd::ServerOptions options = server_options(settings);
   options.tls = service->tls_;
   Service* const self = service.get();
-  const auto handler = [self](httpd::Request&& request, httpd::Responder responder) {
-    self->handle(Exchange(std::move(request), std::move(responder), self->counters_));
-  };
-  GOAKT_TRY(service->server_,
-            httpd::Server::start(*std::move(socket), std::move(options), handler));
+  const auto admit = [self](const httpd::Request& head) { return self->admit(head); };
+  GOAKT_TRY(service->server_, httpd::Server::start(*std::move(socket), std::move(options), admit));
   node.set_reload_hook(
       "api", [self](const config::Settings& fresh) { return self->prepare_reload(fresh); });
   return service;
@@ -125,26 +142,20 @@ Result<node::PreparedReload> Service::prepare_reload(const config::Settings& fre
                               }};
 }
 
-void Service::handle(Exchange exchange) {
+httpd::Server::Admission Service::admit(const httpd::Request& head) {
   using enum Route::Resource;
-  const httpd::Request& request = exchange.request;
-  const auto route = find_route(request.path());
-  if (route) exchange.route = route->pattern;
+  auto route = find_route(head.path());
   const bool is_public = route && (route->resource == liveness || route->resource == readiness);
-  auto grant = is_public ? OrProblem<admin::Grant>() : authorize(request);
-  if (!grant) return exchange.fail(grant.error());
-  if (!route)
-    return exchange.fail(
-        ProblemDetails(Problem::not_found, "no resource " + std::string(request.path()))
-            .with_hint("GET /v1/openapi.json lists the resources of this port"));
-  if (route->resource == call && request.method != "POST") return refuse_method(exchange, "POST");
-  if (route->resource != call && request.method != "GET" && request.method != "HEAD")
-    return refuse_method(exchange, "GET, HEAD");
-  if (const Phase phase = phase_; phase != Phase::open && route->resource != liveness)
-    return exchange.fail(phase == Phase::starting
-                             ? ProblemDetails(Problem::starting, "the node is starting")
-                             : ProblemDetails(Problem::stopping, "the node is stopping"));
-  serve(std::move(exchange), *route, *std::move(grant));
+  auto grant = is_public ? OrProblem<admin::Grant>() : authorize(head);
+  auto refusal = grant ? check_route(head, route, *grant) : problem_response(grant.error(), head);
+  if (refusal) {
+    counters_->requests.count(route ? route->pattern : "none", refusal->status, {});
+    return tl::unexpected<httpd::Response>(*std::move(refusal));
+  }
+  return httpd::Server::Handler([this, route = *std::move(route), grant = *std::move(grant)](
+                                    httpd::Request&& request, httpd::Responder responder) mutable {
+    serve(Exchange(std::move(request), std::move(responder), counters_), route, std::move(grant));
+  });
 }
 
 // Credentials decide if there are any, so that a limited token is limited on loopback, too.
@@ -166,12 +177,15 @@ OrProblem<admin::Grant> Service::authorize(const httpd::Request& request) const 
 }
 
 void Service::serve(Exchange exchange, const Route& route, admin::Grant grant) {
+  exchange.route = route.pattern;
+  if (const Phase phase = phase_;
+      phase != Phase::open && route.resource != Route::Resource::liveness)
+    return exchange.fail(phase == Phase::starting
+                             ? ProblemDetails(Problem::starting, "the node is starting")
+                             : ProblemDetails(Problem::stopping, "the node is stopping"));
   switch (route.resource) {
     case Route::Resource::call:
-      if (route.target.grain ? grant.allows(route.target.grain->kind()) : grant.kinds.empty())
-        return calls_.start(std::move(exchange), route.target);
-      return exchange.fail({Problem::forbidden, "the role " + grant.text() +
-                                                    " may call only the grains of these kinds"});
+      return calls_.start(std::move(exchange), route.target);
     case Route::Resource::events:
       return feed_.serve(std::move(exchange), std::move(grant));
     case Route::Resource::openapi:

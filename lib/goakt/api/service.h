@@ -57,7 +57,7 @@ class Service {
   [[nodiscard]] Result<node::PreparedReload> prepare_reload(const config::Settings& fresh);
 
   // These run on the threads of the server.
-  void handle(Exchange exchange);
+  httpd::Server::Admission admit(const httpd::Request& head);
   OrProblem<admin::Grant> authorize(const httpd::Request& request) const;
   void serve(Exchange exchange, const Route& route, admin::Grant grant);
   void answer_later(Exchange exchange, std::function<OrProblem<httpd::Response>()> make);

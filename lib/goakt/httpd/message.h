@@ -9,9 +9,10 @@ namespace goakt::httpd {
 // A request as the client sent it.
 struct Request {
   std::string method;
-  std::string target;  // the path with the query, not decoded
-  std::string fields;  // a line "name:value\n" for each header, with the name in lower case
-  std::string body;    // without the chunks' headers
+  std::string target;     // the path with the query, not decoded
+  std::string fields;     // a line "name:value\n" for each header, with the name in lower case
+  std::string body;       // without the chunks' headers
+  bool has_body = false;  // the head announces a length other than 0, or chunks
   bool is_http_1_0 = false;
   bool keep_alive = true;
   std::string peer;         // "uid=1000" on a unix socket, otherwise the IP address

@@ -29,16 +29,17 @@ net::ListenOptions listen_options(const ServerOptions& options) {
   connection.write_timeout = options.limits.write;
   connection.handshake_timeout = options.limits.request;
   connection.close_timeout = options.limits.request;
-  connection.linger = std::chrono::seconds(2);
+  // Many clients read the refusal of a request only after they have sent its whole body.
+  connection.linger = options.limits.request;
   return listen;
 }
 
 }  // namespace
 
 struct Server::Impl {
-  Impl(net::ServerSocket listening, ServerOptions options, Handler handler)
+  Impl(net::ServerSocket listening, ServerOptions options, Admit admit)
       : socket(std::move(listening)),
-        shared{std::move(options), std::move(handler)},
+        shared{std::move(options), std::move(admit)},
         loops(shared.options.loops, {.name = shared.options.name}) {
     for (std::size_t i = 0; i < loops.size(); ++i) tables.try_emplace(&loops[i], shared, loops[i]);
   }
@@ -72,10 +73,10 @@ Server::~Server() {
 }
 
 Result<std::unique_ptr<Server>> Server::start(net::ServerSocket socket, ServerOptions options,
-                                              Handler handler) {
+                                              Admit admit) {
   options.loops = std::max<std::size_t>(options.loops, 1);
-  std::unique_ptr<Server> server(new Server(
-      std::make_unique<Impl>(std::move(socket), std::move(options), std::move(handler))));
+  std::unique_ptr<Server> server(
+      new Server(std::make_unique<Impl>(std::move(socket), std::move(options), std::move(admit))));
   Impl& impl = *server->impl_;
   const auto accept = [&impl](net::Connection connection, net::Loop& loop) {
     impl.tables.at(&loop).accept(std::move(connection));

@@ -4,6 +4,7 @@
 #include "goakt/base/result.h"
 #include "goakt/httpd/message.h"
 #include "goakt/httpd/responder.h"
+#include "goakt/net/function.h"
 #include "goakt/net/server_socket.h"
 
 #include <chrono>
@@ -48,19 +49,27 @@ struct ServerOptions {
 // passed to the handler after the response to the previous one.
 class Server {
  public:
-  // Gets each complete request on the thread of its connection's loop, and must not block. Several
-  // loops may call it at the same time.
-  using Handler = std::function<void(Request&& request, Responder responder)>;
+  // Gets one request when its body has arrived. It is destroyed without a call if the rest of the
+  // request is invalid or does not arrive.
+  using Handler = net::Function<void(Request&& request, Responder responder)>;
+  // The handler of a request, or the response that refuses it.
+  using Admission = tl::expected<Handler, Response>;
+  // Decides on each request as soon as its head has arrived, and must not use the body. The body of
+  // a refused request is not asked for with status 100, and is not stored: unless it has arrived
+  // with the head, the connection is closed after the response.
+  //
+  // This function and the handlers run on the thread of the connection's loop, and must not block.
+  // Several loops may call it at the same time.
+  using Admit = std::function<Admission(const Request& head)>;
 
   // Error: internal, if the process has no descriptors left.
   [[nodiscard]] static Result<std::unique_ptr<Server>> start(net::ServerSocket socket,
-                                                             ServerOptions options,
-                                                             Handler handler);
+                                                             ServerOptions options, Admit admit);
   // Calls stop().
   ~Server();
 
   // Refuses new connections, gives the others a moment to send a last request, cancels streams,
-  // waits for the responses and ends the loops. The handler is not called afterwards. Do not call
+  // waits for the responses and ends the loops. No handler is called afterwards. Do not call
   // it on a loop's thread. Further calls have no effect.
   void stop();
 

@@ -37,14 +37,14 @@ http::Request bearer(http::Request request, const std::string& token) {
 TEST_CASE("the kind of listener decides the role of a caller without credentials") {
   const auto access = must(Access::open(settings_with({})));
   Request request = at(ListenerKind::socket);
-  CHECK(access->identify(request));
+  access->identify(request);
   CHECK(request.role == Role::admin);
   request = at(ListenerKind::loopback);
-  CHECK(access->identify(request));
+  access->identify(request);
   CHECK(request.role == Role::viewer);
   CHECK(request.caller == "loopback");
   request = at(ListenerKind::network);
-  CHECK(access->identify(request));
+  access->identify(request);
   CHECK(request.role == Role::none);
 }
 
@@ -56,14 +56,14 @@ TEST_CASE("a certificate has the role of the first rule that matches its subject
                                        {"admin.tls.roles", "CN=ops-*:operator,CN=*:viewer"}})));
   Request request = at(ListenerKind::network);
   request.certificate = "CN=ops-7,O=x";
-  CHECK(access->identify(request));
+  access->identify(request);
   CHECK(request.role == Role::operate);
   CHECK(request.caller == "cert:ops-7");
   request.certificate = "CN=alice";
-  CHECK(access->identify(request));
+  access->identify(request);
   CHECK(request.role == Role::viewer);
   request.certificate = "O=nobody";
-  CHECK(access->identify(request));
+  access->identify(request);
   CHECK(request.role == Role::none);
   CHECK(!Access::open(settings_with({{"admin.tls.roles", "CN=x"}})));
   CHECK(!Access::open(settings_with({{"admin.tls.roles", "CN=x:king"}})));

@@ -2,6 +2,8 @@
 
 #include "tests/unit/admin/running_node.h"
 
+#include <atomic>
+#include <cstdint>
 #include <fstream>
 #include <sstream>
 
@@ -144,6 +146,35 @@ TEST_CASE("writes and rejected requests are in the audit file, without bodies") 
                            "\"caller\":\"loopback\"", "\"status\":403", "\"logger\":\"audit\""})
     CHECK_MESSAGE(contains(lines, part), part << " in " << lines);
   CHECK(!contains(lines, "sesame"));
+}
+
+TEST_CASE("refusals are audited at a limited rate, and strangers do not hide those of others") {
+  const ScratchFolder folder;
+  const std::string file = folder / "audit.log";
+  std::atomic<std::uint64_t> suppressed = 0;
+  {
+    Running running({{"admin.audit-file", file}});
+    FakeClock clock;
+    RequestAudit audit(running.node().audit_log(), suppressed, clock);
+    Request request;
+    request.method = request.path = request.request_id = std::string(8000, 'x');
+    for (int i = 0; i < 100; ++i) {
+      request.caller = "10.0.0." + std::to_string(i);
+      audit.record_refusal({request, 401, {}, {}});
+    }
+    CHECK(suppressed == 90);
+    request.role = Role::viewer;
+    request.caller = "token:ci";
+    audit.record_refusal({request, 403, {}, {}});
+    CHECK(suppressed == 90);
+  }
+  std::stringstream text;
+  text << std::ifstream(file).rdbuf();
+  const std::string lines = text.str();
+  CHECK(std::count(lines.begin(), lines.end(), '\n') == 12);
+  CHECK(lines.size() < 12 * 1200);
+  CHECK(contains(lines, "\"count\":90"));
+  CHECK(contains(lines, "token:ci"));
 }
 
 TEST_CASE("the parameter fields selects the members of a response") {

@@ -25,16 +25,15 @@ using net::RawSocket;
 namespace {
 
 // A server that answers most requests at once with their target and body. Those for /later are left
-// to the test.
+// to the test, and those for /refused are refused.
 class Served {
  public:
   explicit Served(ServerOptions options = {}) {
     options.limits.write = 60s;
     auto socket = net::ServerSocket::tcp(net::Endpoint::loopback());
     REQUIRE(socket);
-    auto started = Server::start(
-        *std::move(socket), std::move(options),
-        [this](Request&& request, Responder responder) { handle(request, std::move(responder)); });
+    auto started = Server::start(*std::move(socket), std::move(options),
+                                 [this](const Request& head) { return admit(head); });
     REQUIRE(started);
     server = *std::move(started);
   }
@@ -56,6 +55,12 @@ class Served {
   std::atomic<int> calls = 0;
 
  private:
+  Server::Admission admit(const Request& head) {
+    if (head.path() == "/refused") return tl::unexpected<Response>({.status = 401, .body = "no"});
+    return Server::Handler(
+        [this](Request&& request, Responder responder) { handle(request, std::move(responder)); });
+  }
+
   void handle(const Request& request, Responder responder) {
     ++calls;
     if (request.path() == "/throw") throw std::runtime_error("failed");
@@ -175,6 +180,26 @@ TEST_CASE("a client that has ended its half of the connection gets its response"
   CHECK(read_body(served.connect(ask("/other"))) == "/other");  // the loop has seen the end
   responder.send({.body = "late"});
   CHECK(read_rest(client).ends_with("late"));
+}
+
+TEST_CASE("a request is refused from its head, and its body is not taken for a request") {
+  Served served;
+  const std::string body = ask("/smuggled");
+  const std::string head =
+      "POST /refused HTTP/1.1\r\nHost: x\r\nContent-Length: " + std::to_string(body.size()) +
+      "\r\n";
+  for (const char* end : {"\r\n", "Expect: 100-continue\r\n\r\n"}) {
+    const RawSocket client = served.connect(head + end);
+    const std::string response = read_head(client);
+    CHECK(response.starts_with("HTTP/1.1 401"));
+    REQUIRE(response.ends_with("Connection: close\r\n\r\n"));
+    client.write(body);
+    CHECK(read_rest(client) == "no");
+  }
+  CHECK(served.calls == 0);
+  const RawSocket client = served.connect(head + "\r\n" + body + ask("/next"));
+  CHECK(read_body(client) == "no");
+  CHECK(read_body(client) == "/next");
 }
 
 TEST_CASE("a request that its handler does not answer gets status 500") {

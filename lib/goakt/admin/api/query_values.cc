@@ -87,8 +87,7 @@ std::optional<ProblemDetails> read_dry_run(Request& request) {
                             "the parameter is called dryRun and must be true or false");
     request.dry_run = on;
   }
-  if (request.role == Role::none || request.body.find("dryRun") == std::string::npos)
-    return std::nullopt;
+  if (request.body.find("dryRun") == std::string::npos) return std::nullopt;
   auto body = Json::parse(request.body);
   if (!body) return std::nullopt;  // the route reports the error
   if (const Json* flag = body->find("dryRun"); flag != nullptr && flag->is_bool()) {

@@ -97,7 +97,7 @@ std::shared_ptr<const Access::Rules> Access::rules() const {
   return rules_;
 }
 
-bool Access::identify(Request& request) const {
+void Access::identify(Request& request) const {
   const auto rules = this->rules();
   switch (request.listener) {
     case ListenerKind::socket:
@@ -121,12 +121,10 @@ bool Access::identify(Request& request) const {
   if (rule != nullptr && rule->grant.role != Role::caller)
     raise(rule->grant.role, "cert:" + common_name(request.certificate));
   const std::string_view given = request.header("authorization");
-  if (given.empty()) return true;
+  if (given.empty()) return;
   const Token* const token = rules->find_token(given);
   if (token != nullptr) raise(token->grant.role, "token:" + token->name);
-  if (token != nullptr && token->grant.role != Role::caller) return true;
-  request.role = Role::none;
-  return false;
+  if (token == nullptr || token->grant.role == Role::caller) request.role = Role::none;
 }
 
 std::optional<Grant> Access::grant_of(std::string_view authorization,

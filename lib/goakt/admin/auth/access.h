@@ -33,9 +33,9 @@ class Access {
   // returned function applies them; it cannot fail. Errors: those of open().
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
-  // Sets the request's caller and role. Returns false, and sets the role to none, if the request
+  // Sets the request's caller and role. The role is none if the request
   // has an unknown token or that of an application.
-  bool identify(Request& request) const;
+  void identify(Request& request) const;
 
   // For the API for applications. Returns what the header Authorization grants, which is the role
   // none if it is invalid; without it, what the subject of the certificate grants, if anything.

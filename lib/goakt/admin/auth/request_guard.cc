@@ -61,7 +61,7 @@ std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_
   if (!is_unix)
     if (auto refusal = check_site(request, is_tls, names)) return refusal;
   if (is_loaded_by_other_site(request)) return other_site_refusal();
-  if (request.body.empty()) return std::nullopt;
+  if (!request.has_body) return std::nullopt;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
     return ProblemDetails(Problem::invalid_argument, request.method + " must not have a body");
   if (request.count("content-encoding") != 0)

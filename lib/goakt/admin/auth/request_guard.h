@@ -9,7 +9,7 @@
 
 namespace goakt::admin {
 
-// Checks a request before it is routed. Returns the problem, or nothing if it is accepted.
+// Checks the head of a request. Returns the problem, or nothing if it is accepted.
 //
 // This protects against web pages that make a browser send requests to this port (DNS rebinding and
 // cross-site requests). Host must be an IP address, localhost or one of `names`. Origin, if

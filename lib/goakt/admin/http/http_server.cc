@@ -41,10 +41,7 @@ httpd::Response to_httpd(Response& response, const Request& request) {
   httpd::Response out{.status = response.status};
   for (const auto& [name, value] : response.headers) out.add_header(name, value);
   out.add_header("X-Request-Id", request.request_id);
-  if (response.stream)
-    out.add_header("Cache-Control", "no-store");
-  else
-    out.body = std::move(response.body);
+  if (!response.stream) out.body = std::move(response.body);
   if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
   return out;
 }
@@ -92,13 +89,8 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, 
                             : is_loopback(socket.local().ip()) ? ListenerKind::loopback
                                                                : ListenerKind::network;
   std::unique_ptr<HttpServer> self(new HttpServer(kind, std::move(options), std::move(handle)));
-  const auto submit = [self = self.get()](httpd::Request&& request, httpd::Responder responder) {
-    self->pool_.submit(
-        [self, request = std::move(request), responder = std::move(responder)]() mutable {
-          self->serve(request, responder);
-        });
-  };
-  GOAKT_TRY(self->server_, httpd::Server::start(std::move(socket), std::move(served), submit));
+  const auto admit = [self = self.get()](const httpd::Request& head) { return self->admit(head); };
+  GOAKT_TRY(self->server_, httpd::Server::start(std::move(socket), std::move(served), admit));
   return self;
 }
 
@@ -112,13 +104,30 @@ void HttpServer::stop() {
   pool_.shutdown();
 }
 
-void HttpServer::serve(httpd::Request& received, httpd::Responder& responder) const {
-  Request request = request_of(received);
-  Response response = answer(received, request);
+httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
+  Request request = request_of(head);
+  std::optional<Response> refusal;
+  if (const auto details =
+          check_head(head, kind_ == ListenerKind::socket, options_.tls != nullptr, options_.names))
+    refusal = details->to_response(request);
+  else if (options_.admit)
+    refusal = options_.admit(request);
+  if (refusal) return tl::unexpected<httpd::Response>(to_httpd(*refusal, request));
+  return httpd::Server::Handler([this, request = std::move(request)](
+                                    httpd::Request&& received, httpd::Responder responder) mutable {
+    request.body = std::move(received.body);
+    pool_.submit([this, admitted = std::move(request), responder = std::move(responder)]() mutable {
+      serve(admitted, responder);
+    });
+  });
+}
+
+void HttpServer::serve(Request& request, httpd::Responder& responder) const {
+  Response response = answer(request);
   httpd::Response head = to_httpd(response, request);
   if (!response.stream) return responder.send(std::move(head));
   httpd::Stream stream = responder.stream(std::move(head));
-  if (received.method != "HEAD") send_body(*response.stream, stream);
+  if (request.method != "HEAD") send_body(*response.stream, stream);
   // Released first, because the client's next request may need its place among the streams.
   response.stream.reset();
   stream.end();
@@ -140,11 +149,7 @@ Request HttpServer::request_of(const httpd::Request& received) const {
   return request;
 }
 
-Response HttpServer::answer(httpd::Request& received, Request& request) const {
-  if (const auto details = check_head(received, kind_ == ListenerKind::socket,
-                                      options_.tls != nullptr, options_.names))
-    return details->to_response(request);
-  request.body = std::move(received.body);
+Response HttpServer::answer(Request& request) const {
   try {
     return handle_(request);
   } catch (const std::exception& error) {

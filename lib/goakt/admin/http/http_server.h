@@ -7,6 +7,7 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,9 @@ class HttpServer {
     httpd::Limits limits = {};
     std::vector<std::string> names;  // accepted in Host, in addition to IP addresses and localhost
     std::shared_ptr<net::TlsContext> tls;  // null for plain HTTP
+    // Gets each request before its body, and returns the response if it refuses the request. Its
+    // changes to the request reach the handler. It runs on the event loop and must not block.
+    std::function<std::optional<Response>(Request&)> admit;
   };
 
   using Handle = std::function<Response(Request&)>;
@@ -45,9 +49,10 @@ class HttpServer {
  private:
   HttpServer(ListenerKind kind, Options options, Handle handle);
 
-  void serve(httpd::Request& received, httpd::Responder& responder) const;
+  httpd::Server::Admission admit(const httpd::Request& head);
+  void serve(Request& request, httpd::Responder& responder) const;
   Request request_of(const httpd::Request& received) const;
-  Response answer(httpd::Request& received, Request& request) const;
+  Response answer(Request& request) const;
   void send_body(BodyStream& body, httpd::Stream& stream) const;
 
   const ListenerKind kind_;

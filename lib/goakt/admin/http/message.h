@@ -41,7 +41,8 @@ struct Request {
   std::string caller;       // "socket", "loopback", "token:ci", "cert:alice"
   std::string request_id;
   Role role = Role::none;
-  bool dry_run = false;  // return the plan of a change instead of making it
+  bool is_forwarded = false;  // by another node, which has supplied the caller
+  bool dry_run = false;       // return the plan of a change instead of making it
 
   static std::string_view value_of(const StringMap& map, std::string_view name) {
     const auto it = map.find(name);

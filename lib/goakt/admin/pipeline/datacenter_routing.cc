@@ -41,7 +41,7 @@ struct ActorInRequest {
 
 tl::expected<std::optional<std::string>, ProblemDetails> route_to_datacenter(Request& request,
                                                                              node::Node& node) {
-  if (node.datacenters() == nullptr || request.role == Role::none) return std::nullopt;
+  if (node.datacenters() == nullptr) return std::nullopt;
   const ActorInRequest named(request);
   const auto [actor, place] = datacenter::split_name(named.name);
   if (actor.empty()) return std::nullopt;

@@ -49,6 +49,7 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
   request.peer = std::move(forwarded.peer);
   request.caller = std::move(forwarded.caller);
   request.request_id = std::move(forwarded.request_id);
+  request.is_forwarded = true;
   parse_role(forwarded.role, request.role);
   const bool is_lowered = request.role > Role::viewer && !trusts_nodes(node_);
   if (is_lowered) request.role = Role::viewer;

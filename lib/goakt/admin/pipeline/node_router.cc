@@ -70,7 +70,7 @@ std::string named_actor(const Request& request) {
 // Returns the other member that has the operation of the request, as its id says, if it is present.
 std::optional<cluster::MemberInfo> find_operation_owner(const Request& request, node::Node& node) {
   constexpr std::string_view kOperations = "/v1/operations/op-";
-  if (!request.path.starts_with(kOperations) || request.role == Role::none) return std::nullopt;
+  if (!request.path.starts_with(kOperations)) return std::nullopt;
   const std::string_view id = std::string_view(request.path).substr(kOperations.size());
   for (cluster::MemberInfo& member : known_members(node))
     if (!member.self && member.is_present() && member.node &&
@@ -167,8 +167,7 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
     // The actors of this cluster are routed by their names.
     if (*elsewhere && !find_goaktd(node_, **elsewhere)) address = *std::move(elsewhere);
   }
-  if (const std::string actor = named_actor(request);
-      !actor.empty() && name.empty() && !address && request.role != Role::none) {
+  if (const std::string actor = named_actor(request); !actor.empty() && name.empty() && !address) {
     // Nothing has been sent yet, so the client can safely turn to another endpoint.
     if (is_leaving(node_) && !node_.find(actor))
       return problem(Problem::stopping, "the node is leaving the cluster");
@@ -179,8 +178,7 @@ tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
       return problem(other.error());
     if (node_.cluster() != nullptr) request.actor = actor;
   }
-  if (const auto grain = grain_to_route(request);
-      grain && name.empty() && !address && request.role != Role::none) {
+  if (const auto grain = grain_to_route(request); grain && name.empty() && !address) {
     const auto record = find_grain_elsewhere(*grain, node_);
     if (!record) return problem(record.error());
     if (*record) address = (*record)->owner.node.text();

@@ -30,8 +30,8 @@ class NodeRouter {
   // `node`, `here` and `admin_metrics` must outlive it.
   NodeRouter(node::Node& node, const Router& here, AdminMetrics& admin_metrics);
 
-  // Sets the request's `target_node` and `actor`. Errors: node_not_found, feature_disabled if
-  // remoting is disabled, and those of check_scope().
+  // Sets the `target_node` and `actor` of a request that the routes of this node have authorized.
+  // Errors: node_not_found, feature_disabled if remoting is disabled, and those of check_scope().
   tl::expected<void, ProblemDetails> route(Request& request) const;
 
   // Handles a request after route(). If it only reads and its actor has moved since, it follows the

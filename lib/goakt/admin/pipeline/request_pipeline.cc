@@ -4,9 +4,7 @@
 #include "goakt/admin/console/console.h"
 #include "goakt/admin/pipeline/watch.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/base/text.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/audit_log.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>
@@ -15,6 +13,13 @@
 namespace goakt::admin {
 
 namespace {
+
+// Each of them is looked up in every item of a list.
+constexpr std::ptrdiff_t kMaxSelectedFields = 64;
+
+bool is_denial(const Response& response) {
+  return response.status == 401 || response.status == 403;
+}
 
 std::string seconds_text(Duration wait) {
   return std::to_string(std::chrono::ceil<std::chrono::seconds>(wait).count());
@@ -43,13 +48,44 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, node::Node& n
       rate_limit_(static_cast<double>(settings.number("admin.rate")),
                   static_cast<double>(settings.number("admin.rate")) * 0.4,
                   SystemClock::instance()),
-      idempotency_(SystemClock::instance()) {
+      idempotency_(SystemClock::instance()),
+      audit_(node.audit_log(), admin_metrics.unaudited_refusals, SystemClock::instance()) {
   add_console_routes(console_routes_);
   add_startup_routes(startup_routes_, node, admin_metrics);
 }
 
 Result<std::function<void()>> RequestPipeline::prepare_reload(const config::Settings& settings) {
   return access_->prepare_reload(settings);
+}
+
+std::optional<Response> RequestPipeline::admit(Request& request) {
+  auto refusal = find_refusal(request);
+  if (refusal) record_refusal(request, *refusal);
+  return refusal;
+}
+
+std::optional<Response> RequestPipeline::find_refusal(Request& request) {
+  // Requests with invalid credentials continue without a role, so that health checks still work.
+  access_->identify(request);
+  // Not limited, because a page without its script could not report the limit.
+  if (is_console_path(request.path)) return console_routes_.authorize(request);
+  if (request.listener != ListenerKind::socket) {
+    const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
+    if (wait.count() > 0) {
+      return ProblemDetails(Problem::rate_limited, "too many requests from " + request.caller)
+          .with_hint("the unix socket has no rate limit")
+          .with_retry_after(seconds_text(wait))
+          .to_response(request);
+    }
+  }
+  return authorize(request);
+}
+
+// The routes for other nodes never require less than those of this node, and check the rest.
+std::optional<Response> RequestPipeline::authorize(Request& request) const {
+  auto refusal = router_.authorize(request);
+  if (refusal && !is_open_ && !is_served_while_starting(request)) return starting_response(request);
+  return refusal;
 }
 
 Response RequestPipeline::handle(Request& request) {
@@ -60,6 +96,10 @@ Response RequestPipeline::handle(Request& request) {
 }
 
 Response RequestPipeline::handle_forwarded(Request& request) {
+  if (auto refusal = authorize(request)) {
+    record_refusal(request, *refusal);
+    return *std::move(refusal);
+  }
   const auto begin = std::chrono::steady_clock::now();
   const auto details = read_dry_run(request);
   Response response = !is_open_ ? respond_while_starting(request)
@@ -69,7 +109,7 @@ Response RequestPipeline::handle_forwarded(Request& request) {
   return response;
 }
 
-Response RequestPipeline::respond_while_starting(Request& request) const {
+bool RequestPipeline::is_served_while_starting(const Request& request) const {
   const auto routes = startup_routes_.list();
   const bool is_served = std::any_of(routes.begin(), routes.end(), [&](const Router::Entry& route) {
     return route.path == request.path;
@@ -77,31 +117,32 @@ Response RequestPipeline::respond_while_starting(Request& request) const {
   const std::string_view wanted = request.query_value("node");
   const bool is_about_this_node =
       !request.has_query("nodes") && (wanted.empty() || wanted == "self");
-  if (is_served && is_about_this_node) return startup_routes_.dispatch(request);
+  return is_served && is_about_this_node;
+}
+
+Response RequestPipeline::starting_response(const Request& request) const {
   return ProblemDetails(Problem::starting, startup_text(request, node_))
       .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint")
       .to_response(request);
 }
 
+Response RequestPipeline::respond_while_starting(Request& request) const {
+  return is_served_while_starting(request) ? startup_routes_.dispatch(request)
+                                           : starting_response(request);
+}
+
 Response RequestPipeline::process(Request& request) {
-  const bool known = access_->identify(request);
-  // Not limited, because a page without its script could not report the limit.
   if (is_console_path(request.path)) return console_routes_.dispatch(request);
-  if (request.listener != ListenerKind::socket) {
-    const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
-    if (wait.count() > 0) {
-      return ProblemDetails(Problem::rate_limited, "too many requests from " + request.caller)
-          .with_hint("the unix socket has no rate limit")
-          .with_retry_after(seconds_text(wait))
-          .to_response(request);
-    }
-  }
-  // Requests with invalid credentials continue without a role, so that health checks still work.
-  if (!known) request.role = Role::none;
   if (!is_open_) return respond_while_starting(request);
   if (const auto routed = node_router_.route(request); !routed)
     return routed.error().to_response(request);
   if (const auto details = read_dry_run(request)) return details->to_response(request);
+  const std::string_view fields = request.query_value("fields");
+  if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
+    return ProblemDetails(
+               Problem::invalid_argument,
+               "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths")
+        .to_response(request);
   if (request.method == "GET" && query_flag(request, "watch")) {
     HandlerResult reply = watch(request, node_router_, admin_metrics_);
     return reply ? *std::move(reply) : reply.error().to_response(request);
@@ -112,7 +153,6 @@ Response RequestPipeline::process(Request& request) {
   Response response = request.method == "POST" && request.role >= Role::viewer && !request.dry_run
                           ? idempotency_.respond(request, run)
                           : run();
-  const std::string_view fields = request.query_value("fields");
   if (request.method == "GET" && !fields.empty() && response.status == 200 &&
       response.content_type == kJsonType && !response.stream) {
     if (auto json = Json::parse(response.body)) {
@@ -124,22 +164,26 @@ Response RequestPipeline::process(Request& request) {
 }
 
 void RequestPipeline::record(const Request& request, const Response& response, Duration took) {
+  if (is_denial(response)) return record_refusal(request, response, took);
+  count(request, response, took);
+  if (!request.is_safe()) audit_.record({request, response.status, took, node_id()});
+}
+
+void RequestPipeline::record_refusal(const Request& request, const Response& response,
+                                     Duration took) {
+  count(request, response, took);
+  if (!request.is_safe() || is_denial(response))
+    audit_.record_refusal({request, response.status, took, node_id()});
+}
+
+void RequestPipeline::count(const Request& request, const Response& response, Duration took) {
   admin_metrics_.requests.count(request.route.empty() ? "none" : request.route, response.status,
                                 took);
-  if (request.is_safe() && response.status != 401 && response.status != 403) return;
-  node_.audit_log().log().info(
-      "request",
-      {{"requestId", request.request_id},
-       {"caller", request.caller},
-       {"peer", request.peer},
-       {"role", role_name(request.role)},
-       {"method", request.method},
-       {"path", request.path},
-       {"node", is_open_ ? node_.id() : std::string()},
-       {"status", response.status},
-       {"micros", std::chrono::duration_cast<std::chrono::microseconds>(took).count()},
-       {"dryRun", request.dry_run},
-       {"bodySha256", request.body.empty() ? std::string() : hex_encode(sha256(request.body))}});
+}
+
+// The id changes while the node joins.
+std::string RequestPipeline::node_id() const {
+  return is_open_ ? node_.id() : std::string();
 }
 
 }  // namespace goakt::admin

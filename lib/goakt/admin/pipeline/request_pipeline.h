@@ -5,6 +5,7 @@
 #include "goakt/admin/pipeline/idempotency.h"
 #include "goakt/admin/pipeline/node_router.h"
 #include "goakt/admin/pipeline/rate_limit.h"
+#include "goakt/admin/pipeline/request_audit.h"
 #include "goakt/admin/router.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
@@ -12,6 +13,8 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 
 namespace goakt::config {
 class Settings;
@@ -23,8 +26,9 @@ class Node;
 
 namespace goakt::admin {
 
-// Handles the requests of all listeners: authentication, rate limit, choice of the node,
-// idempotency, the route itself, and then the audit log and metrics. Thread-safe.
+// Handles the requests of all listeners: authentication, rate limit and authorization from the
+// head; then the choice of the node, idempotency and the route itself; and finally the audit log
+// and metrics. Thread-safe.
 class RequestPipeline {
  public:
   // Errors: those of Access::open.
@@ -32,6 +36,10 @@ class RequestPipeline {
       const config::Settings& settings, node::Node& node, const Router& router,
       AdminMetrics& admin_metrics);
 
+  // Sets the caller and the role of a request whose body has not been read, and returns the
+  // response if it is refused. Does not block.
+  std::optional<Response> admit(Request& request);
+  // Handles a request that has been admitted.
   Response handle(Request& request);
   // Handles a request that another node forwards. That node has authenticated the caller and chosen
   // this node.
@@ -49,10 +57,17 @@ class RequestPipeline {
   RequestPipeline(const config::Settings& settings, node::Node& node, const Router& router,
                   AdminMetrics& admin_metrics, std::unique_ptr<Access> access);
 
+  std::optional<Response> find_refusal(Request& request);
+  std::optional<Response> authorize(Request& request) const;
   Response process(Request& request);
+  bool is_served_while_starting(const Request& request) const;
+  Response starting_response(const Request& request) const;
   Response respond_while_starting(Request& request) const;
-  // Counts the request, and writes it to the audit log if it changes something or was rejected.
+  // These count a request, and audit it if it would change something or lacks a role.
   void record(const Request& request, const Response& response, Duration took);
+  void record_refusal(const Request& request, const Response& response, Duration took = {});
+  void count(const Request& request, const Response& response, Duration took);
+  std::string node_id() const;
 
   node::Node& node_;
   const Router& router_;
@@ -64,6 +79,7 @@ class RequestPipeline {
   std::unique_ptr<Access> access_;
   RateLimit rate_limit_;
   IdempotencyStore idempotency_;
+  RequestAudit audit_;
 };
 
 }  // namespace goakt::admin

@@ -417,6 +417,9 @@ void administration(Exposition& out, node::Node& node, const AdminMetrics& admin
     out.sample({{"log", lost.log}, {"reason", "write"}}, static_cast<double>(lost.failed));
   }
   out.gauge("goakt_admin_streams", "Open streams.", static_cast<double>(admin_metrics.streams()));
+  out.counter("goakt_admin_unaudited_refusals_total",
+              "Refused requests that exceeded the rate of the audit log.",
+              static_cast<double>(admin_metrics.unaudited_refusals));
   admin_metrics.requests.write(out, "goakt_admin", "the admin API");
   if (admin_metrics.write_others) admin_metrics.write_others(out);
 }

@@ -62,6 +62,7 @@ class RequestParser::Assembler final : public beast_http::basic_parser<true> {
     if (!chunked() && request.count("transfer-encoding") != 0)
       error = beast_http::error::bad_transfer_encoding;
     request.keep_alive = keep_alive();
+    request.has_body = chunked() || content_length().value_or(0) != 0;
     use_origin_form();
   }
 
@@ -143,6 +144,10 @@ std::size_t RequestParser::size() const {
 
 bool RequestParser::has_begun() const {
   return current_->got_some() || !unparsed_.empty();
+}
+
+Request* RequestParser::head() {
+  return current_->is_header_done() && !current_->problem ? &current_->request : nullptr;
 }
 
 bool RequestParser::is_complete() const {

@@ -28,6 +28,8 @@ class RequestParser {
   bool has_begun() const;
   // The number of bytes that are stored.
   std::size_t size() const;
+  // The request that is arriving, or null if its head is incomplete or it is invalid.
+  Request* head();
   // Returns true if a whole request has arrived, or enough of it to know that it is invalid.
   bool is_complete() const;
   // Returns true once for a request whose client waits for status 100 before it sends the body.

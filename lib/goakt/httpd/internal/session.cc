@@ -69,7 +69,14 @@ void Session::on_close(Status) {
 // Passes on the requests that have arrived, for as long as they are answered at once.
 void Session::advance() {
   is_advancing_ = true;
-  while (is_receiving() && parser_.is_complete()) dispatch();
+  while (is_receiving()) {
+    if (Request* const head = parser_.head(); head != nullptr && !handler_)
+      admit(*head);
+    else if (parser_.is_complete())
+      dispatch();
+    else
+      break;
+  }
   is_advancing_ = false;
   // Not reading limits the requests that wait, and lets a client that has ended its half of the
   // connection get its response.
@@ -80,24 +87,49 @@ void Session::advance() {
   table_.hold(*this, parser_.size());
 }
 
+void Session::admit(Request& head) {
+  head.peer = peer_;
+  head.certificate = connection_.peer_subject();
+  Response refusal{.status = 500};
+  try {
+    Server::Admission admission = table_.shared.admit(head);
+    if (admission) {
+      handler_ = *std::move(admission);
+      return;
+    }
+    refusal = std::move(admission).error();
+  } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the status is 500
+  }
+  begin_response(&head);
+  if (parser_.is_complete())
+    (void)parser_.take();
+  else
+    keep_alive_ = false;
+  respond(std::move(refusal));
+}
+
 void Session::dispatch() {
+  Server::Handler handler = std::exchange(handler_, {});
   auto request = parser_.take();
-  enter(State::handling);
-  is_canceled_.store(false, std::memory_order_relaxed);
-  keep_alive_ = request && request->keep_alive;
-  has_body_ = !request || request->method != "HEAD";
+  begin_response(request ? &*request : nullptr);
   if (!request) {
     const InvalidRequest& invalid = request.error();
     if (const auto& reject = table_.shared.options.reject) return respond(reject(invalid));
     return respond({.status = invalid.status, .body = invalid.reason});
   }
-  has_chunks_ = !request->is_http_1_0;
-  request->peer = peer_;
-  request->certificate = connection_.peer_subject();
   try {
-    table_.shared.handler(*std::move(request), Responder(shared_from_this()));
+    handler(*std::move(request), Responder(shared_from_this()));
   } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the Responder has answered
   }
+}
+
+// `request` is null if it is invalid.
+void Session::begin_response(const Request* request) {
+  enter(State::handling);
+  is_canceled_.store(false, std::memory_order_relaxed);
+  keep_alive_ = request != nullptr && request->keep_alive;
+  has_body_ = request == nullptr || request->method != "HEAD";
+  has_chunks_ = request != nullptr && !request->is_http_1_0;
 }
 
 void Session::respond(Response response) {
@@ -113,6 +145,9 @@ void Session::begin_stream(Response head, net::Function<void()> canceled) {
   if (state_ != State::handling) return cancel_stream();
   enter(State::streaming);
   keep_alive_ = keep_alive_ && has_chunks_;
+  head.add_header("Cache-Control", "no-store");
+  // Otherwise nginx holds the pieces back until they fill its buffer.
+  head.add_header("X-Accel-Buffering", "no");
   send_head(head, has_chunks_ ? Framing::chunks : Framing::none);
   write(std::move(head.body), {});
   // Reads again, to notice when the client goes.
@@ -172,8 +207,8 @@ void Session::finish_response() {
   if (!keep_alive_ || table_.is_stopping()) return close();
   enter(State::idle);
   if (is_advancing_) return;
-  // The handler must not be called from within Responder::send().
-  if (parser_.is_complete()) return post([](Session& session) { session.advance(); });
+  // The next request must not be passed on from within Responder::send().
+  if (parser_.has_begun()) return post([](Session& session) { session.advance(); });
   advance();
 }
 

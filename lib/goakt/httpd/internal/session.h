@@ -73,7 +73,9 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
 
   void enter(State state);
   void advance();
+  void admit(Request& head);
   void dispatch();
+  void begin_response(const Request* request);
   void send_head(const Response& response, Framing framing);
   void send(std::string bytes);
   void finish_response();
@@ -88,6 +90,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   bool is_advancing_ = false;
 
   // About the current request.
+  Server::Handler handler_;  // from its admission until it is complete
   bool keep_alive_ = true;
   bool has_body_ = true;
   bool has_chunks_ = true;  // HTTP/1.0 has none: a stream ends with its connection

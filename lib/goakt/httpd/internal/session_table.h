@@ -17,7 +17,7 @@ class Session;
 // What the loops of a server have in common.
 struct Shared {
   const ServerOptions options;
-  const Server::Handler handler;
+  const Server::Admit admit;
   std::atomic<std::size_t> connections = 0;
 };
 

@@ -1,0 +1,65 @@
+"""Tests what both HTTP ports do for strangers and for proxies."""
+import contextlib
+import http.client
+import json
+import socket
+
+import pytest
+
+from support import build
+from support.admin import metric
+from support.api import Api
+from support.node import Node
+from support.ports import free_ports
+from support.waiting import DEADLINE
+
+
+@contextlib.contextmanager
+def both_ports(folder, *flags):
+    admin, api = free_ports(2)
+    with Node(folder, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db",
+              f"--admin.listen=127.0.0.1:{admin}", f"--api.listen=127.0.0.1:{api}", *flags) as node:
+        yield node.ready(), Api(admin), Api(api)
+
+
+@pytest.mark.parametrize("role, status", [("none", 401), ("viewer", 403)])
+def test_a_request_is_refused_before_its_body_is_sent(folder, role, status):
+    with both_ports(folder, f"--admin.loopback-role={role}", "--api.loopback-role=none") as (_, admin, api):
+        for port, path, wanted in ((admin.port, "/v1/actors", status), (api.port, "/v1/grains/tally/a/ask", 401)):
+            for expect in ("", "Expect: 100-continue\r\n"):
+                with socket.create_connection(("127.0.0.1", port), DEADLINE) as client:
+                    client.sendall(f"POST {path} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                                   f"Content-Length: 1000000\r\n{expect}\r\n".encode())
+                    assert client.recv(12, socket.MSG_WAITALL) == f"HTTP/1.1 {wanted}".encode()
+        # A client that reads only after it has sent everything gets the response, too.
+        keys = {f"key-{number}": 0 for number in range(800_000)}
+        assert admin.post("/v1/actors", keys).status == status
+
+
+def test_strangers_cannot_fill_the_audit_log(folder):
+    requests, audit = 3000, folder / "audit.log"
+    with both_ports(folder, "--admin.loopback-role=none", f"--admin.audit-file={audit}") as (node, admin, _):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", admin.port, timeout=DEADLINE)) as connection:
+            for number in range(requests):
+                connection.request("POST", f"/{number}/" + "a" * 7900)
+                response = connection.getresponse()
+                assert response.read() and response.status in (401, 429)
+        unaudited = metric(node, "goakt_admin_unaudited_refusals_total")
+        node.stop()
+    assert audit.stat().st_size < 500_000
+    lines = [json.loads(line) for line in audit.read_text(encoding="utf-8").splitlines()]
+    assert unaudited == sum(line.get("count", 0) for line in lines) == requests - sum("path" in line for line in lines)
+
+
+def test_streams_ask_proxies_not_to_buffer(folder):
+    with both_ports(folder) as (_, admin, api):
+        for client, path in ((api, "/v1/state/events?follow"), (admin, "/v1/events?follow"), (admin, "/v1/actors?watch")):
+            with contextlib.closing(client.send("GET", path)) as connection:
+                headers = connection.getresponse().headers
+                assert (headers.get_all("X-Accel-Buffering"), headers.get_all("Cache-Control")) == (["no"], ["no-store"])
+
+
+def test_the_work_for_a_query_is_bounded(folder):
+    with both_ports(folder) as (_, admin, _):
+        assert admin.get("/v1/actors?fields=" + ",".join(["name"] * 64)).status == 200
+        assert admin.get("/v1/actors?fields=" + ",".join(["name"] * 65)).problem() == (400, "invalid-argument")
