@@ -4,10 +4,10 @@ if(GOAKT_SANITIZE MATCHES fuzzer)
 else()
   set(main replay.cc)
 endif()
-# The drivers need internals of the runtime, so the admin API is linked without libgoakt.
-goakt_test_program(NAME test_fuzz OWN_MAIN SOURCES *_fuzz.cc ${main} $<TARGET_OBJECTS:goakt_admin>
-                   $<TARGET_OBJECTS:goakt_httpd>
-                   LINK adapters node archive fmt::fmt protobuf::libprotobuf OpenSSL::SSL)
+# The drivers need internals of the runtime, so the HTTP APIs are linked without libgoakt.
+goakt_test_program(NAME test_fuzz OWN_MAIN SOURCES *_fuzz.cc amplify.cc budget.cc ports.cc round_trip.cc ${main}
+                   $<TARGET_OBJECTS:goakt_admin> $<TARGET_OBJECTS:goakt_api> $<TARGET_OBJECTS:goakt_httpd>
+                   LINK adapters node archive fmt::fmt protobuf::libprotobuf OpenSSL::SSL ${GOAKT_RE2})
 
 file(GLOB drivers CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_fuzz.cc)
 list(TRANSFORM drivers REPLACE "_fuzz[.]cc$" "")
@@ -16,6 +16,8 @@ foreach(driver IN LISTS drivers)
     set(rounds -runs=0)
   elseif(driver STREQUAL config)
     set(rounds 500)
+  elseif(driver MATCHES _port$)
+    set(rounds 200)
   else()
     set(rounds 2000)
   endif()

@@ -4,18 +4,15 @@
 #include "goakt/admin/http/http_server.h"
 #include "goakt/admin/router.h"
 #include "tests/fuzz/driver.h"
+#include "tests/fuzz/round_trip.h"
 
-#include <arpa/inet.h>
 #include <cerrno>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
-#include <netinet/in.h>
 #include <string>
 #include <string_view>
-#include <sys/socket.h>
-#include <unistd.h>
 
 namespace http_fuzz {
 
@@ -42,48 +39,18 @@ std::unique_ptr<goakt::admin::HttpServer> start_server() {
       *goakt::net::ServerSocket::tcp(goakt::net::Endpoint::loopback()), options, handle);
 }
 
-// Sends the bytes, ends the connection for writing and reads until the server closes it.
-std::string exchange(std::uint16_t port, std::string_view bytes) {
-  const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  // The timer signal of the fuzzer may interrupt the call, but the connection is still established.
-  require(::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
-              errno == EINTR,
-          "no connection");
-  while (!bytes.empty()) {
-    const auto sent = ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent < 0 && errno == EINTR) continue;
-    if (sent <= 0) break;  // the server has closed the connection
-    bytes.remove_prefix(static_cast<std::size_t>(sent));
-  }
-  ::shutdown(socket, SHUT_WR);
-  std::string answer;
-  char buffer[4096];
-  for (;;) {
-    const auto got = ::recv(socket, buffer, sizeof buffer, 0);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) break;
-    answer.append(buffer, static_cast<std::size_t>(got));
-  }
-  ::close(socket);
-  return answer;
-}
-
 }  // namespace
 
 int test_input(const std::uint8_t* data, std::size_t size) {
   static const auto server = start_server();
   const std::uint16_t port = server->socket().local().port();
   const std::string answer =
-      exchange(port, std::string_view(reinterpret_cast<const char*>(data), size));
+      fuzz::round_trip(port, std::string_view(reinterpret_cast<const char*>(data), size));
   require(answer.empty() || answer.starts_with("HTTP/1."), answer);
   // Elsewhere the text may come from the request.
   require(!answer.starts_with("HTTP/1.1 500"), answer);
   const std::string next =
-      exchange(port, "GET /alive HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+      fuzz::round_trip(port, "GET /alive HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
   require(next.find("/alive") != std::string::npos, next);
   return 0;
 }

@@ -1,34 +1,55 @@
 // Feeds a fuzz driver from files: each file of the corpus folder as it is, then with seeded
-// mutations (bytes flipped, cut, doubled), so that every test run also tries what nobody wrote.
+// mutations (bytes flipped, cut, doubled, or taken from another file), so that every test run also
+// tries what nobody wrote.
 //
 //   test_fuzz --driver=NAME CORPUS [ROUNDS] [SEED]
+//
+// ROUNDS is a number of mutations, or of seconds as in "600s". An input that aborts is written to
+// the file crash-input.
 
 #include "tests/fuzz/driver.h"
 
 #include <algorithm>
+#include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <cstdlib>
+#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <iterator>
 #include <random>
 #include <string>
+#include <string_view>
+#include <tuple>
+#include <unistd.h>
 #include <vector>
 
 namespace {
 
+std::string_view current_input;
+
+void save_current_input(int) {
+  constexpr std::string_view kNotice = "The input is in the file crash-input.\n";
+  const int file = ::open("crash-input", O_WRONLY | O_CREAT | O_TRUNC, 0644);
+  if (::write(file, current_input.data(), current_input.size()) >= 0)
+    std::ignore = ::write(STDERR_FILENO, kNotice.data(), kNotice.size());
+}
+
 void feed(fuzz::Driver driver, const std::string& input) {
   // A copy of exact size on the heap: AddressSanitizer then sees reads past the end.
   const std::vector<std::uint8_t> bytes(input.begin(), input.end());
+  current_input = input;
   driver(bytes.data(), bytes.size());
+  current_input = {};
 }
 
-std::string mutate(std::string input, std::mt19937_64& random) {
+std::string mutate(std::string input, const std::string& other, std::mt19937_64& random) {
   const auto below = [&](std::size_t bound) { return bound == 0 ? 0 : random() % bound; };
   for (std::size_t changes = 1 + below(4); changes > 0; --changes) {
     const std::size_t at = below(input.size());
-    switch (below(4)) {
+    switch (below(5)) {
       case 0:
         if (!input.empty()) input[at] = static_cast<char>(random());
         break;
@@ -37,6 +58,9 @@ std::string mutate(std::string input, std::mt19937_64& random) {
         break;
       case 2:
         input.erase(at, 1 + below(8));
+        break;
+      case 3:
+        input.insert(at, other, below(other.size()), below(32));
         break;
       default:
         input.insert(at, input.substr(at, below(16)));
@@ -54,7 +78,8 @@ int main(int argc, char** argv) {
     std::cerr << "usage: " << argv[0] << " --driver=NAME CORPUS [ROUNDS] [SEED]\n";
     return 2;
   }
-  const std::uint64_t rounds = argc > 3 ? std::strtoull(argv[3], nullptr, 10) : 2000;
+  const std::uint64_t limit = argc > 3 ? std::strtoull(argv[3], nullptr, 10) : 2000;
+  const bool is_timed = argc > 3 && std::string_view(argv[3]).ends_with('s');
   const std::uint64_t seed = argc > 4 ? std::strtoull(argv[4], nullptr, 10) : 1;
 
   std::vector<std::filesystem::path> files;
@@ -72,11 +97,16 @@ int main(int argc, char** argv) {
     std::ifstream stream(file, std::ios::binary);
     inputs.emplace_back(std::istreambuf_iterator<char>(stream), std::istreambuf_iterator<char>());
   }
+  std::signal(SIGABRT, save_current_input);
   for (const std::string& input : inputs) feed(driver, input);
 
   std::mt19937_64 random(seed);
-  for (std::uint64_t round = 0; round < rounds; ++round) {
-    feed(driver, mutate(inputs[random() % inputs.size()], random));
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(is_timed ? limit : 0);
+  std::uint64_t rounds = 0;
+  for (; is_timed ? std::chrono::steady_clock::now() < end : rounds < limit; ++rounds) {
+    const std::string& input = inputs[random() % inputs.size()];
+    const std::string& other = inputs[random() % inputs.size()];
+    feed(driver, mutate(input, other, random));
   }
   std::cout << files.size() << " inputs and " << rounds << " mutations of them (seed " << seed
             << ")\n";

@@ -1,0 +1,18 @@
+// Sends amplified requests to the port of the admin API, with a budget for each.
+
+#include "tests/fuzz/driver.h"
+#include "tests/fuzz/ports.h"
+
+#include <cstddef>
+#include <cstdint>
+
+namespace admin_port_fuzz {
+
+int test_input(const std::uint8_t* data, std::size_t size) {
+  fuzz::fuzz_port(fuzz::Port::admin, {reinterpret_cast<const char*>(data), size});
+  return 0;
+}
+
+const fuzz::Registration registration("admin_port", test_input);
+
+}  // namespace admin_port_fuzz
