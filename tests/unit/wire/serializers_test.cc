@@ -8,6 +8,7 @@
 #include <google/protobuf/wrappers.pb.h>
 
 #include <chrono>
+#include <ctime>
 #include <internal/delivery.pb.h>
 
 namespace serializers_test {
@@ -82,6 +83,15 @@ TEST_CASE(
   CHECK(message.type_name() == "google.protobuf.UInt64Value");
   CHECK(serializers.encode(message)->to_string() == payload);
   CHECK(!serializers.decode(frame("google.protobuf.UInt64Value", "\x08")));
+}
+
+TEST_CASE("a very long type name from a peer is rejected in linear time") {
+  std::string name;
+  while (name.size() < 1'000'000) name += "a.";
+  const std::clock_t begin = std::clock();
+  CHECK(!Serializers().decode(frame(name + "b", "")));
+  // It takes milliseconds of CPU time, or minutes if it is quadratic.
+  CHECK(std::clock() - begin < 10 * CLOCKS_PER_SEC);
 }
 
 TEST_CASE("a registered type is sent in its format and with its name") {

@@ -16,6 +16,9 @@ namespace {
 
 // Returns true if the bytes are a valid message of a type that is linked into the process.
 bool is_valid(const std::string& type_name, std::string_view bytes) {
+  // Protobuf looks up each prefix of an unknown name, which takes quadratic time.
+  constexpr std::size_t kMaxLinkedName = 1024;
+  if (type_name.size() > kMaxLinkedName) return false;
   const auto* type =
       google::protobuf::DescriptorPool::generated_pool()->FindMessageTypeByName(type_name);
   if (type == nullptr) return false;
