@@ -12,7 +12,7 @@ import pytest
 from faults.durable_checker import violations
 from support.admin import UnixConnection, metric, request, status_of
 from support.certificates import make_loopback_certificate
-from support.ledger import KIND, Call, Ledger, Outcome, message, node_flags, spawn
+from support.ledger import GRAIN_KIND, KIND, Call, Ledger, Outcome, message, node_flags, spawn
 from support.mounts import small_disk
 from support.node import Node, run_goaktd
 from support.pgbouncer import PgBouncer
@@ -47,10 +47,12 @@ class Bank(Ledger):
         """Sends transfers without waiting for replies, and returns their ids. They move no money, so none is refused."""
         transfers = [self.new_transfer("b", 0) for _ in range(count)]
         self.calls += [Call("a", transfer, time.monotonic(), math.inf, Outcome.UNKNOWN) for transfer in transfers]
+        assert spawn(node, "teller", kind="ledger.teller")[0] in (200, 201)
         with contextlib.closing(UnixConnection(node)) as connection:
-            connection.request("POST", "/v1/messages", "".join(json.dumps({"to": "a", **message(one)}) + "\n" for one in transfers),
+            connection.request("POST", "/v1/messages", "".join(json.dumps({"to": "teller", **message(one)}) + "\n" for one in transfers),
                                {"Content-Type": "application/x-ndjson"})
             assert connection.getresponse().read().count(b'"accepted"') == count
+        assert request(node, "POST", "/v1/actors/teller/ask", {**message(None), "timeoutMs": 1000 * DEADLINE})[0] == 200
         return {transfer.id for transfer in transfers}
 
     def wait_until_unavailable(self, node, reason=""):
@@ -117,6 +119,33 @@ def test_a_slow_database_holds_back_replies_and_then_messages(folder, database, 
         applied = bank.audit(node, database)
         assert told < applied and expired.transfer.id not in applied
         assert int(database.sql(f"SELECT version FROM goakt.actors WHERE id = '{KIND}/a'")) < 20, "saves are combined"
+
+
+def test_no_tell_is_lost_while_the_table_is_locked(folder, database, bank):
+    with node_with("ab", folder, database.url, LONG_TIMEOUT) as node, concurrent.futures.ThreadPoolExecutor(2) as pool:
+        bank.pay(node)
+        with database.holding("LOCK goakt.actors"):
+            told = bank.tell(node, 100)
+            read = pool.submit(bank.ask, node, "b")
+            activation = pool.submit(request, node, "POST", f"/v1/grains/{GRAIN_KIND}/new/activate", {"dryRun": False})
+            eventually("a save, a verify and a load fail", lambda: (folder / "postgres.log").read_text().count("lock timeout") >= 3)
+        outcomes = read.result().outcome, activation.result()[0]
+        assert len(told - bank.audit(node, database)) == 0
+        assert outcomes == (Outcome.DONE, 200)
+        assert request(node, "GET", "/v1/deadletters")[1]["items"] == []
+
+
+def test_a_locked_row_stops_no_other_actor(folder, database, bank):
+    """The statement timeout is shorter than the lock timeout, and the attempts together take longer than state.timeout."""
+    with node_with("ab", folder, database.url, SHORT_TIMEOUT, "--state.connections=1") as node:
+        bank.pay(node)
+        with database.holding(f"SELECT FROM goakt.actors WHERE id = '{KIND}/a' FOR UPDATE"):
+            database.configure("statement_timeout", "300ms")
+            told = bank.tell(node, 3)
+            eventually("seven attempts fail", lambda: (folder / "postgres.log").read_text().count("due to statement timeout") >= 7)
+            eventually("the other actor replies", lambda: bank.ask(node, "b").outcome == Outcome.DONE)
+            database.sql("SET statement_timeout = 0", "ALTER SYSTEM RESET statement_timeout", "SELECT pg_reload_conf()")
+        assert told < bank.audit(node, database)
 
 
 def test_a_save_waits_while_the_disk_is_full(folder, bank):

@@ -2,6 +2,7 @@
 
     python3 -m support.postgres FOLDER    runs one for the tests in C++, and writes its port to FOLDER/port
 """
+import contextlib
 import os
 import pathlib
 import pwd
@@ -99,6 +100,16 @@ class Postgres(Server):
         """Returns the rows as lines, with "|" between columns. Uses the Unix socket, which no partition affects."""
         return self.run("psql", *self.socket_options(), "--dbname=postgres", "--no-psqlrc", "--quiet", "--no-align",
                         "--tuples-only", "--set=ON_ERROR_STOP=1", *(f"--command={statement}" for statement in statements))
+
+    @contextlib.contextmanager
+    def holding(self, statement):
+        """Keeps the locks of the statement until the block ends."""
+        with subprocess.Popen([self.programs / "psql", *self.socket_options(), "--dbname=postgres", "--no-psqlrc", "--quiet",
+                               "--set=ON_ERROR_STOP=1"], cwd=self.home, preexec_fn=self.enter, stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE, text=True) as session:
+            print(f"BEGIN; {statement};\n\\echo held", file=session.stdin, flush=True)
+            assert "held\n" in session.stdout
+            yield
 
     def is_ready(self):
         lines = (self.data / "postmaster.pid").read_text().splitlines()

@@ -25,12 +25,12 @@ std::size_t size_of(const Call& call) {
   return save == nullptr ? 0 : save->size();
 }
 
-TimePoint submission_of(const CallPtr& call) {
-  return call->submitted;
+TimePoint queue_time_of(const CallPtr& call) {
+  return call->queued;
 }
 
-TimePoint oldest_submission(const Batch& batch) {
-  return std::ranges::min(batch.calls, {}, submission_of)->submitted;
+TimePoint oldest_queue_time(const Batch& batch) {
+  return std::ranges::min(batch.calls, {}, queue_time_of)->queued;
 }
 
 template <class R>
@@ -100,7 +100,7 @@ void Batch::execute(Connection& connection) {
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {
-  call->submitted = now;
+  call->submitted = call->queued = now;
   queues_[call->request.index()].push_back(std::move(call));
 }
 
@@ -108,8 +108,7 @@ Batcher::Queue* Batcher::oldest_queue() {
   Queue* oldest = nullptr;
   for (Queue& queue : queues_) {
     while (!queue.empty() && queue.front()->is_abandoned) queue.pop_front();
-    if (!queue.empty() &&
-        (oldest == nullptr || queue.front()->submitted < oldest->front()->submitted))
+    if (!queue.empty() && (oldest == nullptr || queue.front()->queued < oldest->front()->queued))
       oldest = &queue;
   }
   return oldest;
@@ -139,7 +138,7 @@ std::optional<Batch> Batcher::take() {
     (is_repeated ? repeated : batch.calls).push_back(std::move(call));
   }
   requeue(std::move(repeated));
-  in_flight_.insert(oldest_submission(batch));
+  in_flight_.insert(oldest_queue_time(batch));
   return batch;
 }
 
@@ -147,11 +146,11 @@ void Batcher::requeue(std::vector<CallPtr> calls) {
   if (calls.empty()) return;
   Queue& queue = queues_[calls.front()->request.index()];
   queue.insert(queue.begin(), calls.begin(), calls.end());
-  std::ranges::stable_sort(queue, {}, submission_of);
+  std::ranges::stable_sort(queue, {}, queue_time_of);
 }
 
 std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
-  in_flight_.erase(in_flight_.find(oldest_submission(batch)));
+  in_flight_.erase(in_flight_.find(oldest_queue_time(batch)));
   std::vector<Finished> finished;
   if (batch.results) {
     finished.reserve(batch.calls.size());
@@ -170,20 +169,27 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
   for (CallPtr& call : batch.calls) {
     if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
       call->may_be_applied = true;
-    // The cause may be one of the calls, or that together they take longer than the timeout.
-    if (!error.is(ErrorCode::state_unavailable)) call->max_batch = (batch.calls.size() + 1) / 2;
-    // An earlier attempt keeps the lock on the row while its commit waits for a standby.
-    const bool awaits_itself = call->may_be_applied && error.is(ErrorCode::request_timeout);
-    if (is_rejection(error) && batch.calls.size() == 1 && !awaits_itself)
+    if (error.is(ErrorCode::request_timeout)) {
+      // Halving the batch would cost its other calls a lock timeout for each step.
+      call->max_batch = 1;
+      // If the lock may be that of its own commit, which waits for a standby, it is an outage.
+      if (!call->may_be_applied) call->queued = now;
+    } else if (!error.is(ErrorCode::state_unavailable)) {
+      // The cause may be one of the calls, or that together they take longer than the timeout.
+      call->max_batch = (batch.calls.size() + 1) / 2;
+    }
+    if (is_rejection(error) && batch.calls.size() == 1)
       finished.push_back(give_up(std::move(call), ErrorCode::state_unavailable, error.message()));
     else
       again.push_back(std::move(call));
   }
   requeue(std::move(again));
   // Also those that were never sent, because older requests may occupy all connections.
-  for (Queue& loads = queues_[Request(Load()).index()];
-       !loads.empty() && now - loads.front()->submitted >= load_timeout_; loads.pop_front())
-    finished.push_back(give_up(loads.front(), ErrorCode::state_unavailable, error.message()));
+  std::erase_if(queues_[Request(Load()).index()], [&](const CallPtr& load) {
+    if (now - load->submitted < load_timeout_) return false;
+    finished.push_back(give_up(load, ErrorCode::state_unavailable, error.message()));
+    return true;
+  });
   return finished;
 }
 
@@ -191,8 +197,8 @@ std::optional<TimePoint> Batcher::waiting_since() const {
   std::optional<TimePoint> oldest;
   if (!in_flight_.empty()) oldest = *in_flight_.begin();
   for (const Queue& queue : queues_)
-    if (!queue.empty() && (!oldest || queue.front()->submitted < *oldest))
-      oldest = queue.front()->submitted;
+    if (!queue.empty() && (!oldest || queue.front()->queued < *oldest))
+      oldest = queue.front()->queued;
   return oldest;
 }
 

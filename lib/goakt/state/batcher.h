@@ -53,6 +53,7 @@ struct Call {
 
   // For the Batcher.
   TimePoint submitted{};
+  TimePoint queued{};           // when it has joined the end of its queue
   bool may_be_applied = false;  // an attempt has had no response
   std::size_t max_batch = std::numeric_limits<std::size_t>::max();  // in calls
 };
@@ -71,6 +72,9 @@ struct Batch {
 
 // Group commit, without I/O: a connection that becomes free takes the requests that have arrived
 // meanwhile. Repeats requests until they have a result; only loads expire. Not thread-safe.
+//
+// A request whose row is locked is sent alone, and joins the end of the queue after each attempt.
+// So it delays the others by one lock timeout at most, and does not look like an outage.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;
@@ -89,7 +93,7 @@ class Batcher {
   // Returns the calls of an executed batch that have a result, and queues the others again.
   std::vector<Finished> finish(Batch batch, TimePoint now);
 
-  // Returns when the oldest call without a result was submitted.
+  // Returns when the oldest call without a result was queued.
   std::optional<TimePoint> waiting_since() const;
 
  private:
@@ -100,7 +104,7 @@ class Batcher {
 
   const Duration load_timeout_;
   std::array<Queue, std::variant_size_v<Request>> queues_;  // each with the oldest call first
-  std::multiset<TimePoint> in_flight_;                      // the oldest submission of each batch
+  std::multiset<TimePoint> in_flight_;                      // the oldest Call::queued of each batch
 };
 
 }  // namespace goakt::state

@@ -196,7 +196,8 @@ struct EventRow {
 // Errors:
 //   state_unavailable       The database cannot serve requests now. Nothing was applied.
 //   state_outcome_unknown   There was no response. The request may be applied, even later.
-//   request_timeout         A row stays locked by another transaction. Nothing was applied.
+//   request_timeout         Another transaction is in the way: a lock timeout, a deadlock, a
+//                           serialization failure or a cancelled statement. Nothing was applied.
 //   any other               The database has rejected this request. Nothing was applied.
 class Connection {
  public:
@@ -251,7 +252,8 @@ class Connection {
 
 // Returns true for the errors of a Connection that a repetition of the request would get again.
 inline bool is_rejection(const Error& error) {
-  return !error.is(ErrorCode::state_unavailable) && !error.is(ErrorCode::state_outcome_unknown);
+  return !error.is(ErrorCode::state_unavailable) && !error.is(ErrorCode::state_outcome_unknown) &&
+         !error.is(ErrorCode::request_timeout);
 }
 
 // What all engines can be configured with.

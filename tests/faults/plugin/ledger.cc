@@ -52,9 +52,21 @@ class Account final : public goakt::Durable<ledger::Balance> {
       goakt::handlers(&Account::transfer, &Account::credit, &Account::read);
 };
 
+// Tells its transfers to the account "a". The admin API would wait for their commits.
+class Teller final : public goakt::Actor {
+  void transfer(const ledger::Transfer& m, goakt::ReceiveContext& ctx) { ctx.tell("a", m); }
+
+  ledger::Read read(const ledger::Read& m) { return m; }
+
+ public:
+  static constexpr std::string_view kind = "ledger.teller";
+  static constexpr auto handles = goakt::handlers(&Teller::transfer, &Teller::read);
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("ledger", plugin) {
   plugin.actor<Account<kSpawned>>();
+  plugin.actor<Teller>();
   plugin.grain<Account<kGrain>>();
 }

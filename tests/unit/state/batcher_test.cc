@@ -110,12 +110,46 @@ TEST_CASE_FIXTURE(Fixture, "a batch that has no response is halved") {
   CHECK(batcher.take()->calls.size() == 2);
 }
 
-TEST_CASE_FIXTURE(Fixture, "a save waits for a lock only if its earlier attempt may hold it") {
-  save("a");
-  CHECK(fail_next(ErrorCode::request_timeout).size() == 1);
-  save("a");
-  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
+TEST_CASE_FIXTURE(Fixture, "a request is retried after a lock timeout") {
+  for (const Request& request : {Request(Load{"a"}), Request(Save{"a", {}}),
+                                 Request(Verify{"a", {}}), Request(Lookup{"a", "key"})}) {
+    const CallPtr call = add(request);
+    for (int attempt = 0; attempt < 3; ++attempt)
+      REQUIRE(fail_next(ErrorCode::request_timeout).empty());
+    CHECK(batcher.take()->calls == std::vector{call});
+  }
+}
+
+TEST_CASE_FIXTURE(Fixture, "a locked row delays the others by one lock timeout") {
+  const CallPtr locked = save("a");
+  std::vector<CallPtr> others{save("b"), save("c"), save("d")};
   CHECK(fail_next(ErrorCode::request_timeout).empty());
+  others.push_back(save("e"));
+  now += 2s;
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  for (const CallPtr& other : others) CHECK(batcher.take()->calls == std::vector{other});
+  CHECK(batcher.take()->calls == std::vector{locked});
+}
+
+TEST_CASE_FIXTURE(Fixture,
+                  "a lock looks like an outage only if the save's own commit may hold it") {
+  save("a");
+  now += 1h;
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  const TimePoint last_response = now;
+  CHECK(batcher.waiting_since() == last_response);
+  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
+  now += 1h;
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  CHECK(batcher.waiting_since() == last_response);
+}
+
+TEST_CASE_FIXTURE(Fixture, "the load of a locked row expires as in an outage") {
+  add(Load{"a"});
+  now += 3s;
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  now += 3s;
+  CHECK(fail_next(ErrorCode::request_timeout).size() == 1);
 }
 
 }  // namespace batcher_test

@@ -59,7 +59,10 @@ ErrorCode classify(const PGresult* error) {
   if (field_of(error, PG_DIAG_SEVERITY_NONLOCALIZED) != "ERROR" || state.starts_with("08") ||
       state == "40003")
     return ErrorCode::state_outcome_unknown;
-  if (state == "55P03") return ErrorCode::request_timeout;  // of a lock
+  // A lock timeout, a deadlock, a serialization failure, and a statement that was cancelled, by its
+  // timeout or by an administrator. One row of a batch may be the cause.
+  for (const char* transient : {"55P03", "40P01", "40001", "57014"})
+    if (state == transient) return ErrorCode::request_timeout;
   // These concern a row or the data of the request: invalid data, a constraint, a limit, a trigger,
   // corruption. Any other error affects every request until the server is repaired.
   for (const char* prefix : {"22", "23", "54", "P0001", "XX"})
@@ -166,7 +169,7 @@ Result<Table> Session::execute(const char* sql, std::span<const Parameter> param
   }
   if (error) {
     // The next connection may find a better server.
-    if (!is_rejection(*error)) handle_.reset();
+    if (!is_rejection(*error) && !error->is(ErrorCode::request_timeout)) handle_.reset();
     return unexpected(std::move(*error));
   }
   if (!warning_.empty()) return close(ErrorCode::state_outcome_unknown, "warning: " + warning_);
