@@ -4,6 +4,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/completion.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/replay.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/spawn.h"
@@ -140,6 +141,7 @@ Result<Pid> ActorSystem::spawn_on(std::string_view name, std::string_view kind,
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   GOAKT_CHECK(names::check_user_actor(name));
   if (!system_->placer) return fail(ErrorCode::type_not_registered);
+  internal::note_immediate_effect();
   return system_->placer->spawn(name, kind, options);
 }
 

@@ -56,6 +56,8 @@ goakt_planted_fault(no-rollback ${durability}
   "refusal != nullptr && has_changes" "false")
 goakt_planted_fault(gate-always-open ${durability}
   "activation_->confirmed()" "activation_->confirmed() + activation_->unconfirmed()")
+goakt_planted_fault(output-before-wait-denied ${durability}
+  "note_effect(origin)" "void()")
 goakt_planted_fault(corrupt-state-accepted ${durability}
   "codec.parse(object().state_value(), encoded_)" "codec.parse(object().state_value(), encoded_) || true")
 goakt_planted_fault(tells-overtaken-after-outage ${durability}

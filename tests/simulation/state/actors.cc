@@ -86,7 +86,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   goakt::Task<> handle_slowly(const SlowNumber& number, ReceiveContext& ctx) {
     const Id letter = letter_of(number.value(), ctx.context());
     ledger_.on_handler(letter);
-    const goakt::Task<> waiting = wait(ctx);
+    const goakt::Task<> waiting = wait(letter, ctx);
     co_await waiting;
     const Run run = plan(letter, true);
     const Id id = act(run, ctx);
@@ -123,20 +123,17 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     if (durability_of(*goakt::internal::PidAccess::cell(ctx.self()))->has_due_message())
       count(goakt::is_moving(ctx.self()) ? Race::move_with_messages : Race::stop_with_messages);
     // A hook has no request of its own, so its output may be outdated.
-    if (scene_.chance(0.5)) static_cast<void>(observer_.tell(Output{peek(true)}));
+    const Run hook{.life = life_, .saw = seen(), .may_be_outdated = true};
+    if (scene_.chance(0.5)) static_cast<void>(observer_.tell(Output{ledger_.add(hook)}));
     return {};
   }
 
  private:
   Id seen() const { return std::strtoull(state().value().c_str(), nullptr, 10); }
 
-  Id peek(bool may_be_outdated = false) {
-    return ledger_.add(Run{.life = life_, .saw = seen(), .may_be_outdated = may_be_outdated});
-  }
-
   // The handler goes on even if its wait is cancelled.
-  goakt::Task<> wait(ReceiveContext& ctx) {
-    const Output output{peek()};
+  goakt::Task<> wait(Id letter, ReceiveContext& ctx) {
+    const Output output{ledger_.add(Run{.before = letter, .life = life_, .saw = seen()})};
     const std::size_t how = scene_.below(3);
     if (how == 0) {
       const auto reply = co_await ctx.ask(observer_, output, 2s);

@@ -80,6 +80,7 @@ void Ledger::on_result(Id id, const Status& result, Id author) {
   const auto is = [&](ErrorCode code) { return !result && result.error().is(code); };
   if (is(ErrorCode::state_conflict) || is(ErrorCode::state_unavailable)) {
     ask.is_never_applied = true;
+    require(!ask.has_output, "errors", "the error denies the output of ask", id);
     return require(!ask.is_applied, "errors", "the error denies the commit of ask", id);
   }
   if (is(ErrorCode::state_outcome_unknown) || is(ErrorCode::system_shutting_down)) return;
@@ -133,6 +134,11 @@ void Ledger::on_output(Id id) {
 
 void Ledger::check_output(Id id) {
   const RunRecord& run = runs_[id - 1];
+  if (run.before != 0) {
+    letters_[run.before - 1].has_output = true;
+    require(!letter(run.before).is_never_applied, "errors", "an error has denied the output of ask",
+            run.before);
+  }
   const ActorIndex actor = lives_[run.life - 1].actor;
   require(has_had(actor, run.saw, 0) && (run.is_committed || run.refusal || !run.has_changes()),
           "durability", "output shows uncommitted state of run", id);

@@ -60,6 +60,7 @@ struct Letter {
   TimePoint due{};
   bool is_applied = false;
   bool is_never_applied = false;  // its asker was told so
+  bool has_output = false;        // of its handler before a wait, which has arrived
   bool has_failed = false;
   bool has_expired = false;
   bool is_dead_letter = false;
@@ -72,6 +73,7 @@ struct Letter {
 // database shows its commit.
 struct Run {
   Id letter = 0;  // 0 for an operator, and for the part of a handler before its wait
+  Id before = 0;  // the letter whose handler waits after this part
   Id life = 0;
   Id saw = 0;  // the state
   bool erases = false;
@@ -104,8 +106,8 @@ Id run_in(const db::Value& state);
 //   linearizable   The state that an output shows was the current one at some time since its
 //                  handler ran. This does not apply to kinds with cached reads.
 //   errors         An ask has the result of its handler, or an error of the store. If that says
-//                  that it was not applied, it never is. No ask or tell is handled twice, and no
-//                  ask after it has expired.
+//                  that it was not applied, it never is, and no output of its handler leaves. No
+//                  ask or tell is handled twice, and no ask after it has expired.
 //   order          Asks and tells are handled, and output leaves, in order.
 //   dead letters   A tell that has no effect because of the store becomes a dead letter.
 //   messages       A durable message takes effect once, and overtakes only those of its sender that

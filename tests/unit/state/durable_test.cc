@@ -198,6 +198,83 @@ TEST_CASE_FIXTURE(Fixture, "a fenced activation commits nothing, shows nothing, 
   CHECK(state_client(kit.system())->metrics().pending_bytes == 0);
 }
 
+TEST_CASE_FIXTURE(Fixture, "the outcome is unknown once a handler's ask has left") {
+  const auto actor = start();
+  TestProbe oracle = kit.probe();
+  auto asked = kit.begin_ask(actor, AskThenWrite{oracle.pid()}, 1min);
+  auto question = oracle.expect<Read>();
+  SUBCASE("it is fenced") {
+    store("new");
+    question.reply(Note{"answer"});
+  }
+  SUBCASE("it restarts without its open commits") {
+    REQUIRE(discard_activation(actor));
+  }
+  SUBCASE("it stops during an outage") {
+    database->hold();
+    wake_durable(kit.system(), "journal/a");  // Its save waits behind this fetch.
+    question.reply(Note{"answer"});
+    kit.run();
+    REQUIRE(actor.stop());
+  }
+  const Error error = asked.error();
+  CHECK(error.code() == ErrorCode::state_outcome_unknown);
+  CHECK_FALSE((error.is(ErrorCode::state_conflict) || error.is(ErrorCode::state_unavailable)));
+  database->resume();
+}
+
+TEST_CASE_FIXTURE(Fixture, "a message is not applied if its handler's ask has never left") {
+  const auto actor = start();
+  TestProbe oracle = kit.probe();
+  store("new");
+  CHECK(kit.ask_error(actor, AskThenWrite{oracle.pid()}).is(ErrorCode::state_conflict));
+  oracle.expect_none();
+}
+
+TEST_CASE_FIXTURE(Fixture, "the outcome is unknown after an effect that waits for no commit") {
+  const auto actor = start();
+  const Pid other = start("b");
+  ActorSystem& system = kit.system();
+  std::function<bool()> effect;
+  SUBCASE("spawn") {
+    effect = [&] {
+      return system.spawn_function("new", [](ReceiveContext&) { return Status(); }).has_value();
+    };
+  }
+  SUBCASE("stop") {
+    effect = [&] { return other.stop().has_value(); };
+  }
+  SUBCASE("schedule") {
+    effect = [&] { return system.schedule_once(other, Message::of(Read{}), 1h).has_value(); };
+  }
+  store("new");
+  const Script act = script([&](Journal&, ReceiveContext&) { CHECK(effect()); });
+  CHECK(kit.ask_error(actor, act).code() == ErrorCode::state_outcome_unknown);
+}
+
+struct Forwarder final : Journal {
+  void pass_on(const Read&, ReceiveContext& ctx) {
+    if (writes) append("x");
+    ctx.forward("a");
+  }
+
+  static inline bool writes = false;
+  static constexpr auto handles = handlers(&Forwarder::pass_on);
+};
+
+TEST_CASE_FIXTURE(Fixture, "the refusal of a forwarded ask does not deny the forwarder's change") {
+  const auto fenced = start();
+  const auto forwarder = start<Forwarder>("b");
+  for (const bool writes : {false, true}) {
+    Forwarder::writes = writes;
+    store("new");
+    const Error error = kit.ask_error(forwarder, Read{});
+    CHECK(error.code() == (writes ? ErrorCode::state_outcome_unknown : ErrorCode::state_conflict));
+    CHECK(read(fenced) == "new");
+  }
+  CHECK(stored("b") == "x");
+}
+
 TEST_CASE_FIXTURE(Fixture, "a read is not confirmed by a save that was sent before it") {
   const auto actor = start();
   database->hold();

@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/stored_reply.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
@@ -340,6 +341,15 @@ void Durability::check_database() {
   advance();
 }
 
+void Durability::on_immediate_effect() const {
+  if (handling_) note_effect(handling_->origin);
+}
+
+// For a step after which the message has no result yet. If it is discarded, nothing has left.
+void Durability::note_effect_on_release(std::uint64_t origin) {
+  gate_.hold([origin] { note_effect(origin); });
+}
+
 void Durability::before_wait() {
   if (!handling_) return;
   if (handling_->has_changes())
@@ -349,7 +359,9 @@ void Durability::before_wait() {
     handling_->has_replied = true;
     if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
   }
-  if (gate_.has_staged()) end_step(std::move(changes));
+  if (!gate_.has_staged()) return;
+  note_effect_on_release(handling_->origin);
+  end_step(std::move(changes));
 }
 
 Result<state::Transaction> Durability::commit(Handling& handling) {
@@ -361,8 +373,9 @@ Result<state::Transaction> Durability::commit(Handling& handling) {
       return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
     // Protobuf writes some values that it refuses to read. The actor could never start again.
     if (!codec.parse(object().state_value(), bytes))
-      return fail(ErrorCode::invalid_argument,
-                  "the state has a string that is not UTF-8, or is nested too deeply");
+      return unexpected(mark_handler_error(
+          Error(ErrorCode::invalid_argument,
+                "the state has a string that is not UTF-8, or is nested too deeply")));
     // A handler can write after erase() through an earlier reference.
     if (handling.write == Write::changed || !bytes.empty()) type = kind_.state->name;
   }
@@ -417,6 +430,9 @@ void Durability::end_message(ReceiveContext& ctx) {
     changes.effects.push_back(refusal != nullptr
                                   ? failure_of(*handling.due_message, *refusal)
                                   : Effect{Effect::Op::done, {}, *handling.due_message});
+  // The next receiver may refuse the message, which does not undo this step.
+  if (forwards && !is_rolled_back && (has_changes || gate_.has_staged()))
+    note_effect_on_release(handling.origin);
   if (handling.context && (changes.state || !changes.effects.empty()))
     if (Span span(ctx.system(), handling.context.get(), "commit " + std::string(kind_.name),
                   SpanKind::client);

@@ -76,6 +76,8 @@ class Durability {
     return handling_ ? handling_->due_message : std::nullopt;
   }
 
+  // Records that the running handler has had an effect that the gate does not hold.
+  void on_immediate_effect() const;
   // Ends a step because the handler is going to wait. Throws if it has made a change.
   void before_wait();
   // Takes the place of conclude() (runner.h).
@@ -127,6 +129,7 @@ class Durability {
   Duration key_retention() const;
   Result<state::Transaction> commit(Handling& handling);
   void roll_back();
+  void note_effect_on_release(std::uint64_t origin);
   void end_step(state::Transaction changes);
   void advance();
   void on_response(Result<state::Response> response);
@@ -172,6 +175,14 @@ inline Durability* durability_of(const Cell& cell) {
 inline OutputGate* gate_of(const Cell& cell) {
   Durability* const durability = durability_of(cell);
   return durability == nullptr ? nullptr : durability->gate();
+}
+
+// Call it before an effect that does not wait for a commit, such as a spawn. If the handler of a
+// durable actor causes it, its caller can no longer be told that the message was not applied.
+inline void note_immediate_effect() {
+  if (this_thread.gate == nullptr || this_thread.running == nullptr) return;
+  if (const Durability* const durability = durability_of(*this_thread.running))
+    durability->on_immediate_effect();
 }
 
 }  // namespace goakt::internal

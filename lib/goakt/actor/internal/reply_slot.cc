@@ -3,9 +3,11 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/spin.h"
 #include "goakt/base/mutex.h"
+#include "goakt/problem/ask_outcome.h"
 
 #include <linux/futex.h>
 #include <sched.h>
+#include <string>
 #include <sys/syscall.h>
 #include <type_traits>
 #include <unistd.h>
@@ -110,15 +112,29 @@ void wait_until_done(ReplySlot& slot) {
     spin_pause();
 }
 
+// Returns true if the word is that of the ask of that origin, and the ask is open.
+[[gnu::always_inline]] inline bool is_open_ask(std::uint64_t word, std::uint64_t origin) {
+  const auto state = ReplySlot::state_of(word);
+  return (ReplySlot::generation_of(word) & kGenerationMask) == origin >> 26 &&
+         (state == ReplySlot::waiting || state == ReplySlot::sleeping);
+}
+
+// Returns the error for an ask that has had an effect. A refusal is kept only as text, because
+// callers that find its code would retry.
+Error error_after_effect(Error error) {
+  const AskOutcome outcome = outcome_of(error);
+  if (outcome != AskOutcome::refused && outcome != AskOutcome::undelivered) return error;
+  return Error(ErrorCode::state_outcome_unknown,
+               std::string(error_text(ErrorCode::state_outcome_unknown)) +
+                   ": the handler has had effects before this error: " + error.message());
+}
+
 // Claims the slot for a reply to the ask of that origin. Returns null if the ask is over.
 ReplySlot* win(std::uint64_t origin, std::uint64_t& before) {
   ReplySlot& slot = slot_of(origin);
   std::uint64_t word = slot.word.load(std::memory_order_acquire);
   for (;;) {
-    const auto state = ReplySlot::state_of(word);
-    if ((ReplySlot::generation_of(word) & kGenerationMask) != origin >> 26 ||
-        (state != ReplySlot::waiting && state != ReplySlot::sleeping))
-      return nullptr;
+    if (!is_open_ask(word, origin)) return nullptr;
     if (slot.word.compare_exchange_weak(word, with_state(word, ReplySlot::writing),
                                         std::memory_order_acq_rel, std::memory_order_acquire)) {
       before = word;
@@ -241,10 +257,17 @@ bool wait_for_reply(ReplySlot& slot, std::chrono::nanoseconds timeout) {
 }
 
 bool is_waiting(std::uint64_t origin) {
-  const std::uint64_t word = slot_of(origin).word.load(std::memory_order_acquire);
-  return (ReplySlot::generation_of(word) & kGenerationMask) == origin >> 26 &&
-         (ReplySlot::state_of(word) == ReplySlot::waiting ||
-          ReplySlot::state_of(word) == ReplySlot::sleeping);
+  return is_open_ask(slot_of(origin).word.load(std::memory_order_acquire), origin);
+}
+
+void note_effect(std::uint64_t origin) {
+  if (origin_kind(origin) != OriginKind::slot) return;
+  ReplySlot& slot = slot_of(origin);
+  std::uint64_t word = slot.word.load(std::memory_order_acquire);
+  while (is_open_ask(word, origin) &&
+         !slot.word.compare_exchange_weak(word, word | ReplySlot::kHasEffect,
+                                          std::memory_order_acq_rel, std::memory_order_acquire)) {
+  }
 }
 
 bool complete(std::uint64_t origin, Envelope* reply) {
@@ -263,6 +286,7 @@ bool complete_with_error(std::uint64_t origin, Error error) {
   std::uint64_t before;
   ReplySlot* slot = win(origin, before);
   if (slot == nullptr) return false;
+  if ((before & ReplySlot::kHasEffect) != 0) error = error_after_effect(std::move(error));
   slot->error = std::make_unique<Error>(std::move(error));
   finish(*slot, before);
   return true;

@@ -16,7 +16,8 @@ struct Cell;
 // Each use has its own generation, so a late reply is dropped and cannot reach a later ask. One
 // thread or actor waits; any thread may reply; the first reply wins.
 //
-// word: [63:8] generation, [7:0] state. Its low half is also the futex of a waiting thread.
+// word: [63] kHasEffect, [62:8] generation, [7:0] state. Its low half is also the futex of a
+// waiting thread.
 struct alignas(64) ReplySlot {
   enum State : std::uint8_t {
     free,
@@ -25,6 +26,9 @@ struct alignas(64) ReplySlot {
     writing,   // a reply has won and is being stored
     done,
   };
+
+  // See note_effect().
+  static constexpr std::uint64_t kHasEffect = 1ull << 63;
 
   std::atomic<std::uint64_t> word{0};
   std::uint32_t index = 0;                         // position in the table; set once
@@ -39,7 +43,9 @@ struct alignas(64) ReplySlot {
   std::unique_ptr<Error> error;
   ReplySlot* next_free = nullptr;
 
-  static constexpr std::uint64_t generation_of(std::uint64_t word) { return word >> 8; }
+  static constexpr std::uint64_t generation_of(std::uint64_t word) {
+    return (word & ~kHasEffect) >> 8;
+  }
 
   static constexpr State state_of(std::uint64_t word) { return static_cast<State>(word & 0xff); }
 };
@@ -65,6 +71,9 @@ bool abandon(ReplySlot& slot) noexcept;
 // reply, timed out or was cancelled.
 bool complete(std::uint64_t origin, Envelope* reply);
 bool complete_with_error(std::uint64_t origin, Error error);
+// Records that the message of that origin has had an effect that no rollback undoes. If it is an
+// ask, an error that says "not applied" then becomes state_outcome_unknown, whoever reports it.
+void note_effect(std::uint64_t origin);
 // Returns true while the ask is open.
 bool is_waiting(std::uint64_t origin);
 ReplySlot& slot_of(std::uint64_t origin);

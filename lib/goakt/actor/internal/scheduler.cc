@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/scheduler.h"
 
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/durability.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
@@ -85,6 +86,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
     return fail(ErrorCode::schedule_reference_empty);
   if (job->kind != Kind::once)
     if (auto copy = job->message.copy(); !copy) return unexpected(std::move(copy).error());
+  note_immediate_effect();
   job->sender = options.sender;
   job->pinned_target = remote_actor(job->target);
   job->pinned_sender = remote_actor(job->sender);
@@ -191,6 +193,7 @@ Result<Scheduler::JobPtr> Scheduler::find(std::string_view reference) const {
 }
 
 Status Scheduler::cancel(std::string_view reference) {
+  note_immediate_effect();
   MutexLock lock(mutex_);
   GOAKT_TRY(const JobPtr job, find(reference));
   erase(job);
@@ -198,6 +201,7 @@ Status Scheduler::cancel(std::string_view reference) {
 }
 
 Status Scheduler::pause(std::string_view reference) {
+  note_immediate_effect();
   MutexLock lock(mutex_);
   GOAKT_TRY(const JobPtr job, find(reference));
   if (job->paused) return fail(ErrorCode::schedule_suspended);
@@ -208,6 +212,7 @@ Status Scheduler::pause(std::string_view reference) {
 }
 
 Status Scheduler::resume(std::string_view reference) {
+  note_immediate_effect();
   MutexLock lock(mutex_);
   GOAKT_TRY(const JobPtr job, find(reference));
   if (!job->paused) return fail(ErrorCode::schedule_active);

@@ -250,6 +250,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
                     ": a restart cannot copy these constructor arguments; pass references as "
                     "std::ref(object), or set SpawnOptions::keep_on_restart");
 
+  note_immediate_effect();
   Reserved reserved;
   Status claimed = claim_name(system, request, reserved.cell, reserved.existing);
   if (!claimed || reserved.existing) {
