@@ -137,7 +137,7 @@ paths:
   /v1/actors/{name}/move: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [cluster], operationId: moveActor, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves an actor to another node, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/MoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/actors/{name}/messages:
     parameters: [{$ref: "#/components/parameters/name"}]
-    post: {tags: [message], operationId: tell, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message (tell), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: the message is in the mailbox, content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {tags: [message], operationId: tell, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message (tell), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: "the message is in the mailbox or, for a durable actor, committed", content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/actors/{name}/ask:
     parameters: [{$ref: "#/components/parameters/name"}]
     post: {tags: [message], operationId: ask, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: the reply, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -176,7 +176,7 @@ paths:
     post: {tags: [grain], operationId: deactivateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deactivates a grain and waits for that; 404 if it is not active", responses: {"200": {$ref: "#/components/responses/GrainOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/grains/{kind}/{name}/messages:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
-    post: {tags: [grain], operationId: tellGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: "Waits until the grain is active, and sends a message (tell)", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: the message is sent, content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {tags: [grain], operationId: tellGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: "Waits until the grain is active, and sends a message (tell)", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: "the message is sent or, for a durable grain, committed", content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/grains/{kind}/{name}/ask:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
     post: {tags: [grain], operationId: askGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: Sends a message to a grain and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: the reply, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -919,7 +919,7 @@ components:
         target: {type: string}
         summary: {type: string, description: a description of the change}
         detail: {type: object}
-    Accepted: {type: object, required: [accepted], properties: {accepted: {type: integer}}}
+    Accepted: {type: object, required: [accepted], properties: {accepted: {type: integer}, committed: {const: true, description: the handler has ended and its changes are committed}}}
     Reply: {type: object, required: [type, nanos], properties: {type: {type: string}, message: {description: "{\"@type\", \"@raw\"} if the reply has no JSON form"}, raw: {type: string, contentEncoding: base64}, nanos: {type: integer, minimum: 0}}}
     MessageLine: {type: object, required: [to], properties: {to: {type: string}, type: {type: string}, message: {}, raw: {type: string}, text: {type: string}, meta: {$ref: "#/components/schemas/MessageMeta"}, descriptors: {$ref: "#/components/schemas/MessageDescriptors"}, ask: {type: integer, minimum: 1, maximum: 300000, description: the timeout of an ask in milliseconds; absent for a tell}}}
     LineAnswer:
@@ -927,7 +927,7 @@ components:
       required: [line]
       properties:
         line: {type: integer}
-        status: {const: accepted}
+        status: {enum: [accepted, committed]}
         type: {type: string}
         message: {}
         problem: {$ref: "#/components/schemas/ShortProblem"}

@@ -23,7 +23,7 @@ NOT_SHOWN = {
     "completion": {"json"},
     "debug stacks": {13},          # platforms without stack traces
     "event watch": {"table"},      # `actor watch` shows the same table
-    "actor send": {4},             # the actor stops during the request
+    "actor send": {4, 12},         # 4: the actor stops during the request; 12: integration/test_commits.py
     "schedule pause": {4},         # 4: it fires for the last time during the request
     "schedule resume": {4},
     "deadletter replay": {3},      # an unknown id is a failed item: 9 or 10

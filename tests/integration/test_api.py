@@ -210,6 +210,43 @@ def test_statuses_and_keys_are_the_same_on_any_node(folder):
         eventually("a known outcome", lambda: other.ask("tally/slow", "api.Add", {"Request-Timeout": "5000"}).status in (200, 503))
 
 
+def test_the_outcome_is_unknown_if_a_handler_is_fenced_after_its_ask(folder):
+    with two_nodes(folder) as (nodes, apis):
+        for number, api in enumerate(apis):
+            grain, release = f"ledger/{number}", folder / f"release-{number}"
+            assert add(apis[0], grain, 1) == 1
+            waiting = api.send("POST", f"{grain_path(grain)}/ask/api.Wait", {"file": str(release)})
+            eventually("its ask has arrived", lambda: nodes[0].try_ctl("grain", "get", "tally/helper").returncode == 0)
+            nodes[0].ctl("state", "delete", grain, "-y")
+            release.touch()
+            assert response_on(waiting).problem() == (504, "state-outcome-unknown")
+            nodes[0].ctl("grain", "deactivate", "tally/helper")
+
+
+def test_goaktctl_does_not_retry_a_handler_that_ends_with_a_temporary_error(folder):
+    with serving(folder) as (node, api):
+        for error in ("mailbox_full", "state_unavailable"):
+            node.ctl("grain", "ask", f"tally/{error}", "--type", "api.Fail", "--json", json.dumps({"error": error}), code=12)
+            assert add(api, f"tally/{error}") == 1
+
+
+def test_grain_send_succeeds_only_after_the_commit(folder):
+    with two_nodes(folder) as (nodes, apis):
+        assert add(apis[0], "ledger/active") == 0
+        with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE, isolation_level=None)) as database:
+            database.execute("BEGIN IMMEDIATE")
+            for node, grain in ((nodes[0], "ledger/active"), (nodes[1], "ledger/active"), (nodes[1], "ledger/inactive")):
+                sent = node.try_ctl("grain", "send", grain, "--type", "api.Bump", "--timeout", "500ms")
+                assert sent.returncode in (6, 7) and sent.stdout == ""
+        for node in nodes:
+            assert node.ctl("grain", "send", "ledger/kept", "--type", "api.Bump").strip() == "committed"
+            assert node.ctl("grain", "send", "tally/a", "--type", "api.Bump").strip() == "accepted"
+        for node in nodes:
+            node.kill()
+    with serving(folder) as (_, api):
+        assert add(api, "ledger/kept") == 2
+
+
 def test_a_node_that_stops_leaves_no_outcome_unknown(folder):
     with two_nodes(folder) as ((staying, leaving), apis), concurrent.futures.ThreadPoolExecutor(2) as pool:
         grains = [f"ledger/{number}" for number in range(2)]

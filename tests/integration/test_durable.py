@@ -243,6 +243,50 @@ def test_durable_messages_and_errors_reach_other_nodes(folder):
         check_says_healthy(first)
 
 
+def test_a_message_of_an_operator_succeeds_only_after_its_commit(folder):
+    message = "--type", "durable.Add", "--json", '{"amount": 1}'
+    line = {"to": "a", "type": "durable.Add", "message": {"amount": 1}}
+    (folder / "lines").write_text(f"{json.dumps(line)}\n" * 300)
+    cluster = cluster_of(folder, 2, "--state.timeout=10m")
+    with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
+        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        for name in "ab":
+            spawn(first, name, "--node", cluster.id(0))
+        for node in (first, second):
+            with locked(folder):
+                sent = node.try_ctl("send", "b", *message, "--timeout", "500ms")
+                assert (sent.returncode, sent.stdout) == (7, "")
+                _, result = request(node, "POST", "/v1/messages", {**line, "to": "b"}, headers={"Request-Timeout": "200"})
+                assert result["problem"]["status"] == 504
+            assert node.ctl("send", "a", *message).strip() == "committed"
+            assert node.ctl("send", "-f", str(folder / "lines")).count('"status":"committed"') == 300
+            assert "refused as ordered" in node.ctl("send", "a", "--type", "durable.Add", "--json", '{"then": "reject"}', code=12)
+        second.kill()
+        first.kill()
+    with alone(folder, *configured("a")) as node:
+        assert ask(node, "a") == 602
+
+
+def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder):
+    with alone(folder, "--state.timeout=10m", "--system.ask-timeout=1s") as node:
+        def letters():
+            return [one["id"] for one in request(node, "GET", "/v1/deadletters")[1]["items"] if one["replayable"]]
+
+        spawn(node, "a")
+        ask(node, "a", "Add", amount=1)
+        # The tell of this schedule finds the actor fenced.
+        sql(folder, "UPDATE actors SET version = version + 5")
+        node.ctl("schedule", "once", "a", "--in", "1ms", "--type", "durable.Add", "--json", '{"amount": 10}',
+                 "--meta", "goaktd-idempotency-key=once")
+        [letter] = eventually("the dead letter", letters)
+        assert ask(node, "a") == 1
+        with locked(folder):
+            assert node.try_ctl("deadletter", "replay", letter).returncode != 0
+            assert letters() == [letter]
+        eventually("a replay succeeds", lambda: node.try_ctl("deadletter", "replay", letter).returncode == 0)
+        assert (letters(), ask(node, "a")) == ([], 11)
+
+
 def test_findings_and_health_report_the_database_and_its_messages(folder):
     cluster = cluster_of(folder, 2, "--state.timeout=1s")
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
@@ -253,8 +297,8 @@ def test_findings_and_health_report_the_database_and_its_messages(folder):
         sql(folder, "UPDATE messages SET due = 1 WHERE id = ?", f"{KIND}/nobody")
         check_says(second, {"messages-failed": "have failed", "messages-delayed": "has been due"})
         eventually("the metric", lambda: metric(second, "goakt_state_message_delay_seconds") > 60)
-        with locked(folder):
-            first.ctl("send", "a", "--type", "durable.Add", "--json", '{"amount": 10}')
+        with concurrent.futures.ThreadPoolExecutor(1) as pool, locked(folder):
+            pool.submit(call, first, "a", "Add", amount=10)
             eventually("the health fails", lambda: status_of(first, "/readyz") == 503)
             assert "state-store" in first.ctl("health", code=11) and status_of(first, "/livez") == 200
             assert "goakt_state_up 0" in first.ctl("api", "GET", "/metrics")

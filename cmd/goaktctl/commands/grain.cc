@@ -122,7 +122,8 @@ Command grain_send_command() {
   return {
       .noun = "grain",
       .verb = "send",
-      .summary = "Send a message to a grain, waiting for its activation but not for a reply",
+      .summary =
+          "Send a message to a grain, waiting for its activation and, if it is durable, its commit",
       .http = "POST /v1/grains/{kind}/{name}/messages",
       .examples = {"goaktctl grain send cart/4711 --json '{\"amount\": 1}'"},
       .flags = o->flags_after({grain_id_argument(*id)}),

@@ -65,7 +65,7 @@ Command send_command() {
           return session.usage("NAME is required", "to send messages from a file, use -f FILE");
         return o->message.send(session, actor_target(o->name, "/messages"));
       },
-      .exits = {Exit::not_found, Exit::conflict, Exit::partial},
+      .exits = {Exit::not_found, Exit::conflict, Exit::partial, Exit::actor_error},
   };
 }
 
@@ -105,6 +105,7 @@ int SendOptions::send(Session& session, const std::string& target) const {
   if (!document) return session.usage(error);
   int exit = Exit::ok;
   std::int64_t accepted = 0;
+  bool is_committed = false;
   const auto begin = std::chrono::steady_clock::now();
   for (; accepted < count; ++accepted) {
     if (count > 1 && !session.quiet() && !session.settings().on("dry-run"))
@@ -116,13 +117,17 @@ int SendOptions::send(Session& session, const std::string& target) const {
     const std::string own_key =
         key.empty() || accepted == 0 ? key : key + "-" + std::to_string(accepted);
     // There is no response after an error or a dry run.
-    if (!post_message(session, target, *document, own_key, exit)) break;
+    const auto response = post_message(session, target, *document, own_key, exit);
+    if (!response) break;
+    is_committed = response->find("committed") != nullptr;
   }
   const bool is_complete = accepted >= count;
+  Json result = {{"accepted", accepted}};
+  if (is_committed) result["committed"] = true;
   if (!session.out().is_table() && (is_complete || accepted > 0))
-    session.out().document({{"accepted", accepted}});
+    session.out().document(result);
   else if (is_complete)
-    session.out().raw("accepted\n");
+    session.out().raw(is_committed ? "committed\n" : "accepted\n");
   if (is_complete || accepted == 0) return exit;
   return session.fail(Exit::partial, "partial",
                       std::to_string(accepted) + " of " + std::to_string(count) +

@@ -106,12 +106,13 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
 
 void replay_dead_letters_if(ActorSystem& system,
                             const std::function<bool(const Deadletter&)>& chosen,
-                            const std::function<void(const Deadletter&, const Status&)>& done) {
-  for (Deadletter& letter : system.internals().dead_letters.take_if(chosen)) {
-    const Status sent = internal::send_again(system, letter);
-    done(letter, sent);
-    if (!sent) system.internals().dead_letters.put_back(std::move(letter));
-  }
+                            const std::function<bool(const Deadletter&)>& replay) {
+  for (Deadletter& letter : system.internals().dead_letters.take_if(chosen))
+    if (!replay(letter)) system.internals().dead_letters.put_back(std::move(letter));
+}
+
+Status tell_again(const ActorSystem& system, const Deadletter& letter) {
+  return internal::send_again(system, letter);
 }
 
 Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseconds timeout) {

@@ -60,12 +60,13 @@ GOAKT_API std::vector<Pid> some_children(const Pid& parent, std::size_t limit, s
 [[nodiscard]] GOAKT_API Status
 passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout = std::chrono::minutes(1));
 
-// Sends those dead letters again for which `chosen` returns true, as
-// ActorSystem::replay_dead_letters does. Letters that cannot be sent are kept. Calls `done` with
-// the outcome of each.
-GOAKT_API void replay_dead_letters_if(
-    ActorSystem& system, const std::function<bool(const Deadletter&)>& chosen,
-    const std::function<void(const Deadletter&, const Status&)>& done);
+// Takes the dead letters for which `chosen` returns true, and calls `replay` for each. Those for
+// which that returns false are kept.
+GOAKT_API void replay_dead_letters_if(ActorSystem& system,
+                                      const std::function<bool(const Deadletter&)>& chosen,
+                                      const std::function<bool(const Deadletter&)>& replay);
+// Sends the message of a dead letter as a tell, as ActorSystem::replay_dead_letters does.
+[[nodiscard]] GOAKT_API Status tell_again(const ActorSystem& system, const Deadletter& letter);
 
 // Measures how long a control message to the user guardian takes. Errors: dead if the system is not
 // running, request_timeout.

@@ -22,10 +22,13 @@ void wake_durable(ActorSystem& system, std::string_view id) {
     internal::deliver_by_name(system, id.substr(slash + 1), Message::make<WakeUp>());
 }
 
-bool discard_activation(const Pid& actor) {
+bool is_durable(const Pid& actor) {
   const internal::Cell* const cell = internal::PidAccess::cell(actor);
-  return cell != nullptr && cell->has(internal::kDurable) &&
-         internal::post(actor, [](internal::Cell& in_turn) {
+  return cell != nullptr && cell->has(internal::kDurable);
+}
+
+bool discard_activation(const Pid& actor) {
+  return is_durable(actor) && internal::post(actor, [](internal::Cell& in_turn) {
            if (internal::Durability* const durability = durability_of(in_turn))
              durability->abort(Error(ErrorCode::state_outcome_unknown));
          });

@@ -28,6 +28,9 @@ struct WakeUp {
 // grain.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
 
+// Returns true if the handle is that of a durable actor on this node.
+GOAKT_API bool is_durable(const Pid& actor);
+
 // Restarts a durable actor without waiting for its open commits. Returns false if it is not a
 // running durable actor.
 GOAKT_API bool discard_activation(const Pid& actor);

@@ -3,9 +3,9 @@
 #include "goakt/actor/directory.h"
 #include "goakt/actor/messages.h"
 #include "goakt/admin/api/query_values.h"
+#include "goakt/admin/ask_problem.h"
 #include "goakt/admin/router.h"
 #include "goakt/api/body.h"
-#include "goakt/api/outcome.h"
 #include "goakt/base/names.h"
 #include "goakt/message/idempotency_key.h"
 #include "goakt/node/node.h"
@@ -66,7 +66,7 @@ struct PendingCall final : RemoteAskHandler {
 
   OrProblem<httpd::Response> response_to(const Result<Message>& reply) const {
     if (!reply && !is_success_without_reply(reply.error()))
-      return problem(problem_of_ask(reply.error()));
+      return problem(admin::problem_of_ask(reply.error()));
     if (!reply || !reply_format || reply->is<Ack>()) return httpd::Response{.status = 204};
     return write_reply(*reply, *reply_format, *types);
   }

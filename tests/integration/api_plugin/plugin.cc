@@ -74,9 +74,18 @@ class Ledger final : public goakt::Durable<Count> {
     return fail_as(order);
   }
 
+  // Lets the grain tally/helper wait, and then adds 1.
+  goakt::Task<Count> wait(const Wait& order, goakt::ReceiveContext& ctx) {
+    const goakt::GrainOf<Tally> helper("helper");
+    const auto waited = co_await ctx.ask(helper, order, std::chrono::minutes(1));
+    if (waited) change() = plus(state(), 1);
+    co_return state();
+  }
+
  public:
   static constexpr std::string_view kind = "ledger";
-  static constexpr auto handles = goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail);
+  static constexpr auto handles =
+      goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail, &Ledger::wait);
 };
 
 }  // namespace

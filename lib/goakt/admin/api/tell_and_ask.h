@@ -19,7 +19,7 @@ namespace goakt::admin {
 
 class AdminMetrics;
 
-// Returns the actor's kind, or null if it is unknown. Called only if a message has no type.
+// Returns the actor's kind, or null if it is unknown. It may have to ask another node.
 using KindOf = std::function<const Kind*()>;
 
 // The actor or grain to which a request sends its message, on this node or another.
@@ -27,7 +27,9 @@ struct Receiver {
   std::string noun;  // "actor" or "grain"
   std::string name;
   KindOf kind;
-  std::function<tl::expected<void, ProblemDetails>(Message)> tell;
+  // Called before a tell. Returns true if the receiver may be durable; see commit.h.
+  std::function<tl::expected<bool, ProblemDetails>()> prepare_tell;
+  std::function<Status(Message)> tell;
   std::function<Result<AskFuture>(Message, Duration timeout)> ask;
   // Returns true if it waits until its node can reach the store of names.
   std::function<bool()> is_paused;
@@ -37,7 +39,8 @@ struct Receiver {
 Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, node::Node& node);
 
 // The common part of requests that send a message.
-Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node);
+Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node,
+                   AdminMetrics& admin_metrics);
 Prepared plan_ask(const Request& request, const Receiver& to, node::Node& node,
                   AdminMetrics& admin_metrics);
 

@@ -1,20 +1,30 @@
 #include "goakt/actor/inspect.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote.h"
+#include "goakt/actor/state_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/actor_selector.h"
+#include "goakt/admin/api/commit.h"
 #include "goakt/admin/api/object_stream.h"
 #include "goakt/admin/api/operation_json.h"
 #include "goakt/admin/api/selection.h"
 #include "goakt/admin/auth/access.h"
+#include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/base/pending_call.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 
+#include <functional>
 #include <map>
+#include <memory>
 #include <thread>
 #include <unordered_set>
+#include <utility>
 
 namespace goakt::admin {
 
@@ -163,19 +173,65 @@ std::size_t count_sendable(node::Node& node, const std::vector<std::string>& ids
   return count;
 }
 
+// Passes on the result of an ask, which owns it.
+struct ReplayedAsk final : RemoteAskHandler {
+  explicit ReplayedAsk(std::function<void(Result<Message>)> then) : done(std::move(then)) {}
+
+  void on_started(std::uint64_t) override {}
+
+  void on_reply(Result<Message> reply) override {
+    const std::unique_ptr<ReplayedAsk> self(this);
+    done(std::move(reply));
+  }
+
+  const std::function<void(Result<Message>)> done;
+};
+
+// Sends a message to an actor or a grain, and waits for its commit.
+template <class To>
+tl::expected<void, ProblemDetails> await_commit(const To& to, Message message, const Pid& from,
+                                                node::Node& node) {
+  const RemoteAccess runtime(node.system());
+  const TimePoint limit = time_after(runtime.clock().now(), node.ask_timeout());
+  return check_commit(await_call<Message>([&](auto done) {
+    runtime.ask(to, std::move(message), from, limit, *new ReplayedAsk(std::move(done)));
+  }));
+}
+
+tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node::Node& node) {
+  const auto named = [&](std::string_view address) {
+    return find_actor(node.system(), address, NameMatch::exact, ActorScope::user).value_or(Pid());
+  };
+  const auto grain = GrainId::from_path(exact_name(letter.receiver));
+  const Pid actor = named(letter.receiver);
+  if (!has_body(letter) || !(grain ? may_be_durable(*grain, node) : is_durable(actor)))
+    return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
+  auto copy = letter.message->copy();
+  if (!copy) return problem(copy.error());
+  const Pid from = named(letter.sender);
+  if (!grain) return await_commit(actor, *std::move(copy), from, node);
+  // An activation that fails would make a second letter of the message, beside the one that is
+  // kept.
+  if (auto active = await_commit(*grain, Message::make<ActivateGrain>(), Pid(), node); !active)
+    return active;
+  return await_commit(*grain, *std::move(copy), from, node);
+}
+
 Status replay_all(node::Node& node, const std::vector<std::string>& ids, node::Operation& op) {
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
   replay_dead_letters_if(
       node.system(), [&](const Deadletter& letter) { return left.contains(id_of(letter)); },
-      [&](const Deadletter& letter, const Status& sent) {
+      [&](const Deadletter& letter) {
         const std::string id = id_of(letter);
         left.erase(id);
+        if (op.is_cancelled()) return false;
+        const auto sent = replay_letter(letter, node);
         if (sent)
           op.item_done();
         else
-          op.item_failed(
-              {id, "deadletter", problem_of(sent.error().code()), sent.error().message()});
+          op.item_failed({id, "deadletter", sent.error().code(), sent.error().detail()});
+        return sent.has_value();
       });
   for (const std::string& id : left)
     op.item_failed({id, "deadletter", Problem::not_found, "is no longer kept"});

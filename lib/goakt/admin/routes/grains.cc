@@ -161,20 +161,24 @@ tl::expected<Receiver, ProblemDetails> grain_receiver(const Request& request, no
   const GrainId id = requested_grain(request);
   if (const Status possible = check_can_activate(id, node); !possible)
     return problem(possible.error());
-  const auto tell = [id, &request, &node,
-                     &admin_metrics](Message message) -> tl::expected<void, ProblemDetails> {
-    // Otherwise the sender would not learn of an unknown kind, or of an activation that fails.
+  const auto prepare_tell = [id, &request, &node,
+                             &admin_metrics]() -> tl::expected<bool, ProblemDetails> {
     const GrainAccess grains(node.system());
+    if (grains.is_durable(id.kind())) return true;
+    // Otherwise the sender would not learn of an unknown kind, or of an activation that fails.
     if (!grains.find(id).is_running() && !find_grain_elsewhere(id, node).value_or(std::nullopt))
-      if (auto active = await_activation(id, request, node, admin_metrics); !active) return active;
-    if (const Status sent = grains.tell_in_order(id, std::move(message)); !sent)
-      return problem(sent.error());
-    return {};
+      if (const auto active = await_activation(id, request, node, admin_metrics); !active)
+        return problem(active.error());
+    return may_be_durable(id, node);
   };
   return Receiver{.noun = "grain",
                   .name = id.to_string(),
                   .kind = [id, &node] { return node.kinds().find(id.kind()); },
-                  .tell = tell,
+                  .prepare_tell = prepare_tell,
+                  .tell =
+                      [id, &node](Message message) {
+                        return GrainAccess(node.system()).tell_in_order(id, std::move(message));
+                      },
                   .ask =
                       [id, &node](Message message, Duration timeout) {
                         return AskFuture::ask(node.system(), id, std::move(message), timeout);
@@ -211,6 +215,13 @@ tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_els
   };
   if (!record || std::ranges::none_of(present_members(node), is_owner)) return std::nullopt;
   return record;
+}
+
+bool may_be_durable(const GrainId& id, node::Node& node) {
+  if (const Kind* const kind = node.kinds().find(id.kind())) return kind->durable.has_value();
+  if (node.store() == nullptr) return false;
+  const auto record = find_grain_elsewhere(id, node).value_or(std::nullopt);
+  return !record || find_goaktd(node, record->owner.node.text());
 }
 
 ProblemDetails grain_not_active(const GrainId& id) {
@@ -277,7 +288,8 @@ void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
       "POST", "/v1/grains/{kind}/{name}/messages", Role::operate,
       [&node, &admin_metrics](const Request& request) -> Prepared {
         const auto grain = grain_receiver(request, node, admin_metrics);
-        return with_missing_kind(grain ? plan_tell(request, *grain, node) : problem(grain.error()));
+        return with_missing_kind(grain ? plan_tell(request, *grain, node, admin_metrics)
+                                       : problem(grain.error()));
       },
       Router::kMessageBody);
   router.change(

@@ -28,6 +28,8 @@ std::optional<GrainId> grain_to_route(const Request& request);
 // cluster_unavailable.
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
     const GrainId& id, node::Node& node);
+// Returns true unless the grain is known not to be durable. Blocks.
+bool may_be_durable(const GrainId& id, node::Node& node);
 ProblemDetails grain_not_active(const GrainId& id);
 
 // GoAkt (Go) has no request that describes its grains. These respond from the records of the member

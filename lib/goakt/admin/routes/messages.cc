@@ -2,9 +2,11 @@
 #include "goakt/actor/inspect.h"
 #include "goakt/actor/remote.h"
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/api/commit.h"
 #include "goakt/admin/api/message_body.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/tell_and_ask.h"
+#include "goakt/admin/ask_problem.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/address.h"
@@ -51,6 +53,31 @@ bool is_paused(const Pid& pid, const node::Node& node) {
   return address && node.is_paused(address->host_port());
 }
 
+// Clients retry after 429 and 503, so those must mean that no handler has run.
+ProblemDetails problem_of_reply(const Error& error) {
+  const int status = http_status(problem_of(error.code()));
+  return status == 429 || status == 503 ? problem_of_ask(error) : ProblemDetails::from_error(error);
+}
+
+HandlerResult tell_receiver(const Receiver& to, Message message, Duration timeout,
+                            AdminMetrics& admin_metrics) {
+  const auto awaits_commit = to.prepare_tell();
+  if (!awaits_commit) return problem(awaits_commit.error());
+  Json json;
+  json.set("accepted", 1);
+  if (!*awaits_commit) {
+    if (const Status sent = to.tell(std::move(message)); !sent) return problem(sent.error());
+    return json_response(json, 202);
+  }
+  const auto slot = admin_metrics.begin_wait();
+  if (!slot) return too_many_asks();
+  auto pending = to.ask(std::move(message), timeout);
+  if (!pending) return problem(pending.error());
+  if (const auto committed = check_commit(pending->get()); !committed)
+    return problem(committed.error());
+  return json_response(json.set("committed", true), 202);
+}
+
 HandlerResult await_reply(const Receiver& to, Message message, std::chrono::nanoseconds timeout,
                           bool wants_bytes, const node::MessageTypes& types,
                           AdminMetrics& admin_metrics) {
@@ -62,7 +89,7 @@ HandlerResult await_reply(const Receiver& to, Message message, std::chrono::nano
   auto reply = pending->get();
   const auto took = std::chrono::steady_clock::now() - begin;
   if (!reply) {
-    auto details = ProblemDetails::from_error(reply.error());
+    auto details = problem_of_reply(reply.error());
     if (to.is_paused())
       details = std::move(details).with_hint(
           "the " + to.noun +
@@ -117,11 +144,9 @@ Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, nod
   return {
       .noun = "actor",
       .name = std::string(request.param("name")),
-      .kind = std::move(kind),
-      .tell =
-          [pid](Message message) {
-            return tell_in_order(pid, std::move(message)).map_error(&ProblemDetails::from_error);
-          },
+      .kind = kind,
+      .prepare_tell = [pid, kind, &node] { return may_be_durable(pid, kind(), node); },
+      .tell = [pid](Message message) { return tell_in_order(pid, std::move(message)); },
       // Not Pid::ask, which may run the actor on this thread: then the timeout could not end the
       // wait.
       .ask = [pid](Message message,
@@ -129,18 +154,16 @@ Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, nod
       .is_paused = [pid, &node] { return is_paused(pid, node); }};
 }
 
-Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node) {
+Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node,
+                   AdminMetrics& admin_metrics) {
   const auto sent = read_message(request, to.kind, node, false);
   if (!sent) return problem(sent.error());
-  return PlannedChange{to.noun + ".send", to.name,
-                       "would send a " + std::string(sent->message->type_name()) + " to " + to.name,
-                       [to, message = sent->message]() -> HandlerResult {
-                         if (const auto taken = to.tell(std::move(*message)); !taken)
-                           return problem(taken.error());
-                         Json json;
-                         json.set("accepted", 1);
-                         return json_response(json, 202);
-                       }};
+  return PlannedChange{
+      to.noun + ".send", to.name,
+      "would send a " + std::string(sent->message->type_name()) + " to " + to.name,
+      [to, message = sent->message, timeout = commit_timeout(request, node), &admin_metrics] {
+        return tell_receiver(to, std::move(*message), timeout, admin_metrics);
+      }};
 }
 
 Prepared plan_ask(const Request& request, const Receiver& to, node::Node& node,
@@ -177,10 +200,10 @@ Result<Receiver> local_receiver(const Request& request, node::Node& node) {
   return actor_receiver(request, pid, kind, node);
 }
 
-Prepared tell(const Request& request, node::Node& node) {
+Prepared tell(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
   const auto to = local_receiver(request, node);
   if (!to) return problem(to.error());
-  return plan_tell(request, *to, node);
+  return plan_tell(request, *to, node, admin_metrics);
 }
 
 Prepared ask(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
@@ -189,10 +212,20 @@ Prepared ask(const Request& request, node::Node& node, AdminMetrics& admin_metri
   return plan_ask(request, *to, node, admin_metrics);
 }
 
+// The end of a response line for a message that has failed.
+std::string problem_members(const ProblemDetails& details) {
+  return ",\"problem\":" + details.to_json().dump() + "}\n";
+}
+
+// The end of a response line for a tell to a durable actor.
+std::string commit_members(const Result<Message>& reply) {
+  const auto committed = check_commit(reply);
+  return committed ? ",\"status\":\"committed\"}\n" : problem_members(committed.error());
+}
+
 // The end of a response line: ',"type":T,"message":M}' for a reply, or the problem.
 std::string reply_members(Result<Message> reply, const node::Node& node) {
-  if (!reply)
-    return ",\"problem\":" + ProblemDetails::from_error(reply.error()).to_json().dump() + "}\n";
+  if (!reply) return problem_members(problem_of_reply(reply.error()));
   Json type;
   type.set("type", reply->type_name());
   std::string members = type.dump();
@@ -202,11 +235,12 @@ std::string reply_members(Result<Message> reply, const node::Node& node) {
 }
 
 // Sends a batch of messages, one per NDJSON line, in the order of the lines. Up to kMaxAsksInFlight
-// asks wait for replies at the same time. The response has a line for each message, in the same
-// order.
+// messages wait for their reply or commit at the same time. The response has a line for each
+// message, in the same order.
 class Batch {
  public:
-  Batch(node::Node& node, std::int64_t first_line) : node_(node), line_(first_line) {}
+  Batch(node::Node& node, std::int64_t first_line, Duration commit_timeout)
+      : node_(node), commit_timeout_(commit_timeout), line_(first_line) {}
 
   // Checks a line without sending. Returns 1 if it is valid; otherwise the response has its
   // problem.
@@ -215,9 +249,7 @@ class Batch {
     if (text.find_first_not_of(" \t\r") == std::string_view::npos) return 0;
     const auto outgoing = read(text);
     if (!outgoing)
-      put({"{\"line\":" + std::to_string(line) +
-               ",\"problem\":" + outgoing.error().to_json().dump() + "}\n",
-           std::nullopt});
+      put({"{\"line\":" + std::to_string(line) + problem_members(outgoing.error()), std::nullopt});
     return outgoing ? 1 : 0;
   }
 
@@ -227,7 +259,7 @@ class Batch {
       return;  // empty lines have a number, but no response
     auto outcome = send(text);
     if (!outcome) {
-      put({head + ",\"problem\":" + outcome.error().to_json().dump() + "}\n", std::nullopt});
+      put({head + problem_members(outcome.error()), std::nullopt});
     } else if (*outcome) {
       put({head, *std::move(outcome)});
       if (++asks_in_flight_ > kMaxAsksInFlight) finish_first_ask();
@@ -242,9 +274,14 @@ class Batch {
   }
 
  private:
+  struct Pending {
+    AskFuture ask;
+    bool is_tell;
+  };
+
   struct Entry {
     std::string text;  // the line, or its beginning until the reply arrives
-    std::optional<AskFuture> reply;
+    std::optional<Pending> reply;
   };
 
   void put(Entry entry) {
@@ -258,7 +295,9 @@ class Batch {
   void finish_first_ask() {
     Entry& first = entries_.front();
     if (first.reply) {
-      out_ += first.text + reply_members(first.reply->get(), node_);
+      Result<Message> reply = first.reply->ask.get();
+      out_ += first.text + (first.reply->is_tell ? commit_members(reply)
+                                                 : reply_members(std::move(reply), node_));
       --asks_in_flight_;
       entries_.pop_front();
     }
@@ -271,7 +310,8 @@ class Batch {
   struct Outgoing {
     Pid to;
     Message message;
-    std::optional<std::chrono::milliseconds> timeout;  // set for an ask
+    bool is_tell;
+    std::optional<Duration> timeout = {};  // of the reply or the commit, if the line waits for one
   };
 
   tl::expected<Outgoing, ProblemDetails> read(std::string_view text) {
@@ -289,11 +329,15 @@ class Batch {
     if (!pid) return problem(pid.error());
     const auto types = parts.types(node_);
     if (!types) return problem(types.error());
-    const Kind* const kind = parts.type.empty() ? kind_of(to, *pid) : nullptr;
+    const bool needs_kind = parts.type.empty() || (!timeout && !pid->is_local());
+    const Kind* const kind = needs_kind ? kind_of(to, *pid) : nullptr;
     auto message = to_message(std::move(parts), kind, **types);
     if (!message) return problem(message.error());
-    Outgoing outgoing{*pid, *std::move(message), std::nullopt};
-    if (timeout) outgoing.timeout = std::chrono::milliseconds(*timeout);
+    Outgoing outgoing{*pid, *std::move(message), !timeout};
+    if (timeout)
+      outgoing.timeout = std::chrono::milliseconds(*timeout);
+    else if (may_be_durable(*pid, kind, node_))
+      outgoing.timeout = commit_timeout_;
     return outgoing;
   }
 
@@ -313,8 +357,8 @@ class Batch {
     return known->second;
   }
 
-  // Returns nothing for a tell.
-  tl::expected<std::optional<AskFuture>, ProblemDetails> send(std::string_view text) {
+  // Returns nothing if there is nothing to wait for.
+  tl::expected<std::optional<Pending>, ProblemDetails> send(std::string_view text) {
     auto outgoing = read(text);
     if (!outgoing) return problem(std::move(outgoing).error());
     if (!outgoing->timeout) {
@@ -324,10 +368,11 @@ class Batch {
     }
     auto pending = AskFuture::ask(outgoing->to, std::move(outgoing->message), *outgoing->timeout);
     if (!pending) return problem(pending.error());
-    return std::optional<AskFuture>(*std::move(pending));
+    return std::optional(Pending{*std::move(pending), outgoing->is_tell});
   }
 
   node::Node& node_;
+  const Duration commit_timeout_;
   std::int64_t line_;
   std::unordered_map<std::string, Pid> remote_;
   std::unordered_map<std::string, const Kind*> remote_kinds_;
@@ -353,9 +398,10 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
     return problem(Problem::body_too_large,
                    "the limit is " + std::to_string(kMaxLines) + " lines per request");
   }
+  const Duration timeout = commit_timeout(request, node);
   PlannedChange change{"messages.send", node.id(), {}, {}};
   if (request.dry_run) {
-    Batch batch(node, *first);
+    Batch batch(node, *first, timeout);
     std::size_t good = 0;
     for_each_line(text, [&](std::string_view line) { good += batch.check(line); });
     change.summary = "would send " + std::to_string(good) + " messages";
@@ -367,10 +413,10 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
     return change;
   }
   // `text` refers to the request, which outlives this function.
-  change.run = [&node, &admin_metrics, text, first = *first]() -> HandlerResult {
+  change.run = [&node, &admin_metrics, text, first = *first, timeout]() -> HandlerResult {
     const auto slot = admin_metrics.begin_wait();
     if (!slot) return too_many_asks();
-    Batch batch(node, first);
+    Batch batch(node, first, timeout);
     for_each_line(text, [&](std::string_view line) { batch.send_line(line); });
     Response response;
     response.content_type = kLinesType;
@@ -385,7 +431,10 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
 void add_message_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   router.change(
       "POST", "/v1/actors/{name}/messages", Role::operate,
-      [&node](const Request& request) { return tell(request, node); }, Router::kMessageBody);
+      [&node, &admin_metrics](const Request& request) {
+        return tell(request, node, admin_metrics);
+      },
+      Router::kMessageBody);
   router.change(
       "POST", "/v1/actors/{name}/ask", Role::operate,
       [&node, &admin_metrics](const Request& request) { return ask(request, node, admin_metrics); },

@@ -370,10 +370,10 @@ void add_peer_routes(Router& router, const Router& here, node::Node& node,
              with(from_grain_records<get_registered_grain>));
   router.change(
       "POST", "/v1/actors/{name}/messages", Role::operate,
-      [&node](const Request& request) -> Prepared {
+      [&node, &admin_metrics](const Request& request) -> Prepared {
         const auto to = peer_receiver(request, node);
         if (!to) return problem(to.error());
-        return plan_tell(request, *to, node);
+        return plan_tell(request, *to, node, admin_metrics);
       },
       Router::kMessageBody);
   router.change(

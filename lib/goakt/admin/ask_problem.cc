@@ -1,11 +1,11 @@
-#include "goakt/api/outcome.h"
+#include "goakt/admin/ask_problem.h"
 
 #include "goakt/base/handler_error.h"
 #include "goakt/problem/ask_outcome.h"
 
 #include <string>
 
-namespace goakt::api {
+namespace goakt::admin {
 
 namespace {
 
@@ -40,7 +40,7 @@ Problem problem_of_refusal(const Error& error) {
   }
 }
 
-Problem classify(const Error& error) {
+Problem classify_ask(const Error& error) {
   const AskOutcome outcome = outcome_of(error);
   if (outcome == AskOutcome::answered) return problem_of_answer(error);
   if (outcome == AskOutcome::refused) return problem_of_refusal(error);
@@ -51,10 +51,10 @@ Problem classify(const Error& error) {
 
 }  // namespace
 
-admin::ProblemDetails problem_of_ask(const Error& error) {
-  const Problem problem = classify(error);
-  if (problem == problem_of(error.code())) return admin::ProblemDetails::from_error(error);
-  return admin::ProblemDetails(problem, error.message()).with_hint(std::string(error.hint()));
+ProblemDetails problem_of_ask(const Error& error) {
+  const Problem problem = classify_ask(error);
+  if (problem == problem_of(error.code())) return ProblemDetails::from_error(error);
+  return ProblemDetails(problem, error.message()).with_hint(std::string(error.hint()));
 }
 
-}  // namespace goakt::api
+}  // namespace goakt::admin

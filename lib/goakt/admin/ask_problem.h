@@ -3,7 +3,7 @@
 #include "goakt/admin/problem_details.h"
 #include "goakt/base/error.h"
 
-namespace goakt::api {
+namespace goakt::admin {
 
 // Returns the problem for the error of an ask. Its status says what has become of the message:
 //
@@ -11,8 +11,8 @@ namespace goakt::api {
 //   504       unknown
 //   others    no handler has applied it
 //
-// The admin API's table of problems does not make that promise, so any error that is not known to
+// The table of problems does not make that promise, so any error that is not known to
 // occur before a handler runs counts as unknown.
-admin::ProblemDetails problem_of_ask(const Error& error);
+ProblemDetails problem_of_ask(const Error& error);
 
-}  // namespace goakt::api
+}  // namespace goakt::admin
