@@ -16,8 +16,6 @@ inline std::unique_ptr<node::Node> start_member(std::uint16_t gossip_port, std::
                                                 Kinds kinds,
                                                 config::Settings::KeyValues flags = {}) {
   flags.emplace_back("cluster.enabled", "true");
-  // As for the published figures, and as in GoAkt.
-  flags.emplace_back("cluster.replica-count", "2");
   flags.emplace_back("cluster.discovery-port", std::to_string(gossip_port));
   flags.emplace_back("cluster.peers-port", std::to_string(free_port()));
   flags.emplace_back("remoting.port", std::to_string(free_port()));

@@ -24,11 +24,9 @@ using google::protobuf::BytesValue;
 constexpr std::uint64_t kTells = 1'000'000;
 constexpr std::uint64_t kAsks = 20'000;
 constexpr std::chrono::seconds kTimeout{30};
-constexpr std::chrono::microseconds kPolling{200};
 
 struct Link {
   net::Compression compression = net::Compression::none;
-  net::LoopOptions loop = {};
   remoting::Protocol protocol = remoting::Protocol::automatic;
 };
 
@@ -38,7 +36,7 @@ constexpr auto kLegacy = remoting::Protocol::legacy;
 class Node {
  public:
   Node(const std::string& name, const Link& link)
-      : loops_(1, link.loop),
+      : loops_(1),
         server_(must(remoting::Server::open(loops_, {.compression = link.compression}))),
         system_(start(name, server_.local().port())),
         client_(std::make_shared<remoting::Client>(
@@ -344,18 +342,14 @@ GOAKT_BENCHMARK("remote-tell-zstd", "R1 with zstd") {
 }
 
 GOAKT_BENCHMARK("remote-ask", "R2: one thread asks an actor in another process, 64 bytes") {
-  remote_ask(run, {.loop = {.polling = kPolling}});
-}
-
-GOAKT_BENCHMARK("remote-ask-quiet", "R2 without polling for the answer") {
   remote_ask(run, {});
 }
 
-GOAKT_BENCHMARK("remote-ask-quiet-legacy", "R2 without polling, with the legacy protocol") {
+GOAKT_BENCHMARK("remote-ask-legacy", "R2 with the legacy protocol") {
   remote_ask(run, {.protocol = kLegacy});
 }
 
-GOAKT_BENCHMARK("remote-ask-beside-large", "R2 without polling, while another actor echoes 15 MB") {
+GOAKT_BENCHMARK("remote-ask-beside-large", "R2 while another actor echoes 15 MB") {
   remote_ask_beside_large(run);
 }
 

@@ -59,10 +59,9 @@ class End final : public ConnectionHandler {
 // A listener whose connections all do the same, and a connection to it, each on its own loop.
 class Link {
  public:
-  Link(const LoopOptions& loop, const ConnectionOptions& options, const End::Messages& far,
-       const End::Messages& near, const End::Room& room = {})
-      : far_loops_(1, loop),
-        near_loop_(loop),
+  Link(const ConnectionOptions& options, const End::Messages& far, const End::Messages& near,
+       const End::Room& room = {})
+      : far_loops_(1),
         listener_(must(Listener::open(
             far_loops_, {.connection = options},
             [far](Connection connection, Loop&) { End::start(std::move(connection), far); }))) {
@@ -96,13 +95,12 @@ class Link {
   std::shared_ptr<End> near_;
 };
 
-void ping_pong(Run& run, const LoopOptions& loop) {
+void ping_pong(Run& run) {
   const std::string message(kMessage, 'x');
   std::uint64_t left = 0;
   Finish finish;
   Link link(
-      loop, {},
-      [](Connection& connection, std::string_view bytes) { sent(connection.send(bytes)); },
+      {}, [](Connection& connection, std::string_view bytes) { sent(connection.send(bytes)); },
       [&](Connection& connection, std::string_view) {
         if (--left == 0) return finish.one_done();
         sent(connection.send(message));
@@ -131,7 +129,7 @@ void stream(Run& run, Compression compression, std::uint64_t full) {
     }
   };
   Link link(
-      {}, {.compression = compression},
+      {.compression = compression},
       [&](Connection&, std::string_view bytes) {
         left_to_come -= bytes.size() / kMessage;
         if (left_to_come == 0) finish.one_done();
@@ -149,11 +147,7 @@ void stream(Run& run, Compression compression, std::uint64_t full) {
 }
 
 GOAKT_BENCHMARK("net-ping-pong", "64 bytes there and back over a connection, between two loops") {
-  ping_pong(run, {});
-}
-
-GOAKT_BENCHMARK("net-ping-pong-polling", "the same, loops look for 40 us before they sleep") {
-  ping_pong(run, {.polling = std::chrono::microseconds(40)});
+  ping_pong(run);
 }
 
 GOAKT_BENCHMARK("net-stream", "64-byte messages over one connection, each sent by itself") {

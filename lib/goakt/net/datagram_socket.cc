@@ -97,7 +97,6 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
         if (errno == EAGAIN || errno == EWOULDBLOCK) break;
         continue;  // an interruption, or an ICMP error caused by an earlier datagram
       }
-      loop->extend_polling();
       receive_(from_socket_address(from),
                {loop->read_buffer.data(), static_cast<std::size_t>(got)});
     }

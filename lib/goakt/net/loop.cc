@@ -9,14 +9,13 @@
 #include <algorithm>
 #include <csignal>
 #include <pthread.h>
-#include <sched.h>
 
 namespace goakt::net {
 
 namespace internal {
 
 LoopCore::LoopCore(const LoopOptions& options)
-    : reactor(std::make_unique<Reactor>()), name(options.name), polling(options.polling) {}
+    : reactor(std::make_unique<Reactor>()), name(options.name) {}
 
 LoopCore::~LoopCore() = default;
 
@@ -78,14 +77,7 @@ void LoopCore::run() {
   thread_id = std::this_thread::get_id();
   ::pthread_setname_np(::pthread_self(), name.substr(0, 15).c_str());
   for (;;) {
-    // Without polling, one call runs everything, because Asio reuses the memory of handlers within
-    // a call.
-    if (polling == Duration::zero()) context.run();
-    while (context.run_one() != 0) {
-      // Yields to other threads between polls. They may be producing the awaited bytes.
-      while (SystemClock::instance().now() < poll_until && !context.stopped())
-        if (context.poll() == 0) ::sched_yield();
-    }
+    context.run();
     // run() returns after begin_stop(), when no resource is left. Tasks that are posted at this
     // moment still have to run.
     context.restart();

@@ -18,12 +18,6 @@ struct LoopCore;
 
 struct LoopOptions {
   std::string name = "goakt-io";  // of the thread; the kernel stores at most 15 characters
-  // How long the loop polls after it has received bytes, before it blocks in the kernel. That saves
-  // the time of a wake-up for each reply and uses up to one CPU during that time, unless another
-  // thread needs it. Choose several times the duration of a round trip, for example 200 µs within a
-  // rack: if both ends block once, each reply takes longer by a wake-up, so that they block every
-  // time.
-  Duration polling = Duration::zero();
 };
 
 // A thread that waits for sockets and timers.

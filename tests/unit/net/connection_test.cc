@@ -518,19 +518,4 @@ TEST_CASE("stopping a loop fails pending connects") {
   CHECK(promise.get_future().get() == ErrorCode::system_shutting_down);
 }
 
-TEST_CASE("connections work on polling loops") {
-  Loops server_loops(1, {.polling = 40us});
-  auto listener = must(Listener::open(server_loops, {}, [](Connection connection, Loop&) {
-    TestConnection::start(std::move(connection), echo);
-  }));
-  Loop loop({.polling = 40us});
-  const auto end = must(dial(loop, listener.local()));
-  for (std::size_t i = 1; i <= 300; ++i) {
-    CHECK(end->send("ping"));
-    end->wait_for_bytes(4 * i);
-  }
-  loop.stop();
-  server_loops.stop();
-}
-
 }  // namespace connection_test

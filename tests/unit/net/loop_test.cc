@@ -123,13 +123,6 @@ TEST_CASE("connections are distributed over loops in turn") {
   CHECK(&loops.next() == &loops[0]);
 }
 
-TEST_CASE("a polling loop runs posted tasks") {
-  Loop loop({.polling = 40us});
-  int runs = 0;
-  for (int i = 0; i < 100; ++i) on_loop(loop, [&] { ++runs; });
-  CHECK(runs == 100);
-}
-
 TEST_CASE("names are resolved, and an address resolves to itself") {
   Loop loop;
   const auto ask = [&](const std::string& name) {

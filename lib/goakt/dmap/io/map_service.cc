@@ -32,7 +32,7 @@ class MapService::Impl {
  public:
   explicit Impl(const MapServiceOptions& options)
       : config_(options.config),
-        loops_(1, {.name = "goakt-map", .polling = options.polling}),
+        loops_(1, {.name = "goakt-map"}),
         server_(loops_, options.max_connections),
         peers_(loops_[0], options.client_tls) {}
 

@@ -26,8 +26,6 @@ struct MapServiceOptions {
   std::shared_ptr<net::TlsContext> server_tls = nullptr;
   std::shared_ptr<net::TlsContext> client_tls = nullptr;
   std::size_t max_connections = 4096;
-  // See net::LoopOptions.
-  Duration polling = Duration::zero();
 };
 
 // Runs a Member on real sockets, on a thread of its own. Thread-safe.

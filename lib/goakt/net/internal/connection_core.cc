@@ -211,7 +211,6 @@ void ConnectionCore::read_turn() {
     // Input that decompresses to nothing also uses up the budget.
     budget -= std::min(budget, std::max<std::size_t>(result.bytes, 1024));
     if (result.bytes == 0) continue;
-    loop->extend_polling();
     if (is_fresh) {
       const std::string_view bytes(room.data(), result.bytes);
       const std::size_t consumed = deliver(bytes);

@@ -54,12 +54,6 @@ struct LoopCore : std::enable_shared_from_this<LoopCore> {
     return thread_id.load(std::memory_order_relaxed) == std::this_thread::get_id();
   }
 
-  // Continues to poll for LoopOptions::polling, because more bytes often follow those just
-  // received.
-  void extend_polling() noexcept {
-    if (polling > Duration::zero()) poll_until = SystemClock::instance().now() + polling;
-  }
-
   void run();
   void enqueue(Function<void()> task) GOAKT_REQUIRES(posted_mutex);
   void begin_stop();
@@ -67,10 +61,8 @@ struct LoopCore : std::enable_shared_from_this<LoopCore> {
 
   const std::unique_ptr<Reactor> reactor;
   const std::string name;
-  const Duration polling;
 
   // Call or access only on the loop's thread, up to is_stopping.
-  TimePoint poll_until;
   // Shared by all connections without unconsumed bytes, for one read and its callback at a time.
   std::array<char, 64 * 1024> read_buffer;
   BlockPool blocks;
