@@ -17,7 +17,7 @@ file(GLOB sources CONFIGURE_DEPENDS harness/*.cc anchors/*.cc local/*.cc net/*.c
 add_executable(goakt_bench ${sources})
 add_dependencies(goakt_bench goakt_bench_revision)
 if(NOT CMAKE_BUILD_TYPE STREQUAL Release)
-  # CI only checks that it compiles.
+  # `scripts/test full` only checks that it compiles.
   set_target_properties(goakt_bench PROPERTIES EXCLUDE_FROM_ALL ON)
   target_precompile_headers(goakt_bench REUSE_FROM goakt_pch)
 endif()

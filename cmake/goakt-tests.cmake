@@ -2,7 +2,7 @@
 #
 # Options of all tests:
 #   CONCURRENT       also runs under ThreadSanitizer (label `concurrent`)
-#   LONG             runs in CI, but not in scripts/test (label `long`)
+#   LONG             runs only in `scripts/test full` (label `long`)
 #   TIMEOUT seconds  default: 300
 include_guard(GLOBAL)
 

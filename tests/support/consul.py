@@ -14,7 +14,7 @@ class Consul(Server):
     ADMIN_TOKEN = "admin"
 
     def __init__(self, folder, https_port=-1, **settings):
-        requires("consul", "get it from developer.hashicorp.com/consul/install")
+        requires("consul", "`scripts/test conda` installs it, and needs micromamba")
         ports = dict(zip(("http", "server", "serf_lan", "serf_wan"), free_ports(4)), https=https_port, grpc=-1, dns=-1)
         # Consul has this port since 1.14.
         if "-grpc-tls-port" in subprocess.getoutput("consul agent -help"):

@@ -20,7 +20,7 @@ class KubeServer(Server):
     START_DEADLINE = 3 * DEADLINE
 
     def __init__(self, folder, etcd):
-        requires("kube-apiserver", "get it from kubernetes.io/releases/download")
+        requires("kube-apiserver", "`scripts/test conda` installs it, and needs micromamba")
         self.folder = folder / "kubernetes"
         self.account = self.folder / "run/secrets/kubernetes.io/serviceaccount"
         self.account.mkdir(parents=True)

@@ -1,0 +1,21 @@
+# The checks of every change. CONTRIBUTING.md describes them.
+name: ci
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  ci:
+    uses: ./.github/workflows/test.yml
+    with:
+      command: .ci/run
+      timeout-minutes: 60

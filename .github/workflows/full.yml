@@ -1,0 +1,19 @@
+# All checks, with new seeds: every night, for each release, and on request.
+name: full
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  full:
+    uses: ./.github/workflows/test.yml
+    with:
+      command: scripts/test full
+      timeout-minutes: 150
