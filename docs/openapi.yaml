@@ -221,6 +221,8 @@ paths:
 
   /v1/state: {get: {tags: [state], operationId: getStateStore, x-role: viewer, summary: The database and the numbers of its rows, responses: {"200": {description: store, content: {application/json: {schema: {$ref: "#/components/schemas/StateStore"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/prune: {post: {tags: [state], operationId: pruneState, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the rows without a state, which fences their actors", responses: {"200": {description: the number of rows, content: {application/json: {schema: {$ref: "#/components/schemas/StatePruned"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/reassign: {post: {tags: [state], operationId: reassignState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Assigns the store to the actor system of this node, also if the node is refused; other systems are then refused", responses: {"200": {description: the new and the former system, content: {application/json: {schema: {$ref: "#/components/schemas/StateReassigned"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/acknowledge-loss: {post: {tags: [state], operationId: acknowledgeStateLoss, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the records of lost data, which ends the finding data-loss", responses: {"200": {description: the number of records, content: {application/json: {schema: {$ref: "#/components/schemas/StateLossAcknowledged"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/backup: {post: {tags: [state], operationId: backUpState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Copies a SQLite store to a new file on the machine of the node, requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/actors: {get: {tags: [state], operationId: listStoredStates, x-role: viewer, summary: "The actors that have a state, by id, without the state", parameters: [{name: prefix, in: query, schema: {type: string}}, {$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/statePage"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredStateList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/actors/{id}:
@@ -1043,7 +1045,7 @@ components:
     LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
     StateStore:
       type: object
-      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent, idempotencyKeys]
+      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent, idempotencyKeys, lostActors]
       properties:
         kind: {const: StateStore}
         id: {type: string, description: identifies the database; a backup has the same id}
@@ -1056,6 +1058,7 @@ components:
         messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}
         lastEvent: {type: integer, minimum: 0, description: the highest position of the feed}
         idempotencyKeys: {type: integer, minimum: 0, description: the stored keys of all actors}
+        lostActors: {type: integer, minimum: 0, description: "actors that have lost committed changes, until that is acknowledged"}
     StoredState:
       type: object
       required: [kind, id, version, type, size]
@@ -1077,6 +1080,8 @@ components:
         state: {description: the whole state in protobuf's JSON mapping}
     StateDeleted: {type: object, required: [id, deletedEvents], properties: {id: {type: string}, deletedEvents: {type: integer, minimum: 0}}}
     StatePruned: {type: object, required: [deletedRows], properties: {deletedRows: {type: integer, minimum: 0}}}
+    StateReassigned: {type: object, required: [system, previousSystem], properties: {system: {type: string}, previousSystem: {type: string, description: empty if the store had none}}}
+    StateLossAcknowledged: {type: object, required: [lostActors], properties: {lostActors: {type: integer, minimum: 0}}}
     BackupRequest: {type: object, additionalProperties: false, required: [file], properties: {file: {type: string, description: an absolute path that does not exist}}}
     StoredMessage:
       type: object

@@ -192,6 +192,19 @@ def test_a_cluster_refuses_a_database_for_each_member(folder):
     assert len(paths) == 1 and "state.db" in paths.pop()
 
 
+def test_a_renamed_system_gets_its_store_by_a_command(folder):
+    with running(Node(folder / "old", PLUGIN, shared(folder), "--system.name=old", *configured("a"))) as node:
+        assert ask(node, "a", "Add", amount=3) == 3
+    renamed = (PLUGIN, shared(folder), "--system.name=new", *configured("a"))
+    refused = run_goaktd(*renamed, "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--data.dir={folder}/data",
+                         "--state.timeout=1s", "--system.actor-init-max-retries=1")
+    assert refused.returncode != 0 and "goaktctl state reassign" in refused.stderr, refused.stderr
+    with Node(folder / "tool", shared(folder), "--state.engine=sqlite", "--system.name=new") as node:
+        node.ready().ctl("state", "reassign", "-y")
+    with running(Node(folder / "new", *renamed)) as node:
+        assert ask(node, "a") == 3
+
+
 def test_config_check_tries_the_database(folder):
     check = (PLUGIN, shared(folder), "config", "check")
     assert run_goaktd(*check, "--connect").returncode == 0 and not (folder / "state.db").exists()

@@ -12,6 +12,8 @@ import pytest
 from faults.durable_checker import violations
 from support.admin import UnixConnection, metric, request, status_of
 from support.certificates import make_loopback_certificate
+from support.cluster import Cluster
+from support.findings import check_says, check_says_healthy
 from support.ledger import GRAIN_KIND, KIND, Call, Ledger, Outcome, message, node_flags, spawn
 from support.mounts import small_disk
 from support.node import Node, run_goaktd
@@ -89,8 +91,18 @@ def node_with(accounts, folder, url, *flags):
         yield node
 
 
-def check_config(url):
-    return run_goaktd(*node_flags(url), f"--state.timeout={DEADLINE // 2}s", "config", "check", "--connect")
+@contextlib.contextmanager
+def member_with(accounts, folder, url, *flags):
+    """A cluster of one node, which has findings."""
+    with Cluster(folder, 1, *node_flags(url), *flags).start(0) as node:
+        node.ready()
+        for account in accounts:
+            eventually(f"{account} is spawned", lambda account=account: spawn(node, account)[0] in (200, 201))
+        yield node
+
+
+def check_config(url, *flags):
+    return run_goaktd(*node_flags(url), *flags, f"--state.timeout={DEADLINE // 2}s", "config", "check", "--connect")
 
 
 def test_while_the_database_is_down_asks_fail_and_tells_wait(folder, database, bank):
@@ -288,3 +300,88 @@ def test_a_database_that_was_wiped_or_replaced_is_refused(folder, database, bank
         database.sql("ALTER SCHEMA goakt RENAME TO other", "ALTER SCHEMA original RENAME TO goakt")
         bank.pay(node)
         bank.audit(node, database)
+
+
+def test_a_publication_of_all_tables_stops_nothing(folder, database, bank):
+    with node_with("ab", folder, database.url, LONG_TIMEOUT) as node:
+        database.sql("CREATE PUBLICATION p FOR ALL TABLES")
+        bank.pay(node)
+        assert len(bank.audit(node, database)) == 1
+
+
+@pytest.mark.parametrize("fault", ["RAISE object_not_in_prerequisite_state", "PERFORM pg_sleep(3); RAISE 'late'"], ids=["error", "timeout"])
+def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, fault):
+    with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
+        database.sql(f"CREATE FUNCTION fail() RETURNS trigger AS $$ BEGIN {fault}; END $$ LANGUAGE plpgsql",
+                     "CREATE TRIGGER t BEFORE UPDATE ON goakt.events FOR EACH ROW EXECUTE FUNCTION fail()")
+        bank.pay(node)
+        check_says(node, {"state-poll": "the poll fails"}, only=True)
+        assert metric(node, "goakt_state_poll_up") == 0
+        node.said("a background request to the state store keeps failing")
+        bank.pay(node)
+        database.sql("DROP TRIGGER t ON goakt.events")
+        check_says_healthy(node)
+        bank.audit(node, database)
+
+
+def test_a_backlog_that_cannot_be_read_stops_neither_calls_nor_the_feed(folder, database, bank):
+    with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
+        database.sql("ALTER FUNCTION goakt.backlog RENAME TO hidden")
+        check_says(node, {"state-poll": "the backlog cannot be read"}, only=True)
+        bank.pay(node)
+        bank.audit(node, database)
+
+
+def test_a_second_system_needs_its_own_schema_or_a_command(folder, database, bank):
+    refusal = 'belongs to the actor system "{}", not to "{}"'.format
+    with node_with("ab", folder / "shop", database.url, SHORT_TIMEOUT, "--system.name=shop") as shop:
+        bank.pay(shop)
+        with node_with("a", folder / "apart", database.url, "--system.name=mail", "--state.postgres.schema=Mail-1") as mail:
+            assert Bank().ask(mail, "a").balance == (0, 0)
+        for schema in ("pg_mail", "m" * 64, 'a"b'):
+            assert check_config(database.url, f"--state.postgres.schema={schema}").returncode == 78
+        assert refusal("shop", "mail") in check_config(database.url, "--system.name=mail").stderr
+
+        with member_with("", folder / "mail", database.url, SHORT_TIMEOUT, "--system.name=mail") as mail:
+            check_says(mail, {"state-store": refusal("shop", "mail")})
+            assert refusal("shop", "mail") in mail.ctl("state", "delete", f"{KIND}/a", "-y", "--retries", "0", code=6)
+            assert 'refuse the nodes of \\"shop\\"' in mail.ctl("state", "reassign", "--dry-run", "-o", "json")
+            bank.pay(shop)
+            mail.ctl("state", "reassign", "-y")
+            bank.wait_until_unavailable(shop, "belongs to the actor system")
+            for account in "ab":
+                eventually("the spawn", lambda account=account: spawn(mail, account)[0] in (200, 201))
+            bank.audit(mail, database)
+
+
+def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, database, bank):
+    """It has an older version of a, no row of b, and all of c."""
+    with Postgres(folder, name="standby", standby_of=database) as standby:
+        url = url_of(database, standby)
+        with member_with("ac", folder / "first", url, LONG_TIMEOUT) as node:
+            for account in "ac":
+                assert bank.ask(node, account, bank.new_transfer("nobody")).outcome == Outcome.DONE
+            eventually("the standby has both", lambda: standby.sql("SELECT sum(version) FROM goakt.actors") == "2")
+            standby.stop()
+            assert spawn(node, "b")[0] == 201
+            for account in "ab":
+                assert bank.ask(node, account, bank.new_transfer("nobody")).outcome == Outcome.DONE
+            database.stop()
+            standby.start()
+            standby.wait_until_ready()
+            standby.promote()
+
+            assert bank.ask(node, "c").balance == (1, -1)
+            status, problem = request(node, "POST", "/v1/actors/a/ask", message(None))
+            assert status == 503 and "has lost committed changes" in problem["detail"], problem
+            assert bank.ask(node, "b", bank.new_transfer("nobody")).outcome != Outcome.DONE
+            assert (metric(node, "goakt_state_losses_total"), metric(node, "goakt_state_conflicts_total")) == (2, 0)
+            node.said("data loss: the database lacks a version that it has committed")
+            check_says(node, {"data-loss": f"{KIND}/a"})
+            assert bank.ask(node, "a").balance == (1, -1)
+
+        with member_with("", folder / "second", url, LONG_TIMEOUT) as node:
+            check_says(node, {"data-loss": f"{KIND}/a and 1 more"})
+            assert metric(node, "goakt_state_lost_actors") == 2
+            node.ctl("state", "acknowledge-loss", "-y")
+            check_says_healthy(node)

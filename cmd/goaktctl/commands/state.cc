@@ -44,6 +44,17 @@ std::optional<int> confirm_each(Session& session, const std::string& action, con
   return session.confirm(action + " " + what, ids.front());
 }
 
+// Makes a change of the whole store. A table shows the label and one member of the response.
+int change_store(Session& session, const char* target, const char* label, const char* member) {
+  int exit = Exit::ok;
+  const auto result = session.post(target, Json::object(), exit);
+  if (result && session.out().is_table())
+    session.out().raw(label + cell_at(*result, member) + "\n");
+  else if (result)
+    session.out().document(*result);
+  return exit;
+}
+
 Command state_status_command() {
   return {
       .noun = "state",
@@ -174,13 +185,38 @@ Command state_prune_command() {
       .run = [](Session& session) -> int {
         if (const auto exit = session.confirm("Delete the rows without a state", "prune"))
           return *exit;
-        int exit = Exit::ok;
-        const auto result = session.post("/v1/state/prune", Json::object(), exit);
-        if (result && session.out().is_table())
-          session.out().raw("deleted rows: " + cell_at(*result, "deletedRows") + "\n");
-        else if (result)
-          session.out().document(*result);
-        return exit;
+        return change_store(session, "/v1/state/prune", "deleted rows: ", "deletedRows");
+      },
+  };
+}
+
+Command state_reassign_command() {
+  return {
+      .noun = "state",
+      .verb = "reassign",
+      .summary = "Assign the store to the actor system of the node; other systems are then refused",
+      .http = "POST /v1/state/reassign",
+      .examples = {"goaktctl state reassign -y"},
+      .run = [](Session& session) -> int {
+        if (const auto exit = session.confirm("Take the store from its actor system", "reassign"))
+          return *exit;
+        return change_store(session, "/v1/state/reassign", "the store belongs to ", "system");
+      },
+  };
+}
+
+Command state_acknowledge_loss_command() {
+  return {
+      .noun = "state",
+      .verb = "acknowledge-loss",
+      .summary = "Delete the records of data that the database has lost, which ends the finding",
+      .http = "POST /v1/state/acknowledge-loss",
+      .examples = {"goaktctl state acknowledge-loss -y"},
+      .run = [](Session& session) -> int {
+        if (const auto exit = session.confirm("Delete the records of lost data", "acknowledge"))
+          return *exit;
+        return change_store(session, "/v1/state/acknowledge-loss",
+                            "acknowledged actors: ", "lostActors");
       },
   };
 }
@@ -339,6 +375,8 @@ std::vector<Command> state_commands() {
                         "DELETE", "", "dropped", "Drop"),
       state_events_command(),
       state_backup_command(),
+      state_reassign_command(),
+      state_acknowledge_loss_command(),
       listing_messages({.noun = "reminder",
                         .verb = "list",
                         .summary = "List the reminders of durable actors",

@@ -215,6 +215,11 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   }
   if (settings.text("state.engine") == "postgres")
     checks.requires_value("state.engine", "state.postgres.url");
+  // PostgreSQL would truncate a longer name, so two systems could get the same schema.
+  if (const std::string& schema = settings.text("state.postgres.schema");
+      schema.size() > 63 || schema.starts_with("pg_"))
+    checks.report("state.postgres.schema",
+                  "must have at most 63 characters, and not start with pg_");
   check_remoting(settings, checks);
   check_cluster(settings, checks);
   if (check_files) {
@@ -248,6 +253,8 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
       settings.number("cluster.replica-count") == 1)
     checks.report("cluster.replica-count",
                   "with a single copy, the records of a lost member are lost");
+  if (!settings.is_default("state.postgres.schema") && settings.text("state.engine") != "postgres")
+    checks.report("state.postgres.schema", "has no effect unless state.engine is \"postgres\"");
   if (!settings.text("state.postgres.url").empty() && settings.text("state.engine") != "postgres")
     checks.report("state.postgres.url", "has no effect unless state.engine is \"postgres\"");
   if (settings.text("admin.listen").empty() && settings.text("admin.socket").empty())

@@ -183,7 +183,8 @@ void count_crash(node::Node& node, const Logger& log) {
   if (node.relocator() != nullptr)
     report(node.relocator()->count_crash(std::string(actor.top_level), cause));
   if (actor.durable_id.empty()) return;
-  const auto database = state_client(node.system())->options().engine->connect();
+  const auto database =
+      state_client(node.system())->options().engine->connect(node.system().name());
   report(
       state::count_crash(*database, std::string(actor.durable_id), actor.durable_message, cause));
 }

@@ -61,7 +61,8 @@ Result<std::shared_ptr<state::Engine>> open_state_engine(const config::Settings&
                                      .event_retention = settings.duration("state.event-retention")};
   const std::string& engine = settings.text("state.engine");
   if (engine == "memory") return state::open_memory(nullptr, options);
-  if (engine == "postgres") return state::open_postgres(std::move(url), options);
+  if (engine == "postgres")
+    return state::open_postgres(std::move(url), options, settings.text("state.postgres.schema"));
   return open_sqlite_file(sqlite_path(settings), options);
 }
 
@@ -73,10 +74,10 @@ Status try_state_engine(const config::Settings& settings, const Kinds& kinds) {
     return {};
   GOAKT_TRY(const auto engine,
             open_state_engine(settings, [&] { return settings.text("state.postgres.url"); }));
-  auto id = engine->connect()->store_id();
-  if (id) return {};
-  return unexpected(
-      std::move(id).error().while_doing(is_sqlite ? "state.sqlite.path" : "state.postgres.url"));
+  Status checked = engine->check(settings.text("system.name"));
+  if (checked) return {};
+  return unexpected(std::move(checked).error().while_doing(is_sqlite ? "state.sqlite.path"
+                                                                     : "state.postgres.url"));
 }
 
 }  // namespace goakt::node

@@ -47,7 +47,8 @@ class DatabaseUrl {
 [[nodiscard]] Result<std::shared_ptr<state::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url);
 
-// Connects to the database, if the node needs one, and reads from it. Creates no file. Blocks.
+// Connects to the database, if the node needs one, and checks that the node could use it. Creates
+// no file, and neither migrates nor claims a store. Blocks.
 [[nodiscard]] GOAKT_API Status try_state_engine(const config::Settings& settings,
                                                 const Kinds& kinds);
 

@@ -10,6 +10,7 @@ namespace goakt::state {
 Activation::Activation(std::string id, const Loaded& row, bool verifies_reads)
     : id_(std::move(id)),
       token_(row.token),
+      created_(row.created),
       verifies_reads_(verifies_reads),
       version_(row.version),
       has_state_(!row.state.type.empty()) {}
@@ -64,14 +65,14 @@ Save Activation::begin_save() {
   for (const Effect& effect : changes.effects)
     if (effect.op == Effect::Op::done || effect.op == Effect::Op::fail)
       in_flight_->settled.push_back(effect.number);
-  return {id_, token_, ++version_, std::move(changes.state), std::move(changes.effects)};
+  return {id_, token_, ++version_, std::move(changes.state), std::move(changes.effects), created_};
 }
 
 Verify Activation::begin_verify(bool fetches) {
   has_just_fetched_ = fetches;
   if (fetches) may_have_messages_ = false;
   in_flight_ = InFlight{.covers = unsent_.empty() ? last_step_ : first_unsent_ - 1};
-  return {id_, token_, version_, fetches ? kMaxFetched : 0};
+  return {id_, token_, version_, fetches ? kMaxFetched : 0, created_};
 }
 
 // It does not check the token, so it confirms nothing.
@@ -101,7 +102,7 @@ ErrorCode Activation::error_of(Step step, ErrorCode cause) const {
 
 std::optional<Save> Activation::release() const {
   if (has_state_ || unconfirmed() != 0) return {};
-  return Save{id_, token_, version_ + 1, {}, {Effect{Effect::Op::release}}};
+  return Save{id_, token_, version_ + 1, {}, {Effect{Effect::Op::release}}, created_};
 }
 
 }  // namespace goakt::state

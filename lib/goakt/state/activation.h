@@ -89,6 +89,7 @@ class Activation {
 
   const std::string id_;
   const Uuid token_;
+  const std::int64_t created_;
   const bool verifies_reads_;
   std::int64_t version_;  // the last one that was sent
   bool has_state_;

@@ -50,19 +50,29 @@ Results load(Connection& connection, const std::vector<CallPtr>& calls) {
   return results;
 }
 
-Results save(Connection& connection, const std::vector<CallPtr>& calls) {
+Results save(Connection& connection, const std::vector<CallPtr>& calls,
+             std::vector<CallPtr>& lost) {
   GOAKT_TRY(const auto saved, connection.save(requests_of<Save>(calls)));
   Results::value_type results(calls.size());
-  for (std::size_t i = 0; i < calls.size(); ++i)
-    if (saved[i]) results[i].emplace();
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    if (saved[i])
+      results[i].emplace();
+    else if (saved[i].error() == Refusal::lost)
+      lost.push_back(calls[i]);
+  }
   return results;
 }
 
-Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
+Results verify(Connection& connection, const std::vector<CallPtr>& calls,
+               std::vector<CallPtr>& lost) {
   GOAKT_TRY(auto verified, connection.verify(requests_of<Verify>(calls)));
   Results::value_type results(calls.size());
-  for (std::size_t i = 0; i < calls.size(); ++i)
-    if (verified[i]) results[i] = Response{.messages = std::move(*verified[i])};
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    if (verified[i])
+      results[i] = Response{.messages = std::move(*verified[i])};
+    else if (verified[i].error() == Refusal::lost)
+      lost.push_back(calls[i]);
+  }
   return results;
 }
 
@@ -73,13 +83,9 @@ Results look_up(Connection& connection, const std::vector<CallPtr>& calls) {
   return results;
 }
 
-Results poll(Connection& connection, const Poll& request) {
-  Response response;
-  if (request.reads_backlog) {
-    GOAKT_TRY(response.backlog, connection.backlog());
-  }
-  GOAKT_TRY(response.due_actors, connection.poll());
-  return Results::value_type{std::move(response)};
+Results probe(Connection& connection) {
+  GOAKT_CHECK(connection.store_id());
+  return Results::value_type{Response()};
 }
 
 // Returns the error of a call that will not be sent again.
@@ -93,10 +99,10 @@ Batcher::Finished give_up(CallPtr call, ErrorCode code, const std::string& reaso
 void Batch::execute(Connection& connection) {
   const Request& first = calls.front()->request;
   results = std::holds_alternative<Load>(first)     ? load(connection, calls)
-            : std::holds_alternative<Save>(first)   ? save(connection, calls)
-            : std::holds_alternative<Verify>(first) ? verify(connection, calls)
+            : std::holds_alternative<Save>(first)   ? save(connection, calls, lost)
+            : std::holds_alternative<Verify>(first) ? verify(connection, calls, lost)
             : std::holds_alternative<Lookup>(first) ? look_up(connection, calls)
-                                                    : poll(connection, std::get<Poll>(first));
+                                                    : probe(connection);
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {
@@ -155,11 +161,13 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
   if (batch.results) {
     finished.reserve(batch.calls.size());
     for (std::size_t i = 0; i < batch.calls.size(); ++i) {
+      const bool is_lost = std::ranges::count(batch.lost, batch.calls[i]) != 0;
       if (auto& response = (*batch.results)[i])
         finished.push_back({std::move(batch.calls[i]), std::move(*response)});
       else
         finished.push_back(give_up(std::move(batch.calls[i]), ErrorCode::state_conflict,
-                                   "another activation has loaded the actor"));
+                                   is_lost ? "the database has lost committed changes of the actor"
+                                           : "another activation has loaded the actor"));
     }
     return finished;
   }

@@ -23,19 +23,16 @@ struct Load {
   std::string id;
 };
 
-struct Poll {
-  bool reads_backlog = false;
-};
+// Only finds out whether the database serves requests.
+struct Probe {};
 
-using Request = std::variant<Load, Save, Verify, Lookup, Poll>;
+using Request = std::variant<Load, Save, Verify, Lookup, Probe>;
 
 // Only the member for the type of the request is set.
 struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};
   Found reply = {};
-  std::vector<std::string> due_actors = {};
-  std::optional<Backlog> backlog = {};
 };
 
 // A request from its submission until it has a result.
@@ -68,6 +65,8 @@ struct Batch {
   std::vector<CallPtr> calls;
   // For each call; no value if its request was refused.
   Result<std::vector<std::optional<Response>>> results = {};
+  // The calls that were refused with Refusal::lost.
+  std::vector<CallPtr> lost = {};
 };
 
 // Group commit, without I/O: a connection that becomes free takes the requests that have arrived

@@ -1,5 +1,7 @@
 #include "goakt/state/client.h"
 
+#include "goakt/base/checked_time.h"
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -10,7 +12,10 @@ namespace {
 
 // How long a connection rests after the database has not served it.
 constexpr auto kRetryDelay = std::chrono::milliseconds(100);
-constexpr unsigned kPollsPerBacklog = 16;
+constexpr auto kChoreRetryDelay = std::chrono::seconds(1);
+constexpr auto kBacklogInterval = std::chrono::seconds(4);
+// While polls succeed, no probe is needed.
+constexpr auto kMaxSilence = 2 * Client::kPollInterval;
 constexpr auto kWarningInterval = std::chrono::seconds(10);
 
 }  // namespace
@@ -38,6 +43,9 @@ CallPtr Client::submit(Request request, Call::Done done) {
 }
 
 void Client::dispatch() {
+  for (; free_connections_ > 0 && !due_chores_.empty();
+       --free_connections_, due_chores_.pop_front())
+    due_chores_.front()();
   for (; free_connections_ > 0; --free_connections_) {
     auto taken = batcher_.take();
     if (!taken) break;
@@ -88,10 +96,11 @@ void Client::record(const Batch& batch, Duration duration) {
     metrics_.batch_size.record(batch.calls.size());
   if (batch.results) {
     last_error_.clear();
-    for (const auto& response : *batch.results) {
+    last_success_ = host_.clock.now();
+    for (const auto& response : *batch.results)
       if (!response) ++metrics_.conflicts;
-      if (response && response->backlog) metrics_.backlog = *response->backlog;
-    }
+    metrics_.conflicts -= batch.lost.size();
+    for (const CallPtr& call : batch.lost) report_loss(*call);
     return;
   }
   last_error_ = batch.results.error().message();
@@ -111,21 +120,105 @@ void Client::wake_receivers(const Call& call) const {
       host_.wake(effect.key);
 }
 
-void Client::start_polling() {
-  if (!is_polling_.exchange(true)) poll(0);
+void Client::report_loss(const Call& call) {
+  const auto* save = std::get_if<Save>(&call.request);
+  const std::string& id = save ? save->id : std::get<Verify>(call.request).id;
+  const std::int64_t seen = save ? save->version - 1 : std::get<Verify>(call.request).version;
+  host_.logger.error("data loss: the database lacks a version that it has committed",
+                     {{"actor", id}, {"version", seen}});
+  ++metrics_.losses;
+  // The finding does not wait for the next reading of the backlog.
+  if (metrics_.backlog.lost_actors == 0) {
+    metrics_.backlog.lost_actors = 1;
+    metrics_.backlog.first_lost = id;
+  }
 }
 
-void Client::poll(unsigned number) {
-  submit(Poll{.reads_backlog = number % kPollsPerBacklog == 0}, [this, number](
-                                                                    Result<Response> response) {
-    std::vector<std::string> ids;
-    if (response) ids = std::move(response->due_actors);
-    const bool has_more = ids.size() >= kMaxPolled;
-    std::ranges::sort(ids);
-    ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-    for (const std::string& id : ids) host_.wake(id);
-    host_.timers(has_more ? Duration::zero() : kPollInterval, [this, number] { poll(number + 1); });
+template <class T>
+void Client::repeat(Chore& chore, Result<T> (Connection::*request)(),
+                    Duration (Client::*on_result)(T)) {
+  const auto result = std::make_shared<Result<T>>();
+  const auto execute = [admit = options_.admit, request, result](Connection& connection) {
+    if (Status admitted = admit ? admit(connection) : Status(); !admitted)
+      *result = unexpected(std::move(admitted).error());
+    else
+      *result = (connection.*request)();
+  };
+  const auto done = [this, &chore, request, on_result, result](TimePoint began) {
+    record_chore(chore, *result ? nullptr : &result->error(), began);
+    const Duration delay = *result ? (this->*on_result)(std::move(**result)) : kChoreRetryDelay;
+    // First, so that a waiting batch gets its turn even if the delay is zero.
+    free_connection();
+    host_.timers(delay, [this, &chore, request, on_result] { repeat(chore, request, on_result); });
+  };
+  MutexLock lock(mutex_);
+  due_chores_.emplace_back([this, execute, done] {
+    options_.pool->run(execute, std::bind_front(done, host_.clock.now()));
   });
+  dispatch();
+}
+
+void Client::record_chore(Chore& chore, const Error* error, TimePoint began) {
+  MutexLock lock(mutex_);
+  const TimePoint now = host_.clock.now();
+  metrics_.request_ns.record(static_cast<std::uint64_t>((now - began).count()));
+  if (error == nullptr) {
+    last_success_ = now;
+    chore.failing_since.reset();
+    return;
+  }
+  // An outage is reported as such.
+  if (!chore.failing_since || !is_available()) chore.failing_since = now;
+  chore.error = error->message();
+  if (const Status health = health_of(chore); !health && now >= chore.next_warning) {
+    chore.next_warning = now + kWarningInterval;
+    host_.logger.log(LogLevel::warn, "a background request to the state store keeps failing",
+                     health.error());
+  }
+}
+
+Status Client::health_of(const Chore& chore) const {
+  if (!chore.failing_since || last_success_ < time_after(*chore.failing_since, options_.timeout))
+    return {};
+  return fail(ErrorCode::state_unavailable, std::string(chore.consequence) + ": " + chore.error);
+}
+
+Status Client::background_health() const {
+  MutexLock lock(mutex_);
+  GOAKT_CHECK(health_of(poll_));
+  return health_of(backlog_);
+}
+
+void Client::start_polling() {
+  if (is_polling_.exchange(true)) return;
+  probe_if_silent();
+  repeat(poll_, &Connection::poll, &Client::wake_polled);
+  repeat(backlog_, &Connection::backlog, &Client::keep_backlog);
+}
+
+Duration Client::wake_polled(std::vector<std::string> ids) {
+  const bool has_more = ids.size() >= kMaxPolled;
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+  for (const std::string& id : ids) host_.wake(id);
+  return has_more ? Duration::zero() : kPollInterval;
+}
+
+Duration Client::keep_backlog(Backlog backlog) {
+  MutexLock lock(mutex_);
+  metrics_.backlog = std::move(backlog);
+  return kBacklogInterval;
+}
+
+void Client::probe_if_silent() {
+  const auto again_after = [this](Duration delay) {
+    host_.timers(delay, [this] { probe_if_silent(); });
+  };
+  MutexLock lock(mutex_);
+  const TimePoint due = last_success_ + kMaxSilence, now = host_.clock.now();
+  lock.unlock();
+  if (now < due) return again_after(due - now);
+  submit(Probe(), [again_after](Result<Response>) { again_after(kMaxSilence); });
 }
 
 bool Client::is_available() const {

@@ -13,10 +13,13 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt::state {
 
@@ -25,12 +28,17 @@ struct ClientMetrics {
   Histogram request_ns;           // the duration of each batch
   Histogram batch_size;           // the requests in each batch of saves
   std::size_t pending_bytes = 0;  // of changes that are not committed
-  std::uint64_t conflicts = 0;    // refused saves and verifies
+  std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
+  std::uint64_t losses = 0;       // those with Refusal::lost
   Backlog backlog;                // of the whole database, a few seconds ago
 };
 
 // Sends the requests of all durable actors of a node in batches, and polls for due messages.
 // Thread-safe.
+//
+// The poll and the reading of the backlog are background requests. They use other tables and
+// privileges than the actors, so their failures say nothing about availability. If no request
+// succeeds for a moment, a Probe finds out.
 class GOAKT_API Client {
  public:
   static constexpr auto kPollInterval = std::chrono::milliseconds(250);
@@ -59,10 +67,13 @@ class GOAKT_API Client {
   // Waits for the requests that can be sent at once.
   void close();
 
-  // Returns false if a request has had no result for Options::timeout.
+  // Returns false if a request of an actor, or a probe, has had no result for Options::timeout.
   bool is_available() const;
   // Error: state_unavailable, with the last error of the database.
   Status health() const;
+  // Error: state_unavailable, if a background request has failed for Options::timeout while others
+  // have succeeded.
+  Status background_health() const;
 
   // Actors count the changes that they have not committed yet.
   void add_pending_bytes(std::ptrdiff_t bytes) { pending_bytes_ += bytes; }
@@ -72,12 +83,29 @@ class GOAKT_API Client {
   ClientMetrics metrics() const;
 
  private:
+  // A background request, and its failures since its last success.
+  struct Chore {
+    const char* const consequence;  // of a lasting failure
+    std::optional<TimePoint> failing_since = {};
+    std::string error = {};
+    TimePoint next_warning = {};
+  };
+
   void dispatch() GOAKT_REQUIRES(mutex_);
   void finish(Batch batch, TimePoint began);
   void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
   void free_connection();
   void wake_receivers(const Call& call) const;
-  void poll(unsigned number);
+  void report_loss(const Call& call) GOAKT_REQUIRES(mutex_);
+
+  // Sends the request again and again. `on_result` returns the delay until the next time.
+  template <class T>
+  void repeat(Chore& chore, Result<T> (Connection::*request)(), Duration (Client::*on_result)(T));
+  void record_chore(Chore& chore, const Error* error, TimePoint began);
+  Status health_of(const Chore& chore) const GOAKT_REQUIRES(mutex_);
+  Duration wake_polled(std::vector<std::string> ids);
+  Duration keep_backlog(Backlog backlog);
+  void probe_if_silent();
 
   const Options options_;
   const Host host_;
@@ -88,6 +116,12 @@ class GOAKT_API Client {
   mutable Mutex mutex_;
   Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
   std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
+  // Each takes the next free connection.
+  std::deque<std::function<void()>> due_chores_ GOAKT_GUARDED_BY(mutex_);
+  // The mutex guards their members.
+  Chore poll_{"the poll fails, so reminders, retries of durable messages and the feed stall"};
+  Chore backlog_{"the backlog cannot be read, so failed messages and lost data are not reported"};
+  TimePoint last_success_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // empty after a success
   TimePoint next_warning_ GOAKT_GUARDED_BY(mutex_){};
   ClientMetrics metrics_ GOAKT_GUARDED_BY(mutex_);

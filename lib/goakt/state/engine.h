@@ -18,6 +18,9 @@
 // An actor's id is KIND/NAME. Its row has a token, a version and its state. A load replaces the
 // token, and all other requests of the actor are conditional on it, so the database alone decides
 // which activation may write.
+//
+// The versions of a row only increase. A row that is removed leaves a tombstone, so a refused
+// request also shows whether the database has lost a version that the activation saw committed.
 namespace goakt::state {
 
 // The state of an actor as it is stored.
@@ -63,6 +66,10 @@ inline constexpr std::size_t kMaxExpiredKeys = 10'000;
 // How long a poll does not return an actor again for the same message.
 inline constexpr auto kWakeInterval = std::chrono::seconds(5);
 
+// How long the tombstone of a removed row is kept. Afterwards, the absence of any row that was
+// created before that one no longer counts as a loss.
+inline constexpr std::chrono::seconds kTombstoneTime = std::chrono::hours(1);
+
 // Stands for "until an operator retries it".
 inline constexpr std::chrono::seconds kQuarantineTime = std::chrono::days(36'500);
 
@@ -79,6 +86,17 @@ struct Loaded {
   // The idempotency keys that have not expired, up to EngineOptions::max_loaded_keys.
   std::vector<std::string> keys = {};
   bool has_more_keys = false;  // than that
+  // Distinguishes the row from earlier and later ones of the actor. It is greater for newer rows.
+  std::int64_t created = 0;
+};
+
+// Why the database refuses a Save or a Verify.
+enum class Refusal : std::uint8_t {
+  // The row was loaded again or removed.
+  fenced,
+  // The row is below the version that the request builds on, or is missing without a tombstone. The
+  // database keeps a record of this; see Backlog::lost_actors.
+  lost,
 };
 
 // Writes `version` with its effects, if the row has this token and the version before. If the row
@@ -89,10 +107,14 @@ struct Save {
   std::int64_t version = 0;          // the new one
   std::optional<Value> state = {};   // no value: the state is unchanged
   std::vector<Effect> effects = {};  // in the order in which they are applied
+  std::int64_t created = 0;          // of its load
 
   // Of the state and the effects, in bytes.
   std::size_t size() const { return size_of(state, effects); }
 };
+
+// The result of a Save.
+using Saved = tl::expected<void, Refusal>;
 
 // A fetch ends after the message with which the bodies reach this size.
 inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
@@ -103,6 +125,7 @@ struct Verify {
   Uuid token;                // of its load
   std::int64_t version = 0;  // of its last save
   std::size_t limit = 0;     // 0 fetches nothing
+  std::int64_t created = 0;  // of its load
 };
 
 // A durable message or a reminder, as its receiver fetches it.
@@ -118,8 +141,8 @@ inline bool forgets(const Effect& effect, const DueMessage& message) {
          (effect.key.empty() || effect.key == message.reminder);
 }
 
-// The result of a Verify: the messages in the order of their numbers, or no value if it is refused.
-using Verified = std::optional<std::vector<DueMessage>>;
+// The result of a Verify: the messages in the order of their numbers.
+using Verified = tl::expected<std::vector<DueMessage>, Refusal>;
 
 // Reads the reply that is stored under an idempotency key. It needs no token: a stored reply is
 // committed, and if an activation that is fenced finds none, its save is refused.
@@ -131,13 +154,15 @@ struct Lookup {
 // The result of a Lookup: the body, or no value if the key is unknown or has expired.
 using Found = std::optional<std::string>;
 
-// The messages and reminders that do not get through.
+// The messages and reminders that do not get through, and the losses that await an operator.
 struct Backlog {
   // Bounds the cost of reading it. If more rows have failed or are due, the values are too low.
   static constexpr std::int64_t kMaxRows = 10'000;
 
-  std::int64_t failed = 0;  // those whose last attempt has failed
-  Duration delay{};         // how long the oldest due one has been due
+  std::int64_t failed = 0;       // those whose last attempt has failed
+  Duration delay{};              // how long the oldest due one has been due
+  std::int64_t lost_actors = 0;  // with a Refusal::lost that has not been acknowledged
+  std::string first_lost = {};   // the lowest of their ids
 };
 
 // The identity and the contents of a store.
@@ -210,20 +235,27 @@ class Connection {
 
   // Gives each row a new random token, creating it if necessary, and then reads it.
   virtual Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) = 0;
-  // Applies the saves in one transaction. A result is false if that save is refused.
-  virtual Result<std::vector<bool>> save(std::span<const Save* const> saves) = 0;
-  // Reads only.
+  // Applies the saves in one transaction.
+  virtual Result<std::vector<Saved>> save(std::span<const Save* const> saves) = 0;
+  // Reads only, except to record a loss.
   virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
   // Reads only.
   virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
   // Returns the ids, possibly repeated, of up to kMaxPolled messages whose receivers should be
-  // woken. Also gives new events their positions, and removes some expired events and keys.
+  // woken. Also gives new events their positions, and removes some expired events, keys and
+  // tombstones.
   virtual Result<std::vector<std::string>> poll() = 0;
 
   // -- Requests of operators
 
   // Returns the id of the store, without reading its tables.
   virtual Result<Uuid> store_id() = 0;
+  // Returns the name of the actor system that the store belongs to. It is empty if there is none.
+  virtual Result<std::string> owner() = 0;
+  // Gives the store to that actor system. Later requests of all others are refused.
+  virtual Status reassign(std::string_view system) = 0;
+  // Removes the records of losses. Returns their number.
+  virtual Result<std::int64_t> acknowledge_losses() = 0;
   // Reads only indexed rows, so nodes call it regularly.
   virtual Result<Backlog> backlog() = 0;
   // Counts the rows of all tables.
@@ -275,8 +307,17 @@ class Engine {
   Engine& operator=(const Engine&) = delete;
   virtual ~Engine() = default;
 
-  // Does no I/O. The connection may outlive the engine.
-  virtual std::unique_ptr<Connection> connect() = 0;
+  // Returns a connection for the actor system of that name. Does no I/O. The connection may outlive
+  // the engine.
+  //
+  // A request first migrates a store with an older layout. A store belongs to the first system that
+  // uses it, and refuses the requests of others with state_unavailable. A connection without a name
+  // is for tools: it neither claims a store nor is refused by one.
+  virtual std::unique_ptr<Connection> connect(std::string_view system = {}) = 0;
+
+  // Returns an error if that system could not use the store. Neither migrates nor claims it, so the
+  // nodes that use it are not affected. Blocks.
+  virtual Status check(std::string_view system) = 0;
 };
 
 }  // namespace goakt::state

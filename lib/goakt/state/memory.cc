@@ -15,7 +15,8 @@ namespace goakt::state {
 namespace {
 
 struct Actor {
-  Uuid token;
+  std::int64_t created = 0;
+  Uuid token = {};
   std::int64_t version = 0;
   Value state = {};
 };
@@ -44,6 +45,10 @@ struct Tables {
   std::deque<EventRow> events = {};
   std::map<ReplyKey, Reply> replies = {};
   std::set<std::pair<WallTime, ReplyKey>> expiries = {};  // of the replies
+  std::map<std::int64_t, WallTime> tombstones = {};       // their expiries, by Actor::created
+  std::int64_t forgotten = 0;  // the greatest key of a tombstone that has expired
+  std::set<std::string> losses = {};
+  std::int64_t last_created = 0;
   std::int64_t last_message = 0;
   std::int64_t last_event = 0;
 };
@@ -58,20 +63,27 @@ class MemoryConnection final : public Connection {
     std::vector<Loaded> rows;
     for (const std::string_view id : ids) {
       Actor& actor = db_->actors[std::string(id)];
+      if (actor.created == 0) actor.created = ++db_->last_created;
       actor.token = Uuid::random();
-      rows.push_back({actor.token, actor.version, actor.state});
+      rows.push_back({.token = actor.token,
+                      .version = actor.version,
+                      .state = actor.state,
+                      .created = actor.created});
       read_keys(std::string(id), rows.back());
     }
     return rows;
   }
 
-  Result<std::vector<bool>> save(std::span<const Save* const> saves) override {
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
     MutexLock lock(db_->mutex);
-    std::vector<bool> saved;
+    std::vector<Saved> saved;
     for (const Save* request : saves) {
       Actor* const actor = find(request->id, request->token);
       const bool is_new = actor != nullptr && actor->version == request->version - 1;
-      saved.push_back(is_new || (actor != nullptr && actor->version == request->version));
+      if (is_new || (actor != nullptr && actor->version == request->version))
+        saved.emplace_back();
+      else
+        saved.push_back(refuse(request->id, request->created, request->version - 1));
       if (!is_new) continue;
       actor->version = request->version;
       if (request->state) actor->state = *request->state;
@@ -86,8 +98,10 @@ class MemoryConnection final : public Connection {
     for (const Verify* request : verifies) {
       Verified& due = results.emplace_back();
       const Actor* const actor = find(request->id, request->token);
-      if (actor == nullptr || actor->version != request->version) continue;
-      due.emplace();
+      if (actor == nullptr || actor->version != request->version) {
+        due = refuse(request->id, request->created, request->version);
+        continue;
+      }
       std::size_t bytes = 0;
       for (auto it = first_of(request->id);
            is_of(it, request->id) && due->size() < request->limit && bytes < kMaxFetchedBytes; ++it)
@@ -122,14 +136,28 @@ class MemoryConnection final : public Connection {
     for (auto& expiries = db_->expiries; !expiries.empty() && expiries.begin()->first <= now();
          expiries.erase(expiries.begin()))
       db_->replies.erase(expiries.begin()->second);
+    for (auto& tombstones = db_->tombstones;
+         !tombstones.empty() && tombstones.begin()->second <= now();
+         tombstones.erase(tombstones.begin()))
+      db_->forgotten = std::max(db_->forgotten, tombstones.begin()->first);
     return ids;
   }
 
   Result<Uuid> store_id() override { return db_->store; }
 
+  Result<std::string> owner() override { return std::string(); }
+
+  Status reassign(std::string_view) override { return {}; }
+
+  Result<std::int64_t> acknowledge_losses() override {
+    MutexLock lock(db_->mutex);
+    return std::ssize(std::exchange(db_->losses, {}));
+  }
+
   Result<Backlog> backlog() override {
     MutexLock lock(db_->mutex);
-    Backlog backlog;
+    Backlog backlog{.lost_actors = std::ssize(db_->losses)};
+    if (!db_->losses.empty()) backlog.first_lost = *db_->losses.begin();
     for (const auto& [key, message] : db_->messages) {
       if (message.row.attempts > 0) ++backlog.failed;
       backlog.delay = std::max(backlog.delay, now() - message.row.due);
@@ -208,8 +236,11 @@ class MemoryConnection final : public Connection {
 
   Result<std::int64_t> prune() override {
     MutexLock lock(db_->mutex);
-    return std::erase_if(db_->actors,
-                         [](const auto& entry) { return entry.second.state.type.empty(); });
+    return std::erase_if(db_->actors, [&](const auto& entry) {
+      const Actor& actor = entry.second;
+      if (actor.state.type.empty() && actor.version > 0) add_tombstone(actor);
+      return actor.state.type.empty();
+    });
   }
 
   Status backup(const std::string&) override {
@@ -229,6 +260,21 @@ class MemoryConnection final : public Connection {
   Actor* find(const std::string& id, Uuid token) {
     const auto found = db_->actors.find(id);
     return found != db_->actors.end() && found->second.token == token ? &found->second : nullptr;
+  }
+
+  void add_tombstone(const Actor& actor) {
+    db_->tombstones[actor.created] = now() + kTombstoneTime;
+  }
+
+  // Refuses the request of an activation that has seen that version of that row committed.
+  tl::unexpected<Refusal> refuse(const std::string& id, std::int64_t created, std::int64_t seen) {
+    const auto found = db_->actors.find(id);
+    const bool is_lost =
+        found != db_->actors.end() && found->second.created == created
+            ? found->second.version < seen
+            : seen > 0 && created > db_->forgotten && !db_->tombstones.contains(created);
+    if (is_lost) db_->losses.insert(id);
+    return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
   }
 
   Messages::iterator first_of(const std::string& id) { return db_->messages.lower_bound({id, 0}); }
@@ -292,7 +338,11 @@ class MemoryConnection final : public Connection {
             {id, effect.key},
             {effect.body, time_after(now(), std::chrono::milliseconds(effect.number))});
       case Effect::Op::release:
-        if (db_->actors[id].state.type.empty()) db_->actors.erase(id);
+        if (const Actor& actor = db_->actors[id]; actor.state.type.empty()) {
+          // No activation sees the version that the release itself has written.
+          if (actor.version > 1) add_tombstone(actor);
+          db_->actors.erase(id);
+        }
         return;
     }
   }
@@ -305,9 +355,11 @@ class MemoryEngine final : public Engine {
   MemoryEngine(std::shared_ptr<const Clock> clock, const EngineOptions& options)
       : tables_(new Tables{std::move(clock), options}) {}
 
-  std::unique_ptr<Connection> connect() override {
+  std::unique_ptr<Connection> connect(std::string_view) override {
     return std::make_unique<MemoryConnection>(tables_);
   }
+
+  Status check(std::string_view) override { return {}; }
 
  private:
   const std::shared_ptr<Tables> tables_;

@@ -15,9 +15,9 @@ namespace {
 
 class ThreadPool final : public Pool {
  public:
-  ThreadPool(Engine& engine, std::size_t connections) {
+  ThreadPool(Engine& engine, std::string_view system, std::size_t connections) {
     for (std::size_t i = 0; i < connections; ++i)
-      threads_.emplace_back([this, connection = engine.connect()] { serve(*connection); });
+      threads_.emplace_back([this, connection = engine.connect(system)] { serve(*connection); });
   }
 
   ~ThreadPool() override { close(); }
@@ -72,8 +72,9 @@ class ThreadPool final : public Pool {
 
 }  // namespace
 
-std::shared_ptr<Pool> make_thread_pool(Engine& engine, std::size_t connections) {
-  return std::make_shared<ThreadPool>(engine, connections);
+std::shared_ptr<Pool> make_thread_pool(Engine& engine, std::string_view system,
+                                       std::size_t connections) {
+  return std::make_shared<ThreadPool>(engine, system, connections);
 }
 
 }  // namespace goakt::state

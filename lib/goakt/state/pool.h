@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string_view>
 
 namespace goakt::state {
 
@@ -23,7 +24,8 @@ class Pool {
   virtual void close() {}
 };
 
-// Returns a pool with one thread for each connection.
-std::shared_ptr<Pool> make_thread_pool(Engine& engine, std::size_t connections);
+// Returns a pool with one thread for each connection of the actor system.
+std::shared_ptr<Pool> make_thread_pool(Engine& engine, std::string_view system,
+                                       std::size_t connections);
 
 }  // namespace goakt::state

@@ -101,6 +101,7 @@ Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Rep
     GOAKT_TRY(applies, repair.condition(database));
     if (!applies) break;
     save.token = rows.front().token;
+    save.created = rows.front().created;
     save.version = rows.front().version + 1;
     GOAKT_TRY(const auto saved, database.save(saves));
     if (saved.front()) return save.version;

@@ -44,6 +44,8 @@ goakt_planted_fault(repeated-save-refused ${memory}
   "is_new || (actor != nullptr && actor->version == request->version)" "is_new")
 goakt_planted_fault(token-ignored ${memory}
   "found->second.token == token" "true")
+goakt_planted_fault(removed-row-reported-as-lost ${memory}
+  "!db_->tombstones.contains(created)" "true")
 goakt_planted_fault(reminder-fetched-early ${memory}
   "is_due(it->second.row)" "true")
 goakt_planted_fault(messages-not-polled ${memory}

@@ -49,7 +49,7 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return db_.load(ids); });
   }
 
-  Result<std::vector<bool>> save(std::span<const db::Save* const> saves) override {
+  Result<std::vector<db::Saved>> save(std::span<const db::Save* const> saves) override {
     if (arrives_late()) {
       count(Race::late_save);
       std::vector<db::Save> copy;
@@ -62,6 +62,7 @@ class Database::Attempt final : public db::Connection {
   Result<std::vector<db::Verified>> verify(std::span<const db::Verify* const> verifies) override {
     return respond([&] {
       auto results = *db_.connection_->verify(verifies);
+      db_.require_no_loss();
       for (std::size_t i = 0; i < verifies.size(); ++i)
         db_.scene_.ledger.on_verify(*verifies[i], results[i].has_value());
       return results;
@@ -78,7 +79,15 @@ class Database::Attempt final : public db::Connection {
 
   Result<db::Backlog> backlog() override { return db::Backlog(); }
 
-  Result<goakt::Uuid> store_id() override { return not_for_nodes(); }
+  Result<goakt::Uuid> store_id() override {
+    return respond([&] { return *db_.connection_->store_id(); });
+  }
+
+  Result<std::string> owner() override { return not_for_nodes(); }
+
+  Status reassign(std::string_view) override { return not_for_nodes(); }
+
+  Result<std::int64_t> acknowledge_losses() override { return not_for_nodes(); }
 
   Result<db::StoreStatus> status() override { return not_for_nodes(); }
 
@@ -217,7 +226,8 @@ void Database::put(ActorIndex actor, bool is_readable) {
     else
       ++state.bytes[1];  // The string now ends behind the message.
   }
-  save_later(scene_.world.up_to(scene_.latency), {{id, row.token, row.version + 1, state}});
+  save_later(scene_.world.up_to(scene_.latency),
+             {{id, row.token, row.version + 1, state, {}, row.created}});
 }
 
 void Database::prune() {
@@ -231,10 +241,16 @@ std::vector<db::Loaded> Database::load(std::span<const std::string_view> ids) {
   return rows;
 }
 
-std::vector<bool> Database::save(std::span<const db::Save* const> saves, TimePoint sent) {
+std::vector<db::Saved> Database::save(std::span<const db::Save* const> saves, TimePoint sent) {
   auto saved = *connection_->save(saves);
+  require_no_loss();
   scene_.ledger.on_saves(saves, saved, sent);
   return saved;
+}
+
+// This database never loses a commit, so each report is a false alarm.
+void Database::require_no_loss() {
+  scene_.ledger.require(*connection_->acknowledge_losses() == 0, "loss", "a loss is reported");
 }
 
 void Database::save_later(Duration delay, std::vector<db::Save> saves) {

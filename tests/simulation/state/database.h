@@ -39,7 +39,8 @@ class Database {
   class Link;
 
   std::vector<db::Loaded> load(std::span<const std::string_view> ids);
-  std::vector<bool> save(std::span<const db::Save* const> saves, TimePoint sent);
+  std::vector<db::Saved> save(std::span<const db::Save* const> saves, TimePoint sent);
+  void require_no_loss();
   void save_later(Duration delay, std::vector<db::Save> saves);
   void later(Duration delay, std::function<void()> request);
 

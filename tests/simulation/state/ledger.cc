@@ -235,7 +235,7 @@ void Ledger::check_fence(const db::Save& save, bool is_saved, TimePoint sent) {
     actor.token.reset();
 }
 
-void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<bool>& saved,
+void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<db::Saved>& saved,
                       TimePoint sent) {
   if (violation_) return;
   if (saves.size() > 1) count(Race::batch_of_several);
@@ -244,7 +244,7 @@ void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<
   const std::vector<db::EventRow> events = read_events();
   for (std::size_t i = 0; i < saves.size(); ++i) {
     const std::string& id = saves[i]->id;
-    check_fence(*saves[i], saved[i], sent);
+    check_fence(*saves[i], saved[i].has_value(), sent);
     const auto row = *connection_->get_actor(id);
     const Id state = row ? run_in(row->state) : 0;
     std::vector<Id> stored, expected;

@@ -164,7 +164,7 @@ class Ledger {
 
   void on_loads(std::span<const std::string_view> ids, const std::vector<db::Loaded>& rows);
   // `sent` is when the request has left its node.
-  void on_saves(std::span<const db::Save* const> saves, const std::vector<bool>& saved,
+  void on_saves(std::span<const db::Save* const> saves, const std::vector<db::Saved>& saved,
                 TimePoint sent);
   void on_verify(const db::Verify& verify, bool is_verified);
   void on_prune();

@@ -160,9 +160,10 @@ struct Fixture {
   void store(state::Value value) const {
     const std::string_view id = "journal/a";
     const state::Loaded row = database->connection->load({&id, 1})->front();
-    const state::Save save{std::string(id), row.token, row.version + 1, std::move(value)};
+    const state::Save save{std::string(id),  row.token, row.version + 1,
+                           std::move(value), {},        row.created};
     const state::Save* const saves = &save;
-    REQUIRE(database->connection->save({&saves, 1})->front());
+    REQUIRE(database->connection->save({&saves, 1})->front().has_value());
   }
 
   void store(const std::string& text) const {

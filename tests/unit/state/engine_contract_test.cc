@@ -192,12 +192,13 @@ ON_EACH_ENGINE("the results of a batch have the order of its requests") {
     for (const T& request : requests) result.push_back(&request);
     return result;
   };
-  CHECK(value_of(db.save(pointers(saves))) == accepted);
+  const std::vector<Saved> saved = value_of(db.save(pointers(saves)));
 
   const std::vector<Verified> verified = value_of(db.verify(pointers(verifies)));
   const std::vector<Loaded> again = value_of(db.load(ids));
   for (std::size_t i = 0; i < names.size(); ++i) {
     REQUIRE(again.at(i).state.bytes == (accepted[i] ? names[i] : ""));
+    REQUIRE(saved.at(i).has_value() == accepted[i]);
     REQUIRE(verified.at(i).has_value() == accepted[i]);
     if (!accepted[i]) continue;
     REQUIRE(verified[i]->size() == i % 2);
@@ -314,6 +315,54 @@ ON_EACH_ENGINE("a release removes only a row without a state") {
   CHECK(again.row.version == 0);
   CHECK(again.row.token != actor.row.token);
   CHECK(again.due() == "x");
+}
+
+ON_EACH_ENGINE("a row that was fenced, released or pruned does not count as lost") {
+  const auto written = [&](const char* id) {
+    Writer actor(db, id);
+    actor.write("one");
+    actor.write("two");
+    return actor;
+  };
+  Writer fenced = written("a/1"), deleted = written("a/2"), recreated = written("a/3"),
+         pruned = written("a/4");
+  Writer(db, "a/1").write("three");
+  for (const char* id : {"a/2", "a/3"}) CHECK(value_of(apply_repair(db, delete_state(id))));
+  Writer(db, "a/3").write("again");
+  REQUIRE(pruned.save(pruned.next({}, Value{})));
+  Writer empty(db, "a/5"), released(db, "a/6");
+  Writer(db, "a/6").commit({{Op::release}});
+  CHECK(value_of(db.prune()) == 2);
+
+  for (const bool have_expired : {false, true}) {
+    CAPTURE(have_expired);
+    for (Writer* actor : {&fenced, &deleted, &recreated, &pruned, &empty, &released}) {
+      CAPTURE(actor->id);
+      CHECK(actor->refusal() == Refusal::fenced);
+    }
+    store.pass(2 * kTombstoneTime);
+    value_of(db.poll());
+  }
+  CHECK(value_of(db.backlog()).lost_actors == 0);
+}
+
+ON_EACH_ENGINE("a missing version or row is a loss, which is recorded until it is acknowledged") {
+  Writer behind(db, "a/1"), fenced(db, "a/2"), missing(db, "a/3");
+  for (Writer* actor : {&behind, &fenced}) actor->write("one");
+  const Writer other(db, "a/2");
+  CHECK(value_of(db.prune()) == 1);
+  // This is what the activations remember if the database has lost one save of each.
+  for (Writer* actor : {&behind, &fenced, &missing}) ++actor->row.version;
+
+  CHECK(!behind.is_current());
+  CHECK(value_of(db.backlog()).lost_actors == 1);
+  for (Writer* actor : {&behind, &fenced, &missing}) CHECK(actor->refusal() == Refusal::lost);
+  const Backlog backlog = value_of(store.connect()->backlog());
+  CHECK(backlog.lost_actors == 3);
+  CHECK(backlog.first_lost == "a/1");
+  CHECK(value_of(db.acknowledge_losses()) == 3);
+  CHECK(!behind.save(behind.next()));
+  CHECK(value_of(db.backlog()).lost_actors == 1);
 }
 
 ON_EACH_ENGINE("replies are stored with their save, by actor and key") {

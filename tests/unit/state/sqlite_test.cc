@@ -105,9 +105,9 @@ TEST_CASE("SQLite: a newer layout is refused") {
   SqliteStore store;
   const auto db = store.connect();
   Writer actor(*db, "a/1");
-  store.sql("UPDATE meta SET layout = 2");
-  check_all_refused(actor, "layout 2");
-  check_error(open_sqlite(store.path), ErrorCode::state_unavailable, "layout 2");
+  store.sql("UPDATE meta SET layout = 99");
+  check_all_refused(actor, "layout 99");
+  check_error(open_sqlite(store.path), ErrorCode::state_unavailable, "layout 99");
 }
 
 TEST_CASE("SQLite: nothing is committed to a file that was deleted or replaced") {

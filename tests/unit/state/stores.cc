@@ -73,18 +73,26 @@ std::shared_ptr<Engine> SqliteStore::open(const EngineOptions& options) {
 void SqliteStore::pass(std::chrono::seconds time) {
   const std::string shift = " - " + std::to_string(Duration(time).count());
   sql("UPDATE messages SET due = due" + shift + ", wake = wake" + shift +
-      "; UPDATE events SET at = at" + shift + "; UPDATE replies SET expires = expires" + shift);
+      "; UPDATE events SET at = at" + shift + "; UPDATE replies SET expires = expires" + shift +
+      "; UPDATE tombstones SET expires = expires" + shift);
 }
 
-void SqliteStore::sql(const std::string& statements) {
+std::string SqliteStore::sql(const std::string& statements) {
   if (!session_) {
     sqlite3* opened = nullptr;
     REQUIRE(sqlite3_open(path.c_str(), &opened) == SQLITE_OK);
     session_.reset(opened, sqlite3_close);
   }
   auto* const session = static_cast<sqlite3*>(session_.get());
-  if (sqlite3_exec(session, statements.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
+  std::optional<std::string> first;
+  const auto keep_first = [](void* kept, int, char** values, char**) {
+    auto& value = *static_cast<std::optional<std::string>*>(kept);
+    if (!value) value = values[0] == nullptr ? "" : values[0];
+    return 0;
+  };
+  if (sqlite3_exec(session, statements.c_str(), keep_first, &first, nullptr) != SQLITE_OK)
     FAIL(std::string(sqlite3_errmsg(session)));
+  return first.value_or("");
 }
 
 bool PostgresStore::is_installed() {
@@ -122,7 +130,7 @@ void PostgresStore::pass(std::chrono::seconds time) {
   const std::string shift = " - interval '" + std::to_string(time.count()) + " seconds'";
   sql("UPDATE goakt.messages SET due = due" + shift + ", wake = wake" + shift +
       "; UPDATE goakt.events SET at = at" + shift + "; UPDATE goakt.replies SET expires = expires" +
-      shift);
+      shift + "; UPDATE goakt.tombstones SET expires = expires" + shift);
 }
 
 std::string PostgresStore::sql(const std::string& statements) {
@@ -151,6 +159,10 @@ void check_all_refused(Writer& writer, std::string_view text) {
   refused(db.poll());
   refused(db.store_id());
   refused(db.status());
+  refused(db.backlog());
+  refused(db.owner());
+  refused(db.reassign("other"));
+  refused(db.acknowledge_losses());
   refused(db.list_actors("", "", 10));
   refused(db.get_actor(writer.id));
   refused(db.list_messages({}));

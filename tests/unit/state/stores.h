@@ -63,8 +63,8 @@ class SqliteStore final : public TestStore {
  public:
   std::shared_ptr<Engine> open(const EngineOptions& options) override;
   void pass(std::chrono::seconds time) override;
-  // Runs statements in a session that lasts as long as this object.
-  void sql(const std::string& statements);
+  // Runs statements in a session that lasts as long as this object. Returns the first value.
+  std::string sql(const std::string& statements);
 
   const TestFolder folder;
   const std::string path = folder.path() / "state.db";
@@ -108,13 +108,13 @@ struct Writer {
 
   // Returns the next save.
   Save next(std::vector<Effect> effects = {}, std::optional<Value> value = {}) {
-    return {id, row.token, ++row.version, std::move(value), std::move(effects)};
+    return {id, row.token, ++row.version, std::move(value), std::move(effects), row.created};
   }
 
   Result<bool> try_save(const Save& request) {
     const Save* const requests[] = {&request};
     GOAKT_TRY(const auto saved, db.save(requests));
-    return saved.at(0);
+    return saved.at(0).has_value();
   }
 
   bool save(const Save& request) { return value_of(try_save(request)); }
@@ -124,7 +124,7 @@ struct Writer {
   void write(std::string bytes) { REQUIRE(save(next({}, Value{"test.State", std::move(bytes)}))); }
 
   Result<Verified> try_verify(std::size_t limit = 0) {
-    const Verify request{id, row.token, row.version, limit};
+    const Verify request{id, row.token, row.version, limit, row.created};
     const Verify* const requests[] = {&request};
     GOAKT_TRY(auto verified, db.verify(requests));
     return std::move(verified.at(0));
@@ -143,8 +143,21 @@ struct Writer {
 
   bool is_current() { return value_of(try_verify()).has_value(); }
 
+  // Returns why a verify and a save are refused, and checks that they agree.
+  Refusal refusal() {
+    const Save request{id, row.token, row.version + 1, {}, {}, row.created};
+    const Save* const requests[] = {&request};
+    const Verified verified = value_of(try_verify());
+    const Saved saved = value_of(db.save(requests)).at(0);
+    REQUIRE((!verified && !saved));
+    CHECK(verified.error() == saved.error());
+    return saved.error();
+  }
+
   std::vector<DueMessage> fetch(std::size_t limit = 256) {
-    return value_of(try_verify(limit)).value();
+    Verified due = value_of(try_verify(limit));
+    REQUIRE(due.has_value());
+    return *std::move(due);
   }
 
   // Returns the bodies of the due messages, concatenated.

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/state_access.h"
+#include "goakt/actor/system.h"
 #include "goakt/state/client.h"
 
 #include <utility>
@@ -18,7 +19,7 @@ class SeededPool final : public state::Pool {
   SeededPool(System& system, state::Engine& engine)
       : requests_(pid_of(*system.root)),
         responses_(pid_of(*system.system_guardian)),
-        connection_(engine.connect()) {}
+        connection_(engine.connect(system.facade->name())) {}
 
   void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
     post(requests_, [this, request = std::move(request), done = std::move(done)](Cell&) {
@@ -39,9 +40,10 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
   state::Options options = system.options.state;
   if (!options.pool) {
     if (!options.engine) return nullptr;
-    options.pool = system.dispatcher.seeded()
-                       ? std::make_shared<SeededPool>(system, *options.engine)
-                       : state::make_thread_pool(*options.engine, options.connections);
+    options.pool =
+        system.dispatcher.seeded()
+            ? std::make_shared<SeededPool>(system, *options.engine)
+            : state::make_thread_pool(*options.engine, system.facade->name(), options.connections);
   }
   const auto timers = [&system](Duration delay, std::function<void()> task) {
     system.timers.after(delay, std::move(task));

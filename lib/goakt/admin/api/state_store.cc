@@ -11,17 +11,29 @@
 
 namespace goakt::admin {
 
-tl::expected<StateStore, ProblemDetails> StateStore::of(node::Node& node) {
+namespace {
+
+tl::expected<StateStore, ProblemDetails> connect_store(node::Node& node, std::string_view system) {
   const state::Client* const client = state_client(node.system());
   if (client == nullptr || !client->options().engine)
     return problem(
         ProblemDetails(Problem::feature_disabled, "this node has no store of durable state")
             .with_hint("only a node whose plugins have a durable kind opens one; choose "
                        "such a node with --node"));
-  auto connection = client->options().engine->connect();
+  auto connection = client->options().engine->connect(system);
   if (const auto& admit = client->options().admit)
     if (const Status admitted = admit(*connection); !admitted) return problem(admitted.error());
   return StateStore{node, std::move(connection)};
+}
+
+}  // namespace
+
+tl::expected<StateStore, ProblemDetails> StateStore::of(node::Node& node) {
+  return connect_store(node, node.system().name());
+}
+
+tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(node::Node& node) {
+  return connect_store(node, {});
 }
 
 std::string StateStore::json_of(const state::Value& value) const {

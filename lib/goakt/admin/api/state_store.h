@@ -25,6 +25,8 @@ struct StateStore {
 
   // Errors: feature_disabled, and state_unavailable if the node refuses its database.
   static tl::expected<StateStore, ProblemDetails> of(node::Node& node);
+  // The same, but its requests also succeed if the store belongs to another actor system.
+  static tl::expected<StateStore, ProblemDetails> of_any_system(node::Node& node);
 
   // The JSON form of a value, or {"@type", "@raw"} if its type is unknown or its bytes are corrupt.
   std::string json_of(const state::Value& value) const;

@@ -174,10 +174,18 @@ void inspect_durable_state(Inspection& in) {
   constexpr auto kToleratedDelay = std::chrono::minutes(1);
   const state::Client* const database = state_client(in.node.system());
   if (database == nullptr) return;
+  const state::Backlog backlog = database->metrics().backlog;
+  if (backlog.lost_actors > 0)
+    in.add(
+        FindingKind::data_loss, {},
+        "the database has lost committed changes of " + backlog.first_lost +
+            (backlog.lost_actors > 1 ? " and " + std::to_string(backlog.lost_actors - 1) + " more"
+                                     : ""));
   if (const Status health = database->health(); !health)
     return in.add(FindingKind::state_store, in.node.id(),
                   in.node.id() + ": " + health.error().message());
-  const state::Backlog backlog = database->metrics().backlog;
+  if (const Status health = database->background_health(); !health)
+    in.add(FindingKind::state_poll, in.node.id(), in.node.id() + ": " + health.error().message());
   if (backlog.failed > 0)
     in.add(FindingKind::messages_failed, {}, "durable messages or reminders have failed");
   if (backlog.delay > kToleratedDelay)

@@ -28,6 +28,10 @@ namespace goakt::admin {
     "cluster.peers-port of all members")                                                           \
   X(paused, "paused", "restore the connections of that member to the store and the other members") \
   X(state_store, "state-store", "check the database, and the settings state.* of that member")     \
+  X(state_poll, "state-poll",                                                                      \
+    "remove the cause in the database; calls of durable actors continue")                          \
+  X(data_loss, "data-loss",                                                                        \
+    "repair the actors that the logs name, then run goaktctl state acknowledge-loss")              \
   X(application, "application", "fix the cause that the readiness check reports")                  \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(messages_delayed, "messages-delayed",                                                          \

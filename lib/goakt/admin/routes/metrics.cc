@@ -339,6 +339,9 @@ void durable_state(Exposition& out, node::Node& node) {
   const state::ClientMetrics seen = database->metrics();
   out.gauge("goakt_state_up", "1 if the database of durable actors serves this node.",
             database->is_available() ? 1 : 0);
+  out.gauge("goakt_state_poll_up",
+            "1 unless the background requests to that database keep failing.",
+            database->background_health() ? 1 : 0);
   add_histogram(out, "goakt_state_request_seconds", "Duration of requests to that database.",
                 seen.request_ns, 1e-9, {0.001, 0.005, 0.025, 0.1, 0.5, 2.5});
   add_histogram(out, "goakt_state_batch_size", "Actors that are saved in one transaction.",
@@ -348,6 +351,12 @@ void durable_state(Exposition& out, node::Node& node) {
   out.counter("goakt_state_conflicts_total",
               "Requests that were refused because another instance has loaded the actor.",
               static_cast<double>(seen.conflicts));
+  out.counter("goakt_state_losses_total",
+              "Requests that were refused because the database has lost committed changes.",
+              static_cast<double>(seen.losses));
+  out.gauge("goakt_state_lost_actors",
+            "Actors of all nodes that have lost committed changes, until that is acknowledged.",
+            static_cast<double>(seen.backlog.lost_actors));
   out.gauge("goakt_state_messages_failed",
             "Durable messages and reminders of all nodes whose last attempt has failed.",
             static_cast<double>(seen.backlog.failed));

@@ -66,6 +66,7 @@ HandlerResult get_store(const Request&, const StateStore& store) {
   json.set("reminders", status->reminders).set("failedMessages", backlog->failed);
   json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
   json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
+  json.set("lostActors", backlog->lost_actors);
   return json_response(json);
 }
 
@@ -75,6 +76,31 @@ Prepared prune_store(const Request&, const StateStore& store) {
                          const auto rows = store.database->prune();
                          if (!rows) return problem(rows.error());
                          return json_response(Json{{"deletedRows", *rows}});
+                       }};
+}
+
+Prepared reassign_store(node::Node& node) {
+  const auto store = StateStore::of_any_system(node);
+  if (!store) return problem(store.error());
+  const auto owner = store->database->owner();
+  if (!owner) return read_problem(owner.error());
+  const std::string system(node.system().name());
+  const auto run = [database = store->database, system, previous = *owner]() -> HandlerResult {
+    if (const Status done = database->reassign(system); !done) return problem(done.error());
+    return json_response(Json{{"system", system}, {"previousSystem", previous}});
+  };
+  const std::string from =
+      owner->empty() || *owner == system ? "" : ", and refuse the nodes of \"" + *owner + "\"";
+  return PlannedChange{"state.reassign", "store",
+                       "would assign the store to the actor system \"" + system + "\"" + from, run};
+}
+
+Prepared acknowledge_losses(const Request&, const StateStore& store) {
+  return PlannedChange{"state.acknowledge-loss", "store", "would delete the records of lost data",
+                       [store]() -> HandlerResult {
+                         const auto actors = store.database->acknowledge_losses();
+                         if (!actors) return problem(actors.error());
+                         return json_response(Json{{"lostActors", *actors}});
                        }};
 }
 
@@ -300,6 +326,9 @@ void add_state_routes(Router& router, node::Node& node) {
   const auto with = [&node](auto function) { return with_store(node, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));
   router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));
+  router.change("POST", "/v1/state/reassign", Role::admin,
+                [&node](const Request&) { return reassign_store(node); });
+  router.change("POST", "/v1/state/acknowledge-loss", Role::admin, with(acknowledge_losses));
   router.change("POST", "/v1/state/backup", Role::admin, with(back_up_store));
   router.add("GET", "/v1/state/actors", Role::viewer, with(list_states));
   router.add("GET", "/v1/state/actors/{id}", Role::operate, with(get_state));

@@ -25,6 +25,11 @@ constexpr Key kStateKeys[] = {
      .doc = "connection string of libpq, such as postgresql://USER:PASSWORD@HOST/DATABASE; a "
             "changed one applies to new connections",
      .secret = true},
+    {.name = "state.postgres.schema",
+     .type = KeyType::text,
+     .default_value = "goakt",
+     .doc = "schema that contains the tables; actor systems that share a database need one each",
+     .form = Form::system_name},
     {.name = "state.connections",
      .type = KeyType::number,
      .default_value = "4",

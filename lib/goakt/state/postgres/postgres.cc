@@ -46,7 +46,18 @@ std::string_view name_of_op(Effect::Op op) {
   return {};
 }
 
-// The arguments of the function goakt.save.
+// Returns the number that the function `save` needs for an effect.
+Parameter number_of(const Effect& effect) {
+  if (effect.op == Effect::Op::send) return in_milliseconds(kWakeInterval);
+  if (effect.op == Effect::Op::release) return in_milliseconds(kTombstoneTime);
+  return bigint(effect.number);
+}
+
+tl::unexpected<Refusal> refusal_named(std::string_view name) {
+  return tl::unexpected(name == "lost" ? Refusal::lost : Refusal::fenced);
+}
+
+// The arguments of the function `save`.
 struct SaveColumns {
   void add(const Save& save) {
     const Parameter id = text(save.id);
@@ -54,6 +65,7 @@ struct SaveColumns {
     tokens.add(uuid(save.token));
     ops.add_bytes("save");
     numbers.add(bigint(save.version));
+    creations.add(bigint(save.created));
     if (save.state) {
       keys.add(text(save.state->type));
       bodies.add_bytes(save.state->bytes);
@@ -65,8 +77,8 @@ struct SaveColumns {
       ids.add(id);
       tokens.add_null();
       ops.add_bytes(name_of_op(effect.op));
-      numbers.add(effect.op == Effect::Op::send ? in_milliseconds(kWakeInterval)
-                                                : bigint(effect.number));
+      numbers.add(number_of(effect));
+      creations.add_null();
       keys.add(text(effect.key));
       bodies.add_bytes(effect.body);
     }
@@ -78,22 +90,25 @@ struct SaveColumns {
   Array keys{Type::text};
   Array numbers{Type::bigint};
   Array bodies{Type::bytea};
+  Array creations{Type::bigint};
 };
 
-// In each statement, $1 is the id of the store. PostgreSQL evaluates `goakt.guard($1)` once, before
+// In each statement, $1 is the caller(). PostgreSQL evaluates `guard($1)` once, before
 // it reads any row.
 class ServerConnection final : public Connection {
  public:
-  ServerConnection(std::shared_ptr<Store> store, const EngineOptions& options)
-      : store_(std::move(store)), options_(options) {}
+  ServerConnection(std::shared_ptr<Store> store, std::string_view system,
+                   const EngineOptions& options)
+      : store_(std::move(store)), system_(system), options_(options) {}
 
   Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
     Array array(Type::text);
     for (const std::string_view id : ids) array.add(text(id));
     const Parameter names = std::move(array).finish();
     const TimePoint end = deadline();
-    GOAKT_TRY(const Table tokens, execute_until(end, "SELECT * FROM goakt.fence($1, $2)", names));
-    const Result<Table> rows = execute_until(end, "SELECT * FROM goakt.read($1, $2, $3)", names,
+    GOAKT_TRY(const Table tokens,
+              execute_until(end, "SELECT * FROM {schema}.fence($1, $2)", names));
+    const Result<Table> rows = execute_until(end, "SELECT * FROM {schema}.read($1, $2, $3)", names,
                                              row_limit(options_.max_loaded_keys + 1));
     // The new tokens are committed, so this is not a request of which nothing was applied.
     if (!rows)
@@ -106,6 +121,7 @@ class ServerConnection final : public Connection {
       if (row == rows->rows()) return wrong_number_of_rows();
       Loaded& actor = loaded.emplace_back(Loaded{tokens.uuid(i, 0)});
       actor.version = rows->number(row, 0);
+      actor.created = rows->number(row, 4);
       actor.state = {rows->text(row, 1), std::string(rows->bytes(row, 2))};
       while (++row < rows->rows() && !rows->is_null(row, 3))
         actor.keys.push_back(rows->text(row, 3));
@@ -115,36 +131,44 @@ class ServerConnection final : public Connection {
     return loaded;
   }
 
-  Result<std::vector<bool>> save(std::span<const Save* const> saves) override {
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
     SaveColumns columns;
     for (const Save* request : saves) columns.add(*request);
     GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM goakt.save($1, $2, $3, $4, $5, $6, $7)",
+              execute("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8)",
                       std::move(columns.ids).finish(), std::move(columns.tokens).finish(),
                       std::move(columns.ops).finish(), std::move(columns.keys).finish(),
-                      std::move(columns.numbers).finish(), std::move(columns.bodies).finish()));
+                      std::move(columns.numbers).finish(), std::move(columns.bodies).finish(),
+                      std::move(columns.creations).finish()));
     GOAKT_CHECK(check_rows(rows, saves.size()));
-    std::vector<bool> saved;
-    for (int i = 0; i < rows.rows(); ++i) saved.push_back(rows.number(i, 0) != 0);
+    std::vector<Saved> saved;
+    for (int i = 0; i < rows.rows(); ++i)
+      saved.push_back(rows.is_null(i, 0) ? Saved() : refusal_named(rows.bytes(i, 0)));
     return saved;
   }
 
   Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
-    Array ids(Type::text), tokens(Type::uuid), versions(Type::bigint), limits(Type::bigint);
+    Array ids(Type::text), tokens(Type::uuid), versions(Type::bigint), limits(Type::bigint),
+        creations(Type::bigint);
     for (const Verify* request : verifies) {
       ids.add(text(request->id));
       tokens.add(uuid(request->token));
       versions.add(bigint(request->version));
       limits.add(row_limit(request->limit));
+      creations.add(bigint(request->created));
     }
     GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM goakt.verify($1, $2, $3, $4, $5, $6)", std::move(ids).finish(),
-                      std::move(tokens).finish(), std::move(versions).finish(),
-                      std::move(limits).finish(), row_limit(kMaxFetchedBytes)));
-    std::vector<Verified> results(verifies.size());
+              execute("SELECT * FROM {schema}.verify($1, $2, $3, $4, $5, $6, $7)",
+                      std::move(ids).finish(), std::move(tokens).finish(),
+                      std::move(versions).finish(), std::move(limits).finish(),
+                      std::move(creations).finish(), row_limit(kMaxFetchedBytes)));
+    std::vector<Verified> results(verifies.size(), tl::unexpected(Refusal::fenced));
     for (int i = 0; i < rows.rows(); ++i) {
       Verified& due = results.at(static_cast<std::size_t>(rows.number(i, 0)));
-      if (!due) due.emplace();
+      if (!rows.is_null(i, 4))
+        due = refusal_named(rows.bytes(i, 4));
+      else if (!due)
+        due.emplace();
       if (!rows.is_null(i, 1)) due->push_back(message_of(rows, i));
     }
     return results;
@@ -156,7 +180,7 @@ class ServerConnection final : public Connection {
       ids.add(text(request->id));
       keys.add(text(request->key));
     }
-    GOAKT_TRY(const Table rows, execute("SELECT * FROM goakt.look_up($1, $2, $3)",
+    GOAKT_TRY(const Table rows, execute("SELECT * FROM {schema}.look_up($1, $2, $3)",
                                         std::move(ids).finish(), std::move(keys).finish()));
     GOAKT_CHECK(check_rows(rows, lookups.size()));
     std::vector<Found> results;
@@ -167,7 +191,7 @@ class ServerConnection final : public Connection {
 
   Result<std::vector<std::string>> poll() override {
     GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM goakt.poll($1, $2, $3, $4, $5)", row_limit(kMaxPolled),
+              execute("SELECT * FROM {schema}.poll($1, $2, $3, $4, $5)", row_limit(kMaxPolled),
                       in_milliseconds(kWakeInterval),
                       in_milliseconds(std::max(options_.event_retention, Duration::zero())),
                       row_limit(kMaxExpiredKeys)));
@@ -177,31 +201,47 @@ class ServerConnection final : public Connection {
   }
 
   Result<Uuid> store_id() override {
-    GOAKT_CHECK(execute("SELECT goakt.guard($1)"));
+    GOAKT_CHECK(execute("SELECT {schema}.guard($1)"));
     return store_->id();
   }
 
-  Result<Backlog> backlog() override {
+  Result<std::string> owner() override {
+    GOAKT_TRY(const Table row,
+              execute("SELECT system FROM {schema}.meta WHERE {schema}.guard($1)"));
+    GOAKT_CHECK(check_rows(row, 1));
+    return row.text(0, 0);
+  }
+
+  Status reassign(std::string_view system) override {
+    GOAKT_CHECK(
+        execute("UPDATE {schema}.meta SET system = $2 WHERE {schema}.guard($1)", text(system)));
+    return {};
+  }
+
+  Result<std::int64_t> acknowledge_losses() override {
     GOAKT_TRY(const Table row, execute(R"(
-      SELECT (SELECT count(*) FROM (SELECT FROM goakt.messages WHERE attempts > 0 LIMIT $2) f),
-        (SELECT least(min(due), now()) FROM
-          (SELECT due FROM goakt.messages WHERE wake <= goakt.after($3) ORDER BY wake LIMIT $2) d),
-        now()
-      WHERE goakt.guard($1))",
+      WITH deleted AS (DELETE FROM {schema}.losses WHERE {schema}.guard($1) RETURNING id)
+      SELECT count(*) FROM deleted)"));
+    return row.number(0, 0);
+  }
+
+  Result<Backlog> backlog() override {
+    GOAKT_TRY(const Table row, execute("SELECT *, now() FROM {schema}.backlog($1, $2, $3)",
                                        bigint(Backlog::kMaxRows), in_milliseconds(kWakeInterval)));
     GOAKT_CHECK(check_rows(row, 1));
-    return Backlog{row.number(0, 0), row.time(0, 2) - row.time(0, 1)};
+    return Backlog{row.number(0, 0), row.time(0, 4) - row.time(0, 1), row.number(0, 2),
+                   row.text(0, 3)};
   }
 
   Result<StoreStatus> status() override {
     GOAKT_TRY(const Table row, execute(R"(
       SELECT split_part(current_setting('server_version'), ' ', 1), a.*, m.*, last_event,
-        (SELECT count(*) FROM goakt.replies)
-      FROM goakt.meta,
+        (SELECT count(*) FROM {schema}.replies)
+      FROM {schema}.meta,
         (SELECT count(*) FILTER (WHERE type <> ''), count(*) FILTER (WHERE type = '')
-         FROM goakt.actors) a,
-        (SELECT count(*) - count(name), count(name) FROM goakt.messages) m
-      WHERE goakt.guard($1))"));
+         FROM {schema}.actors) a,
+        (SELECT count(*) - count(name), count(name) FROM {schema}.messages) m
+      WHERE {schema}.guard($1))"));
     GOAKT_CHECK(check_rows(row, 1));
     return StoreStatus{.store = store_->id(),
                        .version = "PostgreSQL " + row.text(0, 0),
@@ -216,8 +256,8 @@ class ServerConnection final : public Connection {
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
                                             std::size_t limit) override {
     GOAKT_TRY(const Table rows, execute(R"(
-      SELECT id, version, length(state), type, ''::bytea FROM goakt.actors
-      WHERE goakt.guard($1) AND starts_with(id, $2) AND id > $3 AND type <> ''
+      SELECT id, version, length(state), type, ''::bytea FROM {schema}.actors
+      WHERE {schema}.guard($1) AND starts_with(id, $2) AND id > $3 AND type <> ''
       ORDER BY id LIMIT $4)",
                                         text(prefix), text(after), row_limit(limit)));
     std::vector<ActorRow> actors;
@@ -227,8 +267,8 @@ class ServerConnection final : public Connection {
 
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
     GOAKT_TRY(const Table rows, execute(R"(
-      SELECT id, version, length(state), type, state FROM goakt.actors
-      WHERE goakt.guard($1) AND id = $2 AND type <> '')",
+      SELECT id, version, length(state), type, state FROM {schema}.actors
+      WHERE {schema}.guard($1) AND id = $2 AND type <> '')",
                                         text(id)));
     if (rows.rows() == 0) return std::nullopt;
     return actor_of(rows, 0);
@@ -236,8 +276,8 @@ class ServerConnection final : public Connection {
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
     GOAKT_TRY(const Table rows, execute(R"(
-      SELECT id, n, name, body, due, attempts, error FROM goakt.messages
-      WHERE goakt.guard($1) AND ($2 = '' OR id = $2) AND (id, n) > ($3, $4)
+      SELECT id, n, name, body, due, attempts, error FROM {schema}.messages
+      WHERE {schema}.guard($1) AND ($2 = '' OR id = $2) AND (id, n) > ($3, $4)
         AND (attempts > 0 OR NOT $5) AND (name IS NOT NULL OR NOT $6)
       ORDER BY id, n LIMIT $7)",
                                         text(query.id), text(query.after_id),
@@ -252,22 +292,23 @@ class ServerConnection final : public Connection {
 
   Result<bool> retry_message(std::string_view id, std::int64_t number) override {
     GOAKT_TRY(const Table rows, execute(R"(
-      UPDATE goakt.messages SET due = now(), wake = now()
-      WHERE goakt.guard($1) AND id = $2 AND n = $3 RETURNING n)",
+      UPDATE {schema}.messages SET due = now(), wake = now()
+      WHERE {schema}.guard($1) AND id = $2 AND n = $3 RETURNING n)",
                                         text(id), bigint(number)));
     return rows.rows() != 0;
   }
 
   Result<std::int64_t> last_event() override {
-    GOAKT_TRY(const Table row, execute("SELECT last_event FROM goakt.meta WHERE goakt.guard($1)"));
+    GOAKT_TRY(const Table row,
+              execute("SELECT last_event FROM {schema}.meta WHERE {schema}.guard($1)"));
     GOAKT_CHECK(check_rows(row, 1));
     return row.number(0, 0);
   }
 
   Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
     GOAKT_TRY(const Table rows, execute(R"(
-      SELECT position, id, type, body, at FROM goakt.events
-      WHERE goakt.guard($1) AND position > $2 ORDER BY position LIMIT $3)",
+      SELECT position, id, type, body, at FROM {schema}.events
+      WHERE {schema}.guard($1) AND position > $2 ORDER BY position LIMIT $3)",
                                         bigint(after), row_limit(limit)));
     std::vector<EventRow> events;
     for (int i = 0; i < rows.rows(); ++i)
@@ -281,8 +322,8 @@ class ServerConnection final : public Connection {
   Result<std::int64_t> delete_events(std::string_view id) override {
     // With the lock on `meta`, polls leave the events alone instead of waiting for them.
     GOAKT_TRY(const Table row, execute(R"(
-      WITH deleted AS (DELETE FROM goakt.events
-        WHERE (SELECT goakt.guard($1) FROM goakt.meta FOR UPDATE) AND id = $2 RETURNING n)
+      WITH deleted AS (DELETE FROM {schema}.events
+        WHERE (SELECT {schema}.guard($1) FROM {schema}.meta FOR UPDATE) AND id = $2 RETURNING n)
       SELECT count(*) FROM deleted)",
                                        text(id)));
     return row.number(0, 0);
@@ -291,9 +332,13 @@ class ServerConnection final : public Connection {
   Result<std::int64_t> prune() override {
     // Waiting for a row that is in use could deadlock with a batch.
     GOAKT_TRY(const Table row, execute(R"(
-      WITH deleted AS (DELETE FROM goakt.actors WHERE goakt.guard($1) AND id IN (
-        SELECT id FROM goakt.actors WHERE type = '' FOR UPDATE SKIP LOCKED) RETURNING id)
-      SELECT count(*) FROM deleted)"));
+      WITH deleted AS (DELETE FROM {schema}.actors WHERE {schema}.guard($1) AND id IN (
+        SELECT id FROM {schema}.actors WHERE type = '' FOR UPDATE SKIP LOCKED)
+        RETURNING id, created, version),
+      marked AS (INSERT INTO {schema}.tombstones
+        SELECT id, created, {schema}.after($2) FROM deleted WHERE version > 0 ON CONFLICT DO NOTHING)
+      SELECT count(*) FROM deleted)",
+                                       in_milliseconds(kTombstoneTime)));
     return row.number(0, 0);
   }
 
@@ -334,24 +379,32 @@ class ServerConnection final : public Connection {
   Result<Table> execute_until(TimePoint end, const char* sql, Parameters... parameters) {
     if (session_ && !session_->is_open()) session_.reset();
     if (!session_) {
-      GOAKT_TRY(session_, store_->open_session(end));
+      GOAKT_TRY(session_, store_->open_session(system_, Store::Purpose::requests, end));
     }
-    const Parameter all[] = {uuid(store_->id()), std::move(parameters)...};
-    return session_->execute(sql, all, end);
+    const Parameter all[] = {caller(store_->id(), system_), std::move(parameters)...};
+    return store_->execute(*session_, sql, all, end);
   }
 
   const std::shared_ptr<Store> store_;
+  const std::string system_;
   const EngineOptions options_;
   std::unique_ptr<Session> session_;
 };
 
 class ServerEngine final : public Engine {
  public:
-  ServerEngine(std::function<Result<std::string>()> url, const EngineOptions& options)
-      : store_(std::make_shared<Store>(std::move(url))), options_(options) {}
+  ServerEngine(std::function<Result<std::string>()> url, const EngineOptions& options,
+               std::string schema)
+      : store_(std::make_shared<Store>(std::move(url), std::move(schema))), options_(options) {}
 
-  std::unique_ptr<Connection> connect() override {
-    return std::make_unique<ServerConnection>(store_, options_);
+  std::unique_ptr<Connection> connect(std::string_view system) override {
+    return std::make_unique<ServerConnection>(store_, system, options_);
+  }
+
+  Status check(std::string_view system) override {
+    const TimePoint deadline = time_after(SystemClock::instance().now(), options_.timeout);
+    GOAKT_CHECK(store_->open_session(system, Store::Purpose::check, deadline));
+    return {};
   }
 
  private:
@@ -363,8 +416,8 @@ class ServerEngine final : public Engine {
 }  // namespace postgres
 
 std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
-                                      const EngineOptions& options) {
-  return std::make_shared<postgres::ServerEngine>(std::move(url), options);
+                                      const EngineOptions& options, std::string schema) {
+  return std::make_shared<postgres::ServerEngine>(std::move(url), options, std::move(schema));
 }
 
 }  // namespace goakt::state

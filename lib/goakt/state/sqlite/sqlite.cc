@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/state/sqlite/internal/database.h"
 #include "goakt/state/sqlite/internal/files.h"
+#include "goakt/state/sqlite/internal/layout.h"
 #include "goakt/state/sqlite/internal/writer_queue.h"
 
 #include <algorithm>
@@ -16,28 +17,7 @@ namespace goakt::state {
 namespace sqlite {
 namespace {
 
-constexpr std::int64_t kLayout = 1;
-constexpr std::int64_t kMaxExpired = 10'000;  // events per poll
-
-// Times are nanoseconds since 1970. The name of a message is empty unless it is a reminder.
-// AUTOINCREMENT never uses a number again.
-constexpr const char* kSchema = R"(
-CREATE TABLE meta (store TEXT NOT NULL, layout INTEGER NOT NULL);
-CREATE TABLE actors (id TEXT PRIMARY KEY, token TEXT NOT NULL, version INTEGER NOT NULL DEFAULT 0,
-  type TEXT NOT NULL DEFAULT '', state BLOB NOT NULL DEFAULT x'');
-CREATE TABLE messages (n INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, name TEXT NOT NULL,
-  due INTEGER NOT NULL, wake INTEGER NOT NULL, attempts INTEGER NOT NULL DEFAULT 0,
-  error TEXT NOT NULL DEFAULT '', body BLOB NOT NULL);
-CREATE TABLE events (position INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL,
-  at INTEGER NOT NULL, type TEXT NOT NULL, body BLOB NOT NULL);
-CREATE TABLE replies (id TEXT NOT NULL, key TEXT NOT NULL, expires INTEGER NOT NULL,
-  body BLOB NOT NULL, PRIMARY KEY (id, key));
-CREATE INDEX replies_by_expiry ON replies (expires);
-CREATE INDEX messages_by_id ON messages (id);
-CREATE INDEX messages_by_wake ON messages (wake);
-CREATE INDEX failed_messages ON messages (n) WHERE attempts > 0;
-CREATE INDEX reminders ON messages (id, name) WHERE name <> '';
-)";
+constexpr std::int64_t kMaxExpired = 10'000;  // events, and tombstones, per poll
 
 // What the connections of an engine share.
 struct Store {
@@ -59,36 +39,6 @@ std::int64_t stored_time(Duration delay = {}) {
 std::int64_t row_limit(std::size_t limit) {
   return static_cast<std::int64_t>(
       std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max()));
-}
-
-// Returns the id of the store, or fails the transaction.
-Uuid read_meta(Database& db) {
-  auto row = db.query("SELECT store, layout FROM meta");
-  const std::optional<Uuid> id = row.next() ? Uuid::parse(row.bytes(0)) : std::nullopt;
-  if (!id)
-    db.refuse("the table meta has no store id");
-  else if (row.number(1) > kLayout)
-    db.refuse("the store has layout " + std::to_string(row.number(1)) +
-              ", but this version supports only layout " + std::to_string(kLayout));
-  return id.value_or(Uuid());
-}
-
-// Creates the tables unless they exist. Returns the id of the store.
-Result<Uuid> set_up(Database& db) {
-  const auto has_tables = [&] {
-    return db.number("SELECT count(*) FROM sqlite_master WHERE name = 'meta'") != 0;
-  };
-  if (!has_tables()) {
-    db.run("BEGIN IMMEDIATE");
-    if (!has_tables()) {
-      db.run_script(kSchema);
-      db.run("INSERT INTO meta VALUES (?, ?)", Uuid::random().to_string(), kLayout);
-    }
-  }
-  const Uuid id = read_meta(db);
-  if (const Status done = db.finish(); !done)
-    return fail(ErrorCode::state_unavailable, done.error().message());
-  return id;
 }
 
 void apply_effect(Database& db, const std::string& id, const Effect& effect) {
@@ -134,6 +84,11 @@ void apply_effect(Database& db, const std::string& id, const Effect& effect) {
              Blob{effect.body});
       return;
     case Effect::Op::release:
+      // No activation sees the version that the release itself has written.
+      db.run(
+          "INSERT OR REPLACE INTO tombstones "
+          "SELECT id, created, ? FROM actors WHERE id = ? AND type = '' AND version > 1",
+          stored_time(kTombstoneTime), id);
       db.run("DELETE FROM actors WHERE id = ? AND type = ''", id);
       return;
   }
@@ -144,7 +99,24 @@ bool has_version(Database& db, const std::string& id, Uuid token, std::int64_t v
                    token.to_string(), version) != 0;
 }
 
-bool save_one(Database& db, const Save& save) {
+// Refuses the request of an activation that has seen that version of that row committed.
+tl::unexpected<Refusal> refuse_request(Database& db, const std::string& id, std::int64_t created,
+                                       std::int64_t seen) {
+  const bool is_lost =
+      db.number(
+          "SELECT coalesce((SELECT version < ?3 FROM actors WHERE id = ?1 AND created = ?2), "
+          "?3 > 0 AND ?2 > forgotten AND NOT EXISTS (SELECT 1 FROM tombstones WHERE id = ?1 AND "
+          "created = ?2)) "
+          "FROM meta",
+          id, created, seen) != 0;
+  return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
+}
+
+void record_loss(Database& db, const std::string& id, std::int64_t seen) {
+  db.run("INSERT OR IGNORE INTO losses VALUES (?, ?, ?)", id, seen, stored_time());
+}
+
+Saved save_one(Database& db, const Save& save) {
   const std::string token = save.token.to_string();
   const std::int64_t updated =
       save.state ? db.run(
@@ -155,13 +127,19 @@ bool save_one(Database& db, const Save& save) {
                        "UPDATE actors SET version = ?3 "
                        "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
                        save.id, token, save.version);
-  if (updated == 0) return has_version(db, save.id, save.token, save.version);
-  for (const Effect& effect : save.effects) apply_effect(db, save.id, effect);
-  return true;
+  if (updated != 0) {
+    for (const Effect& effect : save.effects) apply_effect(db, save.id, effect);
+  } else if (!has_version(db, save.id, save.token, save.version)) {
+    const auto refusal = refuse_request(db, save.id, save.created, save.version - 1);
+    if (refusal.value() == Refusal::lost) record_loss(db, save.id, save.version - 1);
+    return refusal;
+  }
+  return {};
 }
 
 Verified verify_one(Database& db, const Verify& verify) {
-  if (!has_version(db, verify.id, verify.token, verify.version)) return {};
+  if (!has_version(db, verify.id, verify.token, verify.version))
+    return refuse_request(db, verify.id, verify.created, verify.version);
   std::vector<DueMessage> due;
   if (verify.limit == 0) return due;
   // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
@@ -200,9 +178,21 @@ std::int64_t last_expired(Database& db, Duration retention, std::int64_t limit) 
   return last;
 }
 
+void remove_expired_tombstones(Database& db) {
+  std::int64_t newest = 0;
+  for (auto row = db.query("DELETE FROM tombstones WHERE rowid IN "
+                           "(SELECT rowid FROM tombstones WHERE expires <= ? ORDER BY expires "
+                           "LIMIT ?) RETURNING created",
+                           stored_time(), kMaxExpired);
+       row.next();)
+    newest = std::max(newest, row.number(0));
+  db.run("UPDATE meta SET forgotten = ?1 WHERE forgotten < ?1", newest);
+}
+
 class FileConnection final : public Connection {
  public:
-  explicit FileConnection(std::shared_ptr<Store> store) : store_(std::move(store)) {}
+  FileConnection(std::shared_ptr<Store> store, std::string_view system)
+      : store_(std::move(store)), system_(system) {}
 
   Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
     return write<std::vector<Loaded>>([&](Database& db) {
@@ -210,30 +200,43 @@ class FileConnection final : public Connection {
       for (const std::string_view id : ids) {
         const Uuid token = Uuid::random();
         db.run(
-            "INSERT INTO actors (id, token) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET token = ?2",
-            id, token.to_string());
-        auto row = db.query("SELECT version, type, state FROM actors WHERE id = ?", id);
+            "INSERT INTO actors (id, token, created) VALUES (?1, ?2, ?3) "
+            "ON CONFLICT DO UPDATE SET token = ?2",
+            id, token.to_string(), stored_time());
+        auto row = db.query("SELECT version, type, state, created FROM actors WHERE id = ?", id);
         if (!row.next()) continue;
-        rows.push_back({token, row.number(0), {row.bytes(1), row.bytes(2)}});
+        rows.push_back({.token = token,
+                        .version = row.number(0),
+                        .state = {row.bytes(1), row.bytes(2)},
+                        .created = row.number(3)});
         read_keys(db, id, store_->options.max_loaded_keys, rows.back());
       }
       return rows;
     });
   }
 
-  Result<std::vector<bool>> save(std::span<const Save* const> saves) override {
-    return write<std::vector<bool>>([&](Database& db) {
-      std::vector<bool> saved;
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
+    return write<std::vector<Saved>>([&](Database& db) {
+      std::vector<Saved> saved;
       for (const Save* request : saves) saved.push_back(save_one(db, *request));
       return saved;
     });
   }
 
   Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
-    return read<std::vector<Verified>>([&](Database& db) {
-      std::vector<Verified> results;
-      for (const Verify* request : verifies) results.push_back(verify_one(db, *request));
-      return results;
+    std::vector<const Verify*> lost;
+    auto results = read<std::vector<Verified>>([&](Database& db) {
+      std::vector<Verified> all;
+      for (const Verify* request : verifies) {
+        all.push_back(verify_one(db, *request));
+        if (!all.back() && all.back().error() == Refusal::lost) lost.push_back(request);
+      }
+      return all;
+    });
+    if (!results || lost.empty()) return results;
+    return write<std::vector<Verified>>([&](Database& db) {
+      for (const Verify* request : lost) record_loss(db, request->id, request->version);
+      return *std::move(results);
     });
   }
 
@@ -251,6 +254,8 @@ class FileConnection final : public Connection {
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
                 return db.number("SELECT 1 FROM messages WHERE wake <= ?", stored_time()) != 0 ||
                        db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
+                       db.number("SELECT 1 FROM tombstones WHERE expires <= ?", stored_time()) !=
+                           0 ||
                        last_expired(db, retention, 1) != 0;
               }));
     if (!has_work) return {};
@@ -260,6 +265,7 @@ class FileConnection final : public Connection {
           "DELETE FROM replies WHERE rowid IN "
           "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
           stored_time(), row_limit(kMaxExpiredKeys));
+      remove_expired_tombstones(db);
       std::vector<std::string> ids;
       auto row = db.query(
           "UPDATE messages SET wake = ? WHERE n IN "
@@ -274,14 +280,31 @@ class FileConnection final : public Connection {
     return read<Uuid>([&](Database&) { return store_->id; });
   }
 
+  Result<std::string> owner() override {
+    return read<std::string>([](Database& db) { return read_meta(db, {}, {}).system; });
+  }
+
+  Status reassign(std::string_view system) override {
+    GOAKT_CHECK(write<std::int64_t>(
+        [&](Database& db) { return db.run("UPDATE meta SET system = ?", system); }));
+    return {};
+  }
+
+  Result<std::int64_t> acknowledge_losses() override {
+    return write<std::int64_t>([](Database& db) { return db.run("DELETE FROM losses"); });
+  }
+
   Result<Backlog> backlog() override {
     return read<Backlog>([&](Database& db) {
+      auto first_lost = db.query("SELECT min(id) FROM losses");
       return Backlog{
           db.number("SELECT count(*) FROM (SELECT 1 FROM messages WHERE attempts > 0 LIMIT ?)",
                     Backlog::kMaxRows),
           Duration(db.number("SELECT max(0, ? - min(due)) FROM "
                              "(SELECT due FROM messages WHERE wake <= ? ORDER BY wake LIMIT ?)",
-                             stored_time(), stored_time(kWakeInterval), Backlog::kMaxRows))};
+                             stored_time(), stored_time(kWakeInterval), Backlog::kMaxRows)),
+          db.number("SELECT count(*) FROM (SELECT 1 FROM losses LIMIT ?)", Backlog::kMaxRows),
+          first_lost.next() ? first_lost.bytes(0) : std::string()};
     });
   }
 
@@ -383,8 +406,13 @@ class FileConnection final : public Connection {
   }
 
   Result<std::int64_t> prune() override {
-    return write<std::int64_t>(
-        [](Database& db) { return db.run("DELETE FROM actors WHERE type = ''"); });
+    return write<std::int64_t>([](Database& db) {
+      db.run(
+          "INSERT OR REPLACE INTO tombstones "
+          "SELECT id, created, ? FROM actors WHERE type = '' AND version > 0",
+          stored_time(kTombstoneTime));
+      return db.run("DELETE FROM actors WHERE type = ''");
+    });
   }
 
   Status backup(const std::string& path) override {
@@ -435,6 +463,8 @@ class FileConnection final : public Connection {
     return result;
   }
 
+  // Begins a transaction on a store that is up to date. Another process may be migrating or
+  // claiming it too, so the row `meta` is read again under the write lock.
   Status begin(const char* sql, TimePoint deadline) {
     // What is committed to a deleted file is lost.
     if (db_ && db_->has_moved()) db_.reset();
@@ -443,9 +473,12 @@ class FileConnection final : public Connection {
     }
     db_->set_deadline(deadline);
     db_->run(sql);
-    if (const Uuid id = read_meta(*db_); id != store_->id)
-      db_->refuse("the store has the id " + id.to_string() + " instead of " +
-                  store_->id.to_string());
+    while (!read_meta(*db_, store_->id, system_).is_up_to_date(system_) && !db_->has_failed()) {
+      db_->run_script("ROLLBACK; BEGIN IMMEDIATE");
+      bring_up_to_date(*db_, read_meta(*db_, store_->id, system_), system_);
+      db_->run("COMMIT");
+      db_->run(sql);
+    }
     if (!db_->has_failed()) return {};
     const Status failed = db_->finish();
     db_.reset();
@@ -453,6 +486,7 @@ class FileConnection final : public Connection {
   }
 
   const std::shared_ptr<Store> store_;
+  const std::string system_;
   std::unique_ptr<Database> db_;
 };
 
@@ -461,8 +495,14 @@ class FileEngine final : public Engine {
   FileEngine(std::string path, const EngineOptions& options, Uuid id)
       : store_(new Store{std::move(path), options, id}) {}
 
-  std::unique_ptr<Connection> connect() override {
-    return std::make_unique<FileConnection>(store_);
+  std::unique_ptr<Connection> connect(std::string_view system) override {
+    return std::make_unique<FileConnection>(store_, system);
+  }
+
+  Status check(std::string_view system) override {
+    GOAKT_TRY(const auto db, Database::open(store_->path, deadline_of(store_->options)));
+    read_meta(*db, store_->id, system);
+    return db->finish();
   }
 
  private:

@@ -1,30 +1,32 @@
 #include "goakt/state/postgres/internal/store.h"
 
-#include "goakt/state/postgres/internal/schema.h"
+#include "goakt/state/postgres/internal/layout.h"
 
 namespace goakt::state::postgres {
 
-namespace {
-
-// Returns the id of the store in the session's database, which gets one if it has none.
-Result<Uuid> find_or_create(Session& session, TimePoint deadline) {
-  GOAKT_TRY(const Table server,
-            session.execute("SELECT current_setting('server_version_num')::int >= 150000, "
-                            "to_regclass('goakt.meta') IS NOT NULL",
-                            {}, deadline));
-  if (server.number(0, 0) == 0)
-    return session.failure(ErrorCode::state_unavailable, "version 15 or later is required");
-  if (server.number(0, 1) == 0) GOAKT_CHECK(session.execute(kCreateSchema, {}, deadline));
-  GOAKT_TRY(const Table meta,
-            session.execute("SELECT store FROM goakt.meta WHERE goakt.guard(store)", {}, deadline));
-  if (meta.rows() != 1)
-    return session.failure(ErrorCode::state_unavailable, "the table goakt.meta has no store id");
-  return meta.uuid(0, 0);
+Parameter caller(Uuid store, std::string_view system) {
+  Array parts(Type::text);
+  parts.add(text(store.to_string()));
+  parts.add(text(system));
+  parts.add(text(std::to_string(current_layout())));
+  return std::move(parts).finish();
 }
 
-}  // namespace
+// The row of the table `meta`, in any layout.
+struct Store::Meta {
+  Uuid store;
+  std::int64_t layout = 0;
+  bool is_claimed = false;
+};
 
-Result<std::unique_ptr<Session>> Store::open_session(TimePoint deadline) {
+Result<Table> Store::execute(Session& session, std::string_view statement,
+                             std::span<const Parameter> parameters, TimePoint deadline) const {
+  return session.execute(in_schema(schema_, statement).c_str(), parameters, deadline);
+}
+
+Result<std::unique_ptr<Session>> Store::open_session(std::string_view system, Purpose purpose,
+                                                     TimePoint deadline) {
+  GOAKT_CHECK(check_schema_name(schema_));
   const Result<std::string> url = url_();
   if (!url) return fail(ErrorCode::state_unavailable, url.error().message());
   GOAKT_TRY(const auto targets, parse_targets(*url));
@@ -35,7 +37,10 @@ Result<std::unique_ptr<Session>> Store::open_session(TimePoint deadline) {
     // A host that hangs leaves time for the others.
     const TimePoint now = SystemClock::instance().now();
     const Duration share = (deadline - now) / static_cast<Duration::rep>(targets.size() - tried);
-    auto session = try_target(targets[index], now + share);
+    auto session = Session::open(targets[index], now + share);
+    if (session)
+      if (Status prepared = prepare(**session, system, purpose, now + share); !prepared)
+        session = unexpected(std::move(prepared).error());
     if (session) {
       last_target_ = index;
       return session;
@@ -45,16 +50,55 @@ Result<std::unique_ptr<Session>> Store::open_session(TimePoint deadline) {
   return fail(ErrorCode::state_unavailable, std::move(reasons));
 }
 
-Result<std::unique_ptr<Session>> Store::try_target(const Target& target, TimePoint deadline) {
-  GOAKT_TRY(auto session, Session::open(target, deadline));
+// Only the first store may be created. A later one would replace a store that is missing.
+Result<Store::Meta> Store::find_or_create(Session& session, TimePoint deadline) const {
   if (id().is_none()) {
-    GOAKT_TRY(const Uuid found, find_or_create(*session, deadline));
-    MutexLock lock(mutex_);
-    if (id_.is_none()) id_ = found;
+    GOAKT_TRY(const Table server,
+              execute(session,
+                      "SELECT current_setting('server_version_num')::int >= 150000, "
+                      "to_regclass('{schema}.meta') IS NOT NULL",
+                      {}, deadline));
+    if (server.number(0, 0) == 0)
+      return session.failure(ErrorCode::state_unavailable, "version 15 or later is required");
+    if (server.number(0, 1) == 0)
+      GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
   }
-  const Parameter expected[] = {uuid(id())};
-  GOAKT_CHECK(session->execute("SELECT goakt.guard($1)", expected, deadline));
-  return session;
+  GOAKT_TRY(
+      const Table row,
+      execute(session, "SELECT store, layout, to_jsonb(m) ->> 'system' <> '' FROM {schema}.meta m",
+              {}, deadline));
+  if (row.rows() != 1)
+    return session.failure(ErrorCode::state_unavailable,
+                           "the table " + schema_ + ".meta has no store id");
+  return Meta{row.uuid(0, 0), row.number(0, 1), row.number(0, 2) != 0};
+}
+
+Status Store::prepare(Session& session, std::string_view system, Purpose purpose,
+                      TimePoint deadline) {
+  GOAKT_TRY(const Meta meta, find_or_create(session, deadline));
+  const auto is_expected = [&](Uuid expected) -> Status {
+    if (expected.is_none() || expected == meta.store) return {};
+    return session.failure(
+        ErrorCode::state_unavailable,
+        "the store has the id " + meta.store.to_string() + " instead of " + expected.to_string());
+  };
+  GOAKT_CHECK(is_expected(id()));
+  if (meta.layout < current_layout()) {
+    if (purpose == Purpose::check) return {};
+    GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
+  }
+  if (!meta.is_claimed && purpose == Purpose::check) system = {};
+  if (!meta.is_claimed && !system.empty()) {
+    const Parameter claim[] = {caller(meta.store, {}), text(system)};
+    GOAKT_CHECK(execute(
+        session, "UPDATE {schema}.meta SET system = $2 WHERE {schema}.guard($1) AND system = ''",
+        claim, deadline));
+  }
+  const Parameter own[] = {caller(meta.store, system)};
+  GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1)", own, deadline));
+  MutexLock lock(mutex_);
+  if (id_.is_none()) id_ = meta.store;
+  return is_expected(id_);
 }
 
 }  // namespace goakt::state::postgres

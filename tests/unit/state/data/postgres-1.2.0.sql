@@ -1,13 +1,5 @@
-#pragma once
-
-namespace goakt::state::postgres {
-
-// One statement that creates the schema `goakt` unless it has tables. Several nodes may run it at
-// once. A later layout must keep the function `guard`, with which older nodes refuse it.
-//
-// Texts are escaped as values.h describes. The functions fix their plans, because one that was made
-// for empty tables would stay in the cache while they grow.
-inline constexpr const char* kCreateSchema = R"sql(DO $create$ DECLARE f regprocedure; BEGIN
+-- A store of release 1.2.0: its statement, unchanged, and then a save through its functions.
+DO $create$ DECLARE f regprocedure; BEGIN
 PERFORM pg_advisory_xact_lock(x'676f616b74'::bigint);  -- "goakt"
 IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'goakt' AND tablename = 'meta') THEN RETURN; END IF;
 -- IF NOT EXISTS would require the privilege to create it.
@@ -174,6 +166,10 @@ FOREACH f IN ARRAY '{fence, read, save, verify, look_up, poll}'::regproc[] LOOP
   EXECUTE format('ALTER FUNCTION %s SET search_path = goakt, pg_temp SET enable_seqscan = off '
     'SET jit = off SET plan_cache_mode = force_generic_plan SET lock_timeout = ''2s''', f);
 END LOOP;
-END $create$)sql";
+END $create$;
 
-}  // namespace goakt::state::postgres
+SELECT goakt.fence(store, '{a/1}') FROM goakt.meta;
+SELECT goakt.save(store, '{a/1, a/1, a/1, a/1, a/1}', ARRAY[token], '{save, send, remind, event, reply}',
+  '{test.State, a/1, later, test.Event, key}', '{1, 5000, 3600000, 0, 3600000}', '{one, m, r, first, kept}')
+  FROM goakt.meta, goakt.actors;
+SELECT goakt.poll(store, 1000, 5000, 0, 1000) FROM goakt.meta;

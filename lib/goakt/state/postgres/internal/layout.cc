@@ -1,0 +1,116 @@
+#include "goakt/state/postgres/internal/layout.h"
+
+#include "goakt/base/names.h"
+#include "goakt/state/postgres/internal/functions.h"
+
+#include <cstddef>
+#include <iterator>
+
+namespace goakt::state::postgres {
+
+namespace {
+
+// Entry N turns the tables of layout N into those of layout N + 1. To change the layout, append an
+// entry, which may be empty if only functions.h changes. Never edit one that has been released, and
+// keep the columns `store` and `layout` of `meta`.
+//
+// Each table needs a primary key. Without one, PostgreSQL refuses to update or delete its rows as
+// soon as a publication includes it.
+constexpr const char* kMigrations[] = {
+    R"sql(
+-- IF NOT EXISTS would require the privilege to create it.
+IF to_regnamespace('{schema}') IS NULL THEN CREATE SCHEMA {schema}; END IF;
+CREATE TABLE meta AS SELECT gen_random_uuid() AS store, 1 AS layout, 0::bigint AS last_event;
+CREATE TABLE actors (id text COLLATE "C" PRIMARY KEY, token uuid, version bigint DEFAULT 0,
+  type text DEFAULT '', state bytea DEFAULT '') WITH (fillfactor = 70);
+CREATE TABLE messages (id text COLLATE "C", n bigserial, name text, body bytea,
+  due timestamptz, wake timestamptz, attempts int DEFAULT 0, error text, PRIMARY KEY (id, n));
+CREATE TABLE events (n bigserial, position bigint, id text, type text, body bytea, at timestamptz);
+CREATE TABLE replies (id text COLLATE "C", key text COLLATE "C", body bytea, expires timestamptz,
+  PRIMARY KEY (id, key));
+CREATE INDEX ON replies (expires);
+CREATE INDEX ON messages (wake);
+CREATE INDEX ON messages (id, name) WHERE name IS NOT NULL;
+CREATE INDEX ON messages (n) WHERE attempts > 0;
+CREATE INDEX ON events (position, n);
+)sql",
+    R"sql(
+-- An administrator may have added these keys already.
+IF NOT EXISTS (SELECT FROM pg_index WHERE indrelid = 'meta'::regclass AND indisprimary) THEN
+  ALTER TABLE meta ADD PRIMARY KEY (store);
+END IF;
+IF NOT EXISTS (SELECT FROM pg_index WHERE indrelid = 'events'::regclass AND indisprimary) THEN
+  ALTER TABLE events ADD PRIMARY KEY (n);
+END IF;
+-- `forgotten` is the greatest `created` of the tombstones that have expired.
+ALTER TABLE meta ADD system text NOT NULL DEFAULT '', ADD forgotten bigint NOT NULL DEFAULT 0;
+ALTER TABLE actors ADD created bigint NOT NULL DEFAULT 0;
+CREATE TABLE tombstones (id text COLLATE "C", created bigint, expires timestamptz,
+  PRIMARY KEY (id, created));
+CREATE INDEX ON tombstones (expires);
+CREATE TABLE losses (id text COLLATE "C" PRIMARY KEY, version bigint, at timestamptz);
+)sql",
+};
+
+// The timeout keeps sessions from piling up behind a long migration, and requests behind one that
+// waits for a table.
+constexpr const char* kBeginMigration = R"sql(
+SET LOCAL lock_timeout = '2s';
+SET LOCAL search_path = {schema}, pg_temp;
+PERFORM pg_advisory_xact_lock(x'676f616b74'::bigint);  -- "goakt"
+IF EXISTS (SELECT FROM pg_tables WHERE schemaname = btrim('{schema}', '"') AND tablename = 'meta') THEN
+  SELECT layout INTO STRICT stored FROM meta;
+  IF stored >= wanted THEN RETURN; END IF;
+  -- Each request reads this table, so none overlaps the migration.
+  LOCK meta;
+  EXECUTE (SELECT 'DROP FUNCTION ' || string_agg(oid::regprocedure::text, ', ') FROM pg_proc
+    WHERE pronamespace = '{schema}'::regnamespace AND proname = ANY (functions));
+END IF;
+)sql";
+
+constexpr const char* kEndMigration = R"sql(
+UPDATE meta SET layout = wanted;
+EXCEPTION WHEN insufficient_privilege THEN
+  RAISE insufficient_privilege USING MESSAGE = CASE stored
+    WHEN 0 THEN format('the role %I cannot create a store in the schema {schema}: %s; grant it CREATE on '
+      'the database, or make it the owner of the schema', current_user, SQLERRM)
+    ELSE format('the role %I cannot migrate the store in the schema {schema} from layout %s to layout %s: '
+      '%s; start one node with the role that owns the schema and its tables', current_user, stored,
+      wanted, SQLERRM) END;
+)sql";
+
+}  // namespace
+
+std::int64_t current_layout() {
+  return std::ssize(kMigrations);
+}
+
+std::string migration_statement() {
+  std::string sql = "DO $migration$ DECLARE f text; stored int := 0; wanted int := " +
+                    std::to_string(current_layout()) + "; functions name[] := '" + kFunctionNames +
+                    "'; BEGIN" + kBeginMigration;
+  for (std::size_t i = 0; i < std::size(kMigrations); ++i)
+    sql += "IF stored <= " + std::to_string(i) + " THEN" + kMigrations[i] + "END IF;\n";
+  return sql + kCreateFunctions + kEndMigration + "END $migration$";
+}
+
+Status check_schema_name(std::string_view schema) {
+  constexpr std::size_t kMaxLength = 63;
+  if (names::check_system(schema) && schema.size() <= kMaxLength && !schema.starts_with("pg_"))
+    return {};
+  return fail(
+      ErrorCode::state_unavailable,
+      "the name of the schema must have at most 63 letters, digits, '-' and '_', start with a "
+      "letter or digit, and not start with pg_");
+}
+
+std::string in_schema(std::string_view schema, std::string_view statement) {
+  constexpr std::string_view kPlaceholder = "{schema}";
+  std::string sql;
+  for (std::size_t at; (at = statement.find(kPlaceholder)) != std::string_view::npos;
+       statement.remove_prefix(at + kPlaceholder.size()))
+    sql.append(statement.substr(0, at)).append("\"").append(schema).append("\"");
+  return sql.append(statement);
+}
+
+}  // namespace goakt::state::postgres

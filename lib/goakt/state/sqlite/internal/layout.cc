@@ -1,0 +1,104 @@
+#include "goakt/state/sqlite/internal/layout.h"
+
+#include <cstddef>
+#include <iterator>
+#include <optional>
+
+namespace goakt::state::sqlite {
+
+namespace {
+
+// Entry N turns layout N into layout N + 1; an empty file has layout 0. To change the layout,
+// append an entry. Never edit one that has been released, and keep the columns `store` and `layout`
+// of `meta`, with which older nodes refuse the store.
+constexpr const char* kMigrations[] = {
+    // Times are nanoseconds since 1970. The name of a message is empty unless it is a reminder.
+    // AUTOINCREMENT never uses a number again.
+    R"(
+CREATE TABLE meta (store TEXT NOT NULL, layout INTEGER NOT NULL);
+CREATE TABLE actors (id TEXT PRIMARY KEY, token TEXT NOT NULL, version INTEGER NOT NULL DEFAULT 0,
+  type TEXT NOT NULL DEFAULT '', state BLOB NOT NULL DEFAULT x'');
+CREATE TABLE messages (n INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL, name TEXT NOT NULL,
+  due INTEGER NOT NULL, wake INTEGER NOT NULL, attempts INTEGER NOT NULL DEFAULT 0,
+  error TEXT NOT NULL DEFAULT '', body BLOB NOT NULL);
+CREATE TABLE events (position INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL,
+  at INTEGER NOT NULL, type TEXT NOT NULL, body BLOB NOT NULL);
+CREATE TABLE replies (id TEXT NOT NULL, key TEXT NOT NULL, expires INTEGER NOT NULL,
+  body BLOB NOT NULL, PRIMARY KEY (id, key));
+CREATE INDEX replies_by_expiry ON replies (expires);
+CREATE INDEX messages_by_id ON messages (id);
+CREATE INDEX messages_by_wake ON messages (wake);
+CREATE INDEX failed_messages ON messages (n) WHERE attempts > 0;
+CREATE INDEX reminders ON messages (id, name) WHERE name <> '';
+)",
+    // `forgotten` is the greatest `created` of the tombstones that have expired.
+    R"(
+ALTER TABLE meta ADD COLUMN system TEXT NOT NULL DEFAULT '';
+ALTER TABLE meta ADD COLUMN forgotten INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE actors ADD COLUMN created INTEGER NOT NULL DEFAULT 0;
+CREATE TABLE tombstones (id TEXT NOT NULL, created INTEGER NOT NULL, expires INTEGER NOT NULL,
+  PRIMARY KEY (id, created));
+CREATE INDEX tombstones_by_expiry ON tombstones (expires);
+CREATE TABLE losses (id TEXT PRIMARY KEY, version INTEGER NOT NULL, at INTEGER NOT NULL);
+)",
+};
+
+constexpr std::int64_t kLayout = std::ssize(kMigrations);
+
+void migrate(Database& db, std::int64_t from) {
+  for (std::int64_t layout = from; layout < kLayout; ++layout)
+    db.run_script(kMigrations[static_cast<std::size_t>(layout)]);
+}
+
+}  // namespace
+
+bool Meta::is_up_to_date(std::string_view caller) const {
+  return layout == kLayout && (caller.empty() || !system.empty());
+}
+
+Result<Uuid> set_up(Database& db) {
+  const auto has_tables = [&] {
+    return db.number("SELECT count(*) FROM sqlite_master WHERE name = 'meta'") != 0;
+  };
+  if (!has_tables()) {
+    db.run("BEGIN IMMEDIATE");
+    if (!has_tables()) {
+      migrate(db, 0);
+      db.run("INSERT INTO meta (store, layout) VALUES (?, ?)", Uuid::random().to_string(), kLayout);
+    }
+  }
+  const Uuid id = read_meta(db, {}, {}).store;
+  if (const Status done = db.finish(); !done)
+    return fail(ErrorCode::state_unavailable, done.error().message());
+  return id;
+}
+
+Meta read_meta(Database& db, Uuid store, std::string_view system) {
+  Meta meta;
+  if (auto row = db.query("SELECT store, layout FROM meta"); row.next())
+    meta = {Uuid::parse(row.bytes(0)).value_or(Uuid()), row.number(1)};
+  if (meta.store.is_none())
+    db.refuse("the table meta has no store id");
+  else if (meta.layout < 1 || meta.layout > kLayout)
+    db.refuse("the store has layout " + std::to_string(meta.layout) +
+              ", but this version supports only layout " + std::to_string(kLayout));
+  else if (!store.is_none() && meta.store != store)
+    db.refuse("the store has the id " + meta.store.to_string() + " instead of " +
+              store.to_string());
+  if (meta.layout == 1) return meta;
+  if (auto row = db.query("SELECT system FROM meta"); row.next()) meta.system = row.bytes(0);
+  if (!system.empty() && !meta.system.empty() && meta.system != system)
+    db.refuse("the store belongs to the actor system \"" + meta.system + "\", not to \"" +
+              std::string(system) +
+              "\"; give each system its own state.sqlite.path, or take the store over with "
+              "goaktctl state reassign");
+  return meta;
+}
+
+void bring_up_to_date(Database& db, const Meta& meta, std::string_view system) {
+  if (db.has_failed()) return;
+  migrate(db, meta.layout);
+  db.run("UPDATE meta SET layout = ?, system = iif(system = '', ?, system)", kLayout, system);
+}
+
+}  // namespace goakt::state::sqlite

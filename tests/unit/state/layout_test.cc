@@ -1,0 +1,241 @@
+// The migrations of the SQL engines, and to which actor system their stores belong.
+
+#include "goakt/state/postgres/postgres.h"
+#include "goakt/state/repair.h"
+#include "tests/unit/state/stores.h"
+
+#include <doctest/doctest.h>
+
+#include <array>
+#include <fstream>
+#include <iterator>
+#include <latch>
+#include <thread>
+
+namespace engine_test {
+namespace {
+
+std::string script_of(const std::string& name) {
+  std::ifstream file(GOAKT_SOURCE_DIR "/tests/unit/state/data/" + name);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+void fill_as_1_2(SqliteStore& store) {
+  store.sql(script_of("sqlite-1.2.0.sql"));
+}
+
+void fill_as_1_2(PostgresStore& store) {
+  store.sql(script_of("postgres-1.2.0.sql"));
+  store.sql("SET search_path = goakt");
+}
+
+template <class Test>
+void on_sql_engines(const Test& test) {
+  SUBCASE("SQLite") {
+    SqliteStore store;
+    test(store);
+  }
+  SUBCASE("PostgreSQL") {
+    if (!PostgresStore::is_installed()) return;
+    PostgresStore store;
+    test(store);
+  }
+}
+
+// Repeats the first request, as a node does while another one migrates the store.
+Result<Uuid> first_request(Connection& db) {
+  Result<Uuid> id = db.store_id();
+  while (!id && id.error().message().find("lock timeout") != std::string::npos) id = db.store_id();
+  return id;
+}
+
+// Checks that the rows of fill_as_1_2() are there, and that each table can be changed.
+void check_migrated(Connection& db) {
+  Writer actor(db, "a/1");
+  CHECK(actor.row.version == 1);
+  CHECK(actor.row.state.bytes == "one");
+  CHECK(actor.row.keys == std::vector<std::string>{"key"});
+  CHECK(actor.reply("key") == "kept");
+  CHECK(actor.due() == "m");
+  CHECK(value_of(db.list_messages({.only_reminders = true})).at(0).message.body == "r");
+
+  actor.commit({{Effect::Op::done, {}, actor.fetch().at(0).number},
+                {Effect::Op::event, "test.Event", 0, "second"}});
+  value_of(db.poll());
+  const std::vector<EventRow> events = value_of(db.list_events(0, 10));
+  REQUIRE(events.size() == 2);
+  CHECK(events[0].event.bytes == "first");
+  CHECK(events[1].position == 2);
+  CHECK(value_of(db.delete_events("a/1")) == 2);
+  CHECK(value_of(apply_repair(db, delete_state("a/1"))));
+  CHECK(actor.refusal() == Refusal::fenced);
+}
+
+TEST_CASE("layout: a store of release 1.2.0 is migrated once if several nodes start at once") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    const std::string id = store.sql("SELECT store FROM meta");
+    std::array<std::unique_ptr<Connection>, 4> nodes;
+    std::latch start(nodes.size());
+    std::vector<std::jthread> threads;
+    for (auto& node : nodes) node = store.open(kPatient)->connect("shop");
+    for (auto& node : nodes)
+      threads.emplace_back([&, db = node.get()] {
+        start.arrive_and_wait();
+        const Result<Uuid> found = first_request(*db);
+        CHECK((found ? found->to_string() : found.error().message()) == id);
+      });
+    threads.clear();
+    CHECK(value_of(nodes[0]->owner()) == "shop");
+    check_migrated(*nodes[0]);
+  });
+}
+
+TEST_CASE("layout: a migration that fails changes nothing") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    store.sql("CREATE TABLE losses (x int)");
+    const auto db = store.open(kPatient)->connect("shop");
+    check_error(db->store_id(), ErrorCode::state_unavailable, "already exists");
+    CHECK(store.sql("SELECT layout FROM meta") == "1");
+    store.sql("DROP TABLE losses");
+    check_migrated(*db);
+  });
+}
+
+TEST_CASE("layout: a check neither migrates nor claims a store") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    const auto engine = store.open(kPatient);
+    CHECK(engine->check("shop").has_value());
+    CHECK(store.sql("SELECT layout FROM meta") == "1");
+    value_of(engine->connect()->store_id());
+    CHECK(engine->check("shop").has_value());
+    CHECK(value_of(engine->connect("bank")->owner()) == "bank");
+    check_error(engine->check("shop"), ErrorCode::state_unavailable, R"("bank", not to "shop")");
+  });
+}
+
+TEST_CASE("layout: a store refuses all systems but its first, until it is reassigned") {
+  on_sql_engines([](auto& store) {
+    const auto shop = store.open(kPatient)->connect("shop");
+    const auto engine = store.open(kPatient);
+    const auto bank = engine->connect("bank");
+    Writer actor(*shop, "a/1");
+    actor.write("one");
+    check_error(bank->poll(), ErrorCode::state_unavailable, R"("shop", not to "bank")");
+    check_error(bank->poll(), ErrorCode::state_unavailable, "goaktctl state reassign");
+
+    REQUIRE(engine->connect()->reassign("bank").has_value());
+    check_all_refused(actor, R"("bank", not to "shop")");
+    CHECK(Writer(*bank, "a/1").row.state.bytes == "one");
+  });
+}
+
+TEST_CASE("layout: expired tombstones are removed") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    const auto db = store.connect();
+    CHECK(value_of(apply_repair(*db, delete_state("a/1"))));
+    Writer(*db, "a/2").commit({{Effect::Op::release}});
+    value_of(db->poll());
+    CHECK(store.sql("SELECT count(*) FROM tombstones") == "1");
+    store.pass(2 * kTombstoneTime);
+    value_of(db->poll());
+    CHECK(store.sql("SELECT count(*) FROM tombstones") == "0");
+  });
+}
+
+TEST_CASE("PostgreSQL: all tables can be published, also those of a store that already is") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  fill_as_1_2(store);
+  SUBCASE("as it was created") {}
+  SUBCASE("with a key of the administrator") {
+    store.sql("ALTER TABLE events ADD PRIMARY KEY (n)");
+  }
+  store.sql("CREATE PUBLICATION p FOR ALL TABLES");
+  check_migrated(*store.open(kPatient)->connect("shop"));
+  CHECK(store.sql("SELECT string_agg(tablename, ' ') FROM pg_tables WHERE schemaname = 'goakt' AND "
+                  "NOT EXISTS "
+                  "(SELECT FROM pg_index WHERE indrelid = tablename::regclass AND indisprimary)") ==
+        "");
+}
+
+TEST_CASE("PostgreSQL: nodes of another layout are refused") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer actor(*db, "a/1");
+  // The first statement of release 1.2.0 for each connection.
+  store.sql(
+      "DO $$ BEGIN PERFORM store FROM goakt.meta WHERE goakt.guard(store); "
+      "EXCEPTION WHEN OTHERS THEN PERFORM set_config('test.error', SQLERRM, false); END $$");
+  CHECK(store.sql("SHOW test.error").ends_with("this version supports only layout 1"));
+  store.sql("UPDATE goakt.meta SET layout = 99");
+  check_all_refused(actor, "layout 99");
+}
+
+TEST_CASE("PostgreSQL: a role that may not create or migrate a store learns what it needs") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const std::string role = store.name;
+  store.sql("CREATE USER " + role + " PASSWORD 'x'");
+  const auto db =
+      open_postgres([url = store.url(PostgresStore::endpoint(), role + ":x")] { return url; },
+                    kPatient)
+          ->connect("shop");
+  check_error(db->store_id(), ErrorCode::state_unavailable, "grant it CREATE on the database");
+
+  fill_as_1_2(store);
+  const std::string grant = "GRANT USAGE ON SCHEMA goakt TO " + role +
+                            "; GRANT ALL ON ALL TABLES IN SCHEMA goakt TO " + role +
+                            "; GRANT ALL ON ALL SEQUENCES IN SCHEMA goakt TO " + role;
+  store.sql(grant);
+  check_error(db->store_id(), ErrorCode::state_unavailable, "the role " + role + " cannot migrate");
+  value_of(store.connect()->store_id());
+  store.sql(grant);
+  check_migrated(*db);
+}
+
+TEST_CASE("PostgreSQL: a migration that takes longer than the timeout is completed") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  fill_as_1_2(store);
+  store.sql(
+      "CREATE FUNCTION wait() RETURNS event_trigger AS $$ BEGIN SET LOCAL lock_timeout = 0; "
+      "PERFORM pg_advisory_xact_lock(1); END $$ LANGUAGE plpgsql; "
+      "CREATE EVENT TRIGGER slow ON ddl_command_end EXECUTE FUNCTION wait(); SELECT "
+      "pg_advisory_lock(1)");
+  const auto db = store.connect({.timeout = 1s});
+  do REQUIRE(!db->store_id());
+  while (store.sql("SELECT count(*) FROM pg_locks WHERE objid = 1 AND NOT granted") == "0");
+  store.sql("SELECT pg_advisory_unlock(1)");
+  store.wait_until("SELECT layout > 1 FROM meta", "t");
+}
+
+TEST_CASE("PostgreSQL: each schema has a store of its own") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto connect = [&](const std::string& schema) {
+    return open_postgres([url = store.url()] { return url; }, kPatient, schema)
+        ->connect("of-" + schema);
+  };
+  for (const std::string schema : {"select", "Shop-1", "shop-1", "public"}) {
+    const auto db = connect(schema);
+    Writer actor(*db, "a/1");
+    CHECK(actor.row.version == 0);
+    actor.write(schema);
+    actor.commit({{Effect::Op::event, "t"}});
+    value_of(db->poll());
+    CHECK(value_of(db->status()).last_event == 1);
+  }
+  for (const std::string& schema :
+       std::vector<std::string>{"", "a\"b", "a'b", "a$b", "a%b", "pg_a", std::string(64, 'a')})
+    check_error(connect(schema)->store_id(), ErrorCode::state_unavailable,
+                "the name of the schema");
+  CHECK(store.sql("SELECT to_regnamespace('goakt')") == "");
+}
+
+}  // namespace
+}  // namespace engine_test
