@@ -153,6 +153,23 @@ groups:
           description: Restore the database. Restarting nodes does not help, and discards queued messages.
           runbook_url: docs/operations/troubleshooting.md#state-store
 
+      - alert: GoaktDatabasePollFails
+        expr: goakt_state_poll_up == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Background requests of {{ $labels.instance }} to its database fail."
+          description: Reminders and the feed may stall. The log of the node has the error.
+          runbook_url: docs/operations/troubleshooting.md#state-poll
+
+      - alert: GoaktDataLoss
+        expr: max by (job) (goakt_state_lost_actors) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The database of {{ $labels.job }} has lost committed changes of at least {{ $value }} actors."
+          description: Repair their states, then run goaktctl state acknowledge-loss.
+          runbook_url: docs/operations/troubleshooting.md#data-loss
+
       - alert: GoaktApplicationNotReady
         expr: goakt_findings{check="application"} > 0
         for: 2m

@@ -186,6 +186,27 @@ tests:
         eval_time: 11m
         exp_samples: []
 
+  - name: Lost data fires at once and until it is acknowledged, and a failing poll after a while
+    interval: 1m
+    input_series:
+      - *up
+      - {series: 'goakt_state_lost_actors{job="goakt", instance="a"}', values: 0 2x9 0}
+      - {series: 'goakt_state_lost_actors{job="goakt", instance="b"}', values: 0 2x9 0}
+      - {series: 'goakt_state_poll_up{job="goakt", instance="a"}', values: 1 0x9 1}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktDataLoss", severity="critical", job="goakt"}'}
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktDataLoss", severity="critical", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktDatabasePollFails", severity="warning", job="goakt", instance="a"}'}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples: []
+
   - name: Nodes of one job disagree, and other clusters do not count
     interval: 1m
     input_series:
