@@ -16,7 +16,7 @@ if(BUILD_SHARED_LIBS)
                            integration/durable_plugin integration/grain_plugin interop/plugin)
   add_custom_target(test_plugins DEPENDS api_plugin application_plugin behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
                                          grain_plugin interop_plugin ledger_plugin)
-  goakt_add_subdirectories(integration/client_program)
+  goakt_add_subdirectories(integration/build_options integration/client_program)
   add_dependencies(test_plugins client_program)
   if(GOAKT_EXAMPLES)
     add_dependencies(test_plugins quota)

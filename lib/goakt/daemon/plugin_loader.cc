@@ -98,13 +98,53 @@ std::optional<std::string> test_load(const std::string& path) {
 }
 
 std::string hint_for(const std::string& error) {
+  const auto has = [&error](std::string_view part) {
+    return error.find(part) != std::string::npos;
+  };
+  // Clang leaves the runtime of a sanitizer to the program.
+  if (has("undefined symbol: __ubsan_"))
+    return "link it with -shared-libsan, or rebuild it without -fsanitize=undefined";
+  if (has("undefined symbol"))
+    return "link it with the library that defines the symbol, and compile both with the same "
+           "options";
   // Messages of libprotobuf about a file or a type that is registered twice.
-  if (error.find("GeneratedDatabase") != std::string::npos ||
-      error.find("already exists in database") != std::string::npos ||
-      error.find("descriptor") != std::string::npos)
+  if (has("GeneratedDatabase") || has("already exists in database") || has("descriptor"))
     return "goaktd or another plugin has already loaded protobuf files of the same name: rename "
            "the file and its package, or load only one of the plugins";
-  return "install the libraries that the plugin requires";
+  if (has("cannot open shared object")) return "install the libraries that the plugin requires";
+  return "its static initializers, or those of its libraries, must not fail";
+}
+
+tl::unexpected<Error> incompatible(
+    const std::string& why, const std::string& hint = "rebuild it against the installed library") {
+  return unexpected(Error(ErrorCode::invalid_argument, why).with_hint(hint));
+}
+
+std::string name_of(PluginInfo::StandardLibrary library) {
+  using enum PluginInfo::StandardLibrary;
+  switch (library) {
+    case libstdcxx:
+      return "libstdc++ in its default mode";
+    case debug_mode:
+      return "the debug mode of libstdc++ (-D_GLIBCXX_DEBUG)";
+    case old_string_abi:
+      return "the old string ABI of libstdc++ (-D_GLIBCXX_USE_CXX11_ABI=0)";
+    case libcxx:
+      return "libc++ (-stdlib=libc++)";
+  }
+  return "an unknown standard library";
+}
+
+// The runtime of a sanitizer ends the process if it is loaded after the start.
+Status check_sanitizer(PluginInfo::Sanitizer sanitizer) {
+  if (sanitizer == PluginInfo::Sanitizer::none) return {};
+  const bool is_address = sanitizer == PluginInfo::Sanitizer::address;
+  if (::dlsym(RTLD_DEFAULT, is_address ? "__asan_init" : "__tsan_init") != nullptr) return {};
+  if (is_address)
+    return incompatible("it was built with -fsanitize=address, and this process lacks that runtime",
+                        "start the node with LD_PRELOAD=$(g++ -print-file-name=libasan.so)");
+  return incompatible("it was built with -fsanitize=thread, and this process lacks that runtime",
+                      "build goaktd with the preset tsan, and the plugin against that build");
 }
 
 }  // namespace
@@ -125,21 +165,28 @@ std::optional<PluginInfo> find_plugin_info(std::string_view file_content) {
   return std::nullopt;
 }
 
-std::optional<std::string> mismatch(const PluginInfo& info) {
+Status check_compatible(const PluginInfo& info) {
   if (info.api != PluginInfo::kApi) {
-    return "it uses version " + std::to_string(info.api) +
-           " of the plugin interface, this node version " + std::to_string(PluginInfo::kApi);
+    return incompatible("it uses version " + std::to_string(info.api) +
+                        " of the plugin interface, this node version " +
+                        std::to_string(PluginInfo::kApi));
   }
   if (text_of(info.build_id) != library_build_id()) {
-    return "it was built against build " + std::string(text_of(info.build_id)) +
-           " of the library, this node runs build " + std::string(library_build_id());
+    return incompatible("it was built against build " + std::string(text_of(info.build_id)) +
+                        " of the library, this node runs build " + std::string(library_build_id()));
   }
   // 3021012 is 3.21.12. Patch releases, the last three digits, are compatible.
   if (info.protobuf != 0 && info.protobuf / 1000 != library_protobuf_version() / 1000) {
-    return "it was built with protobuf " + std::to_string(info.protobuf) + ", this node with " +
-           std::to_string(library_protobuf_version());
+    return incompatible("it was built with protobuf " + std::to_string(info.protobuf) +
+                        ", this node with " + std::to_string(library_protobuf_version()));
   }
-  return std::nullopt;
+  if (info.standard_library != internal::kStandardLibrary) {
+    return incompatible(
+        "it was built with " + name_of(info.standard_library) + ", this node with " +
+            name_of(internal::kStandardLibrary),
+        "rebuild it without that option, which changes the layout of standard types");
+  }
+  return check_sanitizer(info.sanitizer);
 }
 
 std::string plugin_path(const std::string& name, const std::string& folder) {
@@ -176,8 +223,8 @@ Status load_plugin(const std::string& path, Kinds& kinds) {
     const auto info = find_plugin_info(file.content());
     if (!info)
       return refuse(path, "it is not a plugin", "add GOAKT_PLUGIN(...) to one of its sources");
-    if (const auto why = mismatch(*info))
-      return refuse(path, *why, "rebuild it against the installed library");
+    if (const Status fits = check_compatible(*info); !fits)
+      return refuse(path, fits.error().message(), std::string(fits.error().hint()));
     name = text_of(info->name);
   }
   if (const auto error = test_load(path))

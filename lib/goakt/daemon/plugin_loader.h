@@ -13,8 +13,9 @@ namespace goakt::daemon {
 // Finds the PluginInfo in the content of a shared object, without loading it. Returns nothing if
 // the file is not a plugin.
 std::optional<PluginInfo> find_plugin_info(std::string_view file_content);
-// Returns why a plugin with this info is incompatible with this library, or nothing if it is not.
-std::optional<std::string> mismatch(const PluginInfo& info);
+// Checks that this process can run a plugin with this info. Error: invalid_argument with the reason
+// and a hint.
+[[nodiscard]] Status check_compatible(const PluginInfo& info);
 
 // Returns the path of a plugin: `name` if it contains a slash, otherwise the file in `folder`.
 std::string plugin_path(const std::string& name, const std::string& folder);

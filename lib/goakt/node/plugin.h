@@ -4,6 +4,7 @@
 #include "goakt/base/build_id.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/base/sanitizers.h"
 #include "goakt/node/kinds.h"
 #include "goakt/node/plugin_settings.h"
 
@@ -234,18 +235,25 @@ class GOAKT_API Plugin {
 // build.
 struct PluginInfo {
   // The version of this layout and of the plugin's entry point.
-  static constexpr std::uint32_t kApi = 1;
+  static constexpr std::uint32_t kApi = 2;
   // The size of the text fields in bytes, including the terminating null.
   static constexpr std::size_t kText = 64;
 
-  char marker[32];         // a fixed text that goaktd searches the file for
-  std::uint32_t api;       // kApi when the plugin was built
-  std::uint32_t protobuf;  // GOOGLE_PROTOBUF_VERSION, 0 without protobuf
-  char build_id[kText];    // must equal library_build_id()
-  char name[kText];        // as given to GOAKT_PLUGIN(), truncated to fit
+  // The variants of the C++ standard library, whose types have different layouts.
+  enum class StandardLibrary : std::uint16_t { libstdcxx, debug_mode, old_string_abi, libcxx };
+  // The sanitizers whose runtimes must be loaded when the process starts.
+  enum class Sanitizer : std::uint16_t { none, address, thread };
+
+  char marker[32];                   // a fixed text that goaktd searches the file for
+  std::uint32_t api;                 // kApi when the plugin was built
+  std::uint32_t protobuf;            // GOOGLE_PROTOBUF_VERSION, 0 without protobuf
+  char build_id[kText];              // must equal library_build_id()
+  char name[kText];                  // as given to GOAKT_PLUGIN(), truncated to fit
+  StandardLibrary standard_library;  // must equal that of the node
+  Sanitizer sanitizer;               // its runtime must be in the process
 };
 
-static_assert(std::is_trivial_v<PluginInfo> && sizeof(PluginInfo) == 168);
+static_assert(std::is_trivial_v<PluginInfo> && sizeof(PluginInfo) == 172);
 
 namespace internal {
 
@@ -254,6 +262,21 @@ inline constexpr std::uint32_t kProtobufVersion = GOOGLE_PROTOBUF_VERSION;
 #else
 inline constexpr std::uint32_t kProtobufVersion = 0;
 #endif
+
+// These describe the source file that includes this header, so they are not inline.
+constexpr PluginInfo::StandardLibrary kStandardLibrary =
+#if defined(_LIBCPP_VERSION)
+    PluginInfo::StandardLibrary::libcxx;
+#elif defined(_GLIBCXX_DEBUG)
+    PluginInfo::StandardLibrary::debug_mode;
+#elif !_GLIBCXX_USE_CXX11_ABI
+    PluginInfo::StandardLibrary::old_string_abi;
+#else
+    PluginInfo::StandardLibrary::libstdcxx;
+#endif
+constexpr PluginInfo::Sanitizer kSanitizer = GOAKT_ASAN != 0   ? PluginInfo::Sanitizer::address
+                                             : GOAKT_TSAN != 0 ? PluginInfo::Sanitizer::thread
+                                                               : PluginInfo::Sanitizer::none;
 
 // Reversed, so that the marker itself occurs only in the PluginInfo of a plugin.
 inline constexpr std::string_view kReversedMarker = "~1v~ofni~nigulp~tkaog~";
@@ -264,6 +287,8 @@ constexpr PluginInfo make_plugin_info(std::string_view name, std::string_view bu
     info.marker[i] = kReversedMarker[kReversedMarker.size() - 1 - i];
   info.api = PluginInfo::kApi;
   info.protobuf = kProtobufVersion;
+  info.standard_library = kStandardLibrary;
+  info.sanitizer = kSanitizer;
   for (std::size_t i = 0; i < build_id.size() && i + 1 < PluginInfo::kText; ++i)
     info.build_id[i] = build_id[i];
   for (std::size_t i = 0; i < name.size() && i + 1 < PluginInfo::kText; ++i) info.name[i] = name[i];

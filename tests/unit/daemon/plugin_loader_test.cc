@@ -28,7 +28,7 @@ TEST_CASE("the info of a plugin is found anywhere in the file") {
   const auto info = find_plugin_info(content);
   REQUIRE(info);
   CHECK(std::string(info->name) == "sample");
-  CHECK(!mismatch(*info));
+  CHECK(check_compatible(*info));
 }
 
 TEST_CASE("a file without PluginInfo, or with an incomplete one, is not a plugin") {
@@ -43,18 +43,27 @@ TEST_CASE("a file without PluginInfo, or with an incomplete one, is not a plugin
 
 TEST_CASE("another build, interface or protobuf is a mismatch that names both") {
   PluginInfo info = internal::make_plugin_info("sample", "0123456789abcdef");
-  auto why = mismatch(info);
-  REQUIRE(why);
-  CHECK(why->find("0123456789abcdef") != std::string::npos);
-  CHECK(why->find(library_build_id()) != std::string::npos);
+  const Status fits = check_compatible(info);
+  REQUIRE(!fits);
+  const std::string why = fits.error().message();
+  CHECK(why.find("0123456789abcdef") != std::string::npos);
+  CHECK(why.find(library_build_id()) != std::string::npos);
   info = good_info();
   info.api = 7;
-  CHECK(mismatch(info));
+  CHECK(!check_compatible(info));
   info = good_info();
   info.protobuf = library_protobuf_version() + 1'000'000;
-  CHECK(mismatch(info));
+  CHECK(!check_compatible(info));
   info.protobuf = library_protobuf_version() / 1000 * 1000 + 999;  // Another patch release.
-  CHECK(!mismatch(info));
+  CHECK(check_compatible(info));
+}
+
+TEST_CASE("another standard library is a mismatch that names its option") {
+  PluginInfo info = good_info();
+  info.standard_library = PluginInfo::StandardLibrary::libcxx;
+  const Status fits = check_compatible(info);
+  REQUIRE(!fits);
+  CHECK(fits.error().message().find("-stdlib=libc++") != std::string::npos);
 }
 
 TEST_CASE("a name without a slash refers to a file in the plugin directory") {
