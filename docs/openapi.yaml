@@ -972,7 +972,7 @@ components:
         name: {type: string}
         from: {type: string, description: the file of its descriptor set; absent if the type is compiled in}
         fields: {type: array, items: {type: object, required: [name, type, repeated], properties: {name: {type: string}, type: {type: string}, repeated: {type: boolean}}}}
-        skeleton: {description: a message with all fields at their defaults and the first member of each oneof}
+        skeleton: {description: a valid message with all fields at their defaults and the first member of each oneof}
     ScheduleRequest:
       type: object
       additionalProperties: false

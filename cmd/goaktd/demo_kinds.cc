@@ -40,7 +40,12 @@ class Echo final : public goakt::Actor {
 };
 
 class Counter final : public goakt::Actor {
-  Int64Value add(const Int64Value& message) { return number(sum_ += message.value()); }
+  goakt::Result<Int64Value> add(const Int64Value& message) {
+    std::int64_t sum = 0;
+    if (__builtin_add_overflow(sum_, message.value(), &sum))
+      return goakt::fail("demo.Overflow", "the sum would overflow");
+    return number(sum_ = sum);
+  }
 
   Int64Value get(const Empty&) { return number(sum_); }
 

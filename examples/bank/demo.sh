@@ -200,10 +200,8 @@ echo '$ goaktctl events | grep crasher'
 ctl events | grep crasher
 show ask crasher --type bank.GetCrashes --json '{}'
 
-say "send a message that its receiver does not handle: it becomes a dead letter"
-show send crasher --type bank.GetBalance --json '{}'
-echo '$ goaktctl dead-letters | grep crasher'
-until ctl dead-letters | grep crasher; do sleep 0.1; done
+say "send a message that its receiver does not handle: the node refuses it"
+if show send crasher --type bank.GetBalance --json '{}' 2>&1; then die "the message was accepted"; fi
 
 summary="demo ok: $transfers transfers in $took s; a killed node, whose accounts ran again after $recovery s; a node that left; a deposit that was sent twice and booked once; the sum of $accounts balances is $money as expected"
 if [ "$once" != --once ]; then

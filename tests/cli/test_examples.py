@@ -17,8 +17,8 @@ from support.waiting import DEADLINE
 
 # Objects that an example requires: a pattern of its text, and the commands that create them.
 NEEDS = {
-    r"deadletter replay": "goaktctl spawn order-7 --kind demo.counter -q; for i in 1 2; do "
-        "goaktctl send order-7 --string lost -q; done; goaktctl ask order-7 --int 0 -q",
+    r"deadletter replay": "goaktctl spawn order-7 --kind demo.counter -q; for i in 1 2 3; do "
+        "goaktctl send order-7 --int 9223372036854775807 -q; done; goaktctl ask order-7 --int 0 -q",
     r"orders": "goaktctl spawn orders --kind demo.tree -q",
     r"orders/order-7": "goaktctl spawn order-7 --kind demo.echo --parent orders -q",
     r"^(?!.* replay).*order-7": "goaktctl spawn order-7 --kind demo.echo --if-absent -q",

@@ -107,12 +107,12 @@ def replay_a_dead_letter(page, node):
     def dead_letters():
         return json.loads(get(node, "/v1/deadletters/stats")[1])["total"]
 
-    change(node, "/v1/actors", {"name": "counter", "kind": "demo.counter", "ifAbsent": True})
-    change(node, "/v1/actors/counter/messages", {"type": "bank.Audit", "message": {}})
+    change(node, "/v1/actors", {"name": "pinger", "kind": "demo.pinger", "ifAbsent": True})
+    change(node, "/v1/actors/pinger/messages", {"type": "google.protobuf.Duration", "message": "-1s"})
     page.click("Dead letters", NAVIGATION)
-    page.click("Replay", "//tr[contains(., 'bank.Audit')]")
+    page.click("Replay", "//tr[contains(., 'google.protobuf.Duration')]")
     confirm(page, "Replay", "succeeded")
-    eventually("the counter refuses the message again", lambda: dead_letters() >= 2)
+    eventually("the pinger refuses the message again", lambda: dead_letters() >= 2)
 
 
 def drain_while_another_node_is_killed(page, member, victim):

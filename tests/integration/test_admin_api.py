@@ -195,8 +195,8 @@ def drive(api):
     api.call("DELETE", "/v1/schedules/s", schedule, expect=204)
 
     # A dead letter, and its way back.
-    api.call("POST", "/v1/actors", body={"name": "c", "kind": "demo.counter"}, expect=201)
-    api.call("POST", "/v1/actors/c/messages", actor + "/messages", {"type": "google.protobuf.Duration", "message": "1s"}, 202)
+    api.call("POST", "/v1/actors", body={"name": "c", "kind": "demo.pinger"}, expect=201)
+    api.call("POST", "/v1/actors/c/messages", actor + "/messages", {"type": "google.protobuf.Duration", "message": "-1s"}, 202)
     deadline = time.monotonic() + 20
     letters = []
     while not letters and time.monotonic() < deadline:

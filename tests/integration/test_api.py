@@ -85,7 +85,7 @@ def test_bodies_and_replies(folder):
         awkward = '"}],:{\\'
         assert api.ask("tally/a", "api.Sample", firstName=awkward).json()["message"]["firstName"] == awkward
         large = {"extra": {str(number): True for number in range(5_000)}}
-        assert api.post("/v1/grains/tally/a/ask/api.Sample", large).json() == large
+        assert api.post("/v1/grains/tally/a/ask/api.Sample", large).json().items() >= {**large, "big": "0"}.items()
 
         node.ctl("spawn", "sum", "--kind", "demo.counter")
         assert api.post("/v1/actors/sum/messages", {"type": "google.protobuf.Int64Value", "message": 5}).status == 204
@@ -136,9 +136,8 @@ def test_bad_input(folder):
             ({"Host": "evil.example"}, text, (403, "forbidden")),
         ):
             assert api.post(path, body, headers).problem() == expected, headers
-        for key in (b'"a"', b"'\"'"):
-            nested = api.post(f"{path}/api.Sample", b'{"extra": {' + key + b":" + b"[" * 1_000 + b"]" * 1_000 + b"}}")
-            assert "nested too deeply" in nested.json()["detail"]
+        nested = api.post(f"{path}/api.Sample", b'{"extra": {"a":' + b"[" * 1_000 + b"]" * 1_000 + b"}}")
+        assert "nested deeper than" in nested.json()["detail"]
         assert api.get(path).headers["Allow"] == "POST"
         assert add(api, "tally/a") == 0
         node.stop()

@@ -149,7 +149,8 @@ ask_row("an error that wraps another", "wrap",
 ask_row("a handler that fails its actor", "fail", *OUT_OF_STOCK)
 ask_row("a handler that throws", "throw", error("panic", PANIC), problem(424, "actor-error", PANIC))
 ask_row("a handler that does not reply", "silent", error("no_reply", NO_REPLY), problem(424, "actor-error", NO_REPLY))
-ask_row("no handler", "unhandled", error("unhandled", "unhandled message"), problem(424, "unhandled-message", "unhandled message"))
+ask_row("no handler", "unhandled", error("unhandled", "unhandled message"),
+        problem(424, "unhandled-message", "unhandled message", hint=f"the kind {PLAYER} has no handler for behaviours.Done"))
 ask_row("an ask to a suspended actor", "reply", error("suspended", "actor is suspended"),
         problem(409, "wrong-state", "actor is suspended"), target=lambda place: place.target("fail"))
 ask_row("an ask to a full mailbox", "reply", error("mailbox_full", "mailbox is full"), problem(429, "mailbox-full", "mailbox is full"),
@@ -245,11 +246,11 @@ def _(place):
     return [place.ask(target, "order"), place.send(target, "order"), place.journal(target, 2)]
 
 
-@row("no handler for a type from a descriptor set", [202, [["GoAktNoSender", "shop.Order", "unhandled message", True]],
-                                                     problem(424, "unhandled-message", "unhandled message")])
+@row("no handler for a type from a descriptor set",
+     [problem(424, "unhandled-message", "unhandled message", hint=f"the kind {NARROW} has no handler for shop.Order")] * 2)
 def _(place):
     target = place.target(kind=NARROW)
-    return [place.send(target, "order"), place.dead_letters(target), place.ask(target, "order")]
+    return [place.send(target, "order"), place.ask(target, "order")]
 
 
 @row("a message without a type", [{"reply": {"text": "done"}}, "wrong-state", 201, "accepted"])

@@ -40,7 +40,7 @@ def test_lists_cover_all_members_unless_a_node_is_chosen(folder):
         first, other = nodes[0], cluster.id(2)
         for number, node in enumerate(nodes):
             node.ctl("spawn", f"sum-{number}", "--kind", "demo.counter")
-            node.ctl("send", f"sum-{number}", "--string", "no number")
+            node.ctl("send", f"sum-{number}", "--int", str(2**62), "--count", "2")  # The second one overflows.
             node.ctl("schedule", "every", f"sum-{number}", "--every", "1h", "--int", "1", "--ref", "tick")
         eventually("the dead letters", lambda: nodes_of(first, "dead-letters") == ids)
         for words in (["ls"], ["tree"], ["top"], ["dead-letters"], ["schedule", "list"],

@@ -52,8 +52,7 @@ def test_descriptor_sets_make_types_known(folder):
         order = '{"id":"o1","cents":"5","at":"2026-01-01T00:00:00Z"}'
         assert '"id":"o1"' in node.ctl("ask", "echo", "--type", "shop.Order", "--json", order)
         assert "idd" in node.ctl("ask", "echo", "--type", "shop.Order", "--json", '{"idd":1}', code=2)
-        node.ctl("send", "sum", "--type", "shop.Order", "--json", order)
-        eventually("the dead letter", lambda: '"o1"' in node.ctl("api", "GET", "/v1/deadletters?type=shop.Order"))
+        assert "no handler for shop.Order" in node.ctl("send", "sum", "--type", "shop.Order", "--json", order, code=12)
         assert "note" in node.ctl("ask", "echo", "--type", "shop.Order", "--json", '{"note":"n"}', code=2), "no such field yet"
         compile_proto(folder, "string note = 4;")
         node.send(signal.SIGHUP)

@@ -116,7 +116,7 @@ def make_objects(node):
     node.ctl("spawn", "a", "--kind", "demo.echo")
     node.ctl("spawn", "b", "--kind", "demo.counter", "--parent", "a")
     node.ctl("schedule", "cron", "a", "--ref", "nightly", "--cron", "0 0 3 * * *", "--string", "x")
-    node.ctl("send", "a/b", "--string", "not handled")
+    node.ctl("send", "a/b", "--int", str(2**62), "--count", "2")  # The second one overflows.
     letters = eventually("a dead letter", lambda: objects(node.ctl("deadletter", "list", "-o", "json")))
     node.ctl("deadletter", "replay", letters[0]["id"])
     node.ctl("bench", "tell", "--messages", "10", "-y")

@@ -33,9 +33,9 @@ std::string_view unquoted(std::string_view text) {
 
 // The runtime's own messages have other names, so callers cannot send them.
 bool is_protobuf_name(std::string_view type) {
-  return !type.empty() && type.size() <= 255 && std::ranges::all_of(type, [](char c) {
-    return is_letter_or_digit(c) || c == '.' || c == '_';
-  });
+  return !type.empty() && type.size() <= node::MessageTypes::kMaxName &&
+         std::ranges::all_of(type,
+                             [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_'; });
 }
 
 // A key or a value of a JSON object, and the character that follows it.
@@ -73,8 +73,7 @@ struct TypedText {
   std::string_view message;
 };
 
-// Protobuf parses the message. Building a Json of it first would double the cost of a call, and
-// take quadratic time for an object with many members.
+// The message stays text, because it is parsed only if the receiver handles its type.
 OrProblem<TypedText> unwrap(std::string_view json) {
   const auto invalid = [] {
     return problem(Problem::invalid_argument,
@@ -115,7 +114,7 @@ std::string_view type_parameter(std::string_view content_type) {
 }  // namespace
 
 OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
-                          const node::MessageTypes& types) {
+                          const Kind* receiver, const node::MessageTypes& types) {
   if (request.count("content-encoding") != 0)
     return problem(Problem::unsupported_media, "compressed bodies are not supported");
   const std::string_view content_type = request.header("content-type");
@@ -141,9 +140,10 @@ OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
   }
   if (!is_protobuf_name(body.type))
     return problem(Problem::invalid_message, "the type is not the name of a protobuf message");
-  auto message = format == Format::protobuf ? Message::parse(body.type, body.message)
-                 : body.message.empty()     ? node::message_from_json(types, body.type, "{}")
-                                        : node::message_from_json(types, body.type, body.message);
+  const std::string_view json = body.message.empty() ? "{}" : body.message;
+  auto message = format == Format::protobuf
+                     ? node::message_from_bytes(body.type, body.message, receiver)
+                     : node::message_from_json(types, body.type, json, receiver);
   if (!message) return problem(message.error());
   return Body{format, *std::move(message)};
 }

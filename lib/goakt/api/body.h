@@ -2,6 +2,7 @@
 
 #include "goakt/api/exchange.h"
 #include "goakt/message/envelope.h"
+#include "goakt/node/kinds.h"
 #include "goakt/node/message_types.h"
 
 #include <cstdint>
@@ -22,10 +23,10 @@ struct Body {
   Message message;
 };
 
-// `type` is that of the path, or empty. Problems: unsupported_media, invalid_argument,
-// invalid_message.
+// `type` is that of the path, or empty. `receiver` is null if this node does not know the kind.
+// Problems: unsupported_media, invalid_argument, invalid_message, unhandled_message.
 OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
-                          const node::MessageTypes& types);
+                          const Kind* receiver, const node::MessageTypes& types);
 
 // Problem: actor_error if the reply is no protobuf message.
 OrProblem<httpd::Response> write_reply(const Message& reply, Format format,

@@ -165,7 +165,7 @@ OrProblem<Calls::Ask> Calls::prepare(const httpd::Request& request, const Target
                        .with_hint("only durable actors keep keys, for state.key-retention"));
 
   auto types = node_.types();
-  auto body = read_body(request, target.type, *types);
+  auto body = read_body(request, target.type, kind_of(target), *types);
   if (!body) return problem(std::move(body).error());
   if (!key.empty()) body->message = std::move(body->message).with_idempotency_key(std::string(key));
   const auto actor = target.grain ? OrProblem<Pid>(Pid()) : find_actor(target.actor);
@@ -182,6 +182,16 @@ OrProblem<Pid> Calls::find_actor(const std::string& name) const {
   }
   if (const Pid actor = runtime_.find({}, name)) return actor;
   return problem(Problem::actor_not_found, "there is no actor " + name);
+}
+
+// Returns null for a named actor on another node, because only that node knows its kind.
+const Kind* Calls::kind_of(const Target& target) const {
+  if (target.grain) {
+    const Kind* const kind = node_.kinds().find(target.grain->kind());
+    return kind != nullptr && kind->grain ? kind : nullptr;
+  }
+  const Pid actor = runtime_.find({}, target.actor);
+  return actor ? node_.kinds().find(actor.kind()) : nullptr;
 }
 
 // The kind of a named actor is known only to its node.

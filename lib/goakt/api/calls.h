@@ -9,6 +9,10 @@
 #include <optional>
 #include <string>
 
+namespace goakt {
+struct Kind;
+}
+
 namespace goakt::node {
 class Node;
 }
@@ -41,6 +45,7 @@ class Calls {
 
   OrProblem<Ask> prepare(const httpd::Request& request, const Target& target) const;
   OrProblem<Pid> find_actor(const std::string& name) const;
+  const Kind* kind_of(const Target& target) const;
   Duration key_retention(const Target& target) const;
 
   node::Node& node_;

@@ -2,8 +2,6 @@
 
 #include "goakt/api/json_schema.h"
 
-#include <google/protobuf/message.h>
-
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -149,8 +147,8 @@ void add_untyped_calls(Json& paths, const std::string& receiver, const std::stri
 // Returns nothing unless the type is a protobuf message.
 std::optional<Json> schema_of(const MessageType* type, const node::MessageTypes& types,
                               JsonSchemas& schemas) {
-  const auto example = type != nullptr ? types.make(type->name) : nullptr;
-  return example ? std::optional(schemas.of(*example->GetDescriptor())) : std::nullopt;
+  const auto* const known = type != nullptr ? types.find(type->name) : nullptr;
+  return known != nullptr ? std::optional(schemas.of(*known)) : std::nullopt;
 }
 
 std::string without_package(const MessageType& type) {

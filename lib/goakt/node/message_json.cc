@@ -3,17 +3,18 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/text.h"
 #include "goakt/message/type.h"
+#include "goakt/node/internal/json_mapping.h"
+#include "goakt/node/kinds.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/io/tokenizer.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message.h>
 #include <google/protobuf/text_format.h>
-#include <google/protobuf/util/json_util.h>
-#include <google/protobuf/util/type_resolver.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -21,24 +22,14 @@ namespace goakt::node {
 
 namespace {
 
-using ProtobufMessage = google::protobuf::Message;
-
-constexpr const char* kPrefix = "type.googleapis.com/";
-
-// protobuf's message contains the path: "(credit) acount: Cannot find field."
-Error json_error(std::string_view type, const google::protobuf::util::Status& status) {
-  return Error(ErrorCode::invalid_message,
-               "not a valid " + std::string(type) + ": " +
-                   std::string(status.message().data(), status.message().size()));
-}
-
 class FirstError final : public google::protobuf::io::ErrorCollector {
  public:
   void AddError(int line, google::protobuf::io::ColumnNumber column,
                 const std::string& what) override {
     if (!text_.empty()) return;
-    text_ =
-        "line " + std::to_string(line + 1) + ", column " + std::to_string(column + 1) + ": " + what;
+    constexpr std::size_t kMaxError = 250;  // The error quotes a token of any length.
+    text_ = "line " + std::to_string(line + 1) + ", column " + std::to_string(column + 1) + ": " +
+            what.substr(0, kMaxError);
   }
 
   const std::string& text() const { return text_; }
@@ -47,41 +38,25 @@ class FirstError final : public google::protobuf::io::ErrorCollector {
   std::string text_;
 };
 
-// Protobuf's parser limits the nesting of objects but not of arrays, for which it takes quadratic
-// time: many minutes for a megabyte. It also accepts strings in single quotes.
-bool is_nested_too_deeply(std::string_view json) {
-  constexpr std::size_t kMaxDepth = 200;  // an array and an object for each of its 100 levels
-  std::size_t depth = 0;
-  char quote = '\0';
-  for (std::size_t i = 0; i < json.size() && depth <= kMaxDepth; ++i) {
-    const char c = json[i];
-    if (quote != '\0') {
-      if (c == '\\') ++i;
-      if (c == quote) quote = '\0';
-    } else if (c == '"' || c == '\'') {
-      quote = c;
-    } else if (c == '[' || c == '{') {
-      ++depth;
-    } else if ((c == ']' || c == '}') && depth != 0) {
-      --depth;
-    }
+// Protobuf's text parser does not limit the depth of an Any, so it would overflow the stack. It
+// also creates an object for each message, and a descriptor set in the request decides their size.
+Status check_text_limits(std::string_view type, std::string_view text) {
+  using google::protobuf::io::Tokenizer;
+  constexpr int kMaxMessages = 10'000;
+  google::protobuf::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
+  FirstError ignored;  // The parser reports the same errors.
+  Tokenizer tokens(&input, &ignored);
+  tokens.set_comment_style(Tokenizer::SH_COMMENT_STYLE);
+  for (int depth = 0, messages = 0; tokens.Next();) {
+    const std::string& token = tokens.current().text;
+    if ((token == "}" || token == ">") && depth > 0) --depth;
+    if ((token == "{" || token == "<") && (++depth > kMaxMessageDepth || ++messages > kMaxMessages))
+      return fail(ErrorCode::invalid_message, "not a valid " + std::string(type) +
+                                                  ": the text format is limited to " +
+                                                  std::to_string(kMaxMessages) + " messages in " +
+                                                  std::to_string(kMaxMessageDepth) + " levels");
   }
-  return depth > kMaxDepth;
-}
-
-// Resolves the type by name rather than by C++ class, so that an Any inside may hold any known
-// type.
-Result<std::string> bytes_of(const MessageTypes& types, std::string_view type,
-                             std::string_view json) {
-  if (is_nested_too_deeply(json))
-    return fail(ErrorCode::invalid_message,
-                "not a valid " + std::string(type) + ": it is nested too deeply");
-  std::string bytes;
-  const auto status = google::protobuf::util::JsonToBinaryString(
-      &types.resolver(), kPrefix + std::string(type),
-      google::protobuf::StringPiece(json.data(), json.size()), &bytes);
-  if (status.ok()) return bytes;
-  return unexpected(json_error(type, status));
+  return {};
 }
 
 // Returns the type that was probably meant: one whose name ends with `type`, because the package is
@@ -104,50 +79,46 @@ Error unknown_type(const MessageTypes& types, std::string_view type) {
                                  : "did you mean " + similar + "?");
 }
 
-bool can_contain_struct(const google::protobuf::Descriptor* type,
-                        std::set<const google::protobuf::Descriptor*>& visited) {
-  if (type == nullptr || !visited.insert(type).second) return false;
-  if (type->full_name() == "google.protobuf.Struct" || type->full_name() == "google.protobuf.Any")
-    return true;
-  for (int i = 0; i < type->field_count(); ++i)
-    if (can_contain_struct(type->field(i)->message_type(), visited)) return true;
-  return false;
+Status check_type_name(std::string_view type) {
+  if (type.size() <= MessageTypes::kMaxName) return {};
+  return fail(ErrorCode::invalid_message, "the name of the message type is longer than " +
+                                              std::to_string(MessageTypes::kMaxName) + " bytes");
 }
 
-// With defaults, protobuf's printer takes quadratic time for the members of a Struct.
-bool can_print_defaults(const ProtobufMessage& message) {
-  constexpr std::size_t kMaxBytes = 32 << 10;
-  std::set<const google::protobuf::Descriptor*> visited;
-  return message.ByteSizeLong() <= kMaxBytes ||
-         !can_contain_struct(message.GetDescriptor(), visited);
+Status check_handled(std::string_view type, const Kind* receiver) {
+  if (receiver == nullptr || receiver->accepts.empty()) return {};
+  // This is the type that Message::parse gives the message.
+  const MessageType* sent = TypeRegistry::instance().find(type);
+  if (sent == nullptr || sent->codec == nullptr) sent = &message_type<UnknownMessage>();
+  if (std::ranges::find(receiver->accepts, sent) != receiver->accepts.end()) return {};
+  return unexpected(
+      Error(ErrorCode::unhandled)
+          .with_hint("the kind " + receiver->name + " has no handler for " + std::string(type)));
+}
+
+// Returns the type of a message that may be parsed for the receiver.
+Result<const google::protobuf::Descriptor*> type_to_parse(const MessageTypes& types,
+                                                          std::string_view type,
+                                                          const Kind* receiver) {
+  GOAKT_CHECK(check_type_name(type));
+  const auto* const known = types.find(type);
+  if (known == nullptr) return unexpected(unknown_type(types, type));
+  GOAKT_CHECK(check_handled(type, receiver));
+  return known;
 }
 
 // Returns nothing if the message has no JSON form, for example an Any of an unknown type.
-std::optional<std::string> print(const MessageTypes& types, const ProtobufMessage& message,
-                                 Defaults defaults) {
-  google::protobuf::util::JsonPrintOptions options;
-  options.always_print_primitive_fields =
-      defaults == Defaults::printed && can_print_defaults(message);
-  std::string json;
-  const auto status =
-      google::protobuf::util::BinaryToJsonString(&types.resolver(), kPrefix + message.GetTypeName(),
-                                                 message.SerializeAsString(), &json, options);
-  return status.ok() ? std::optional(std::move(json)) : std::nullopt;
-}
-
 std::optional<std::string> try_print(const MessageTypes& types, const Message& message,
                                      Defaults defaults) {
   if (const auto* unknown = message.as<UnknownMessage>()) {
-    // Parsed first, because the parser rejects invalid bytes that the JSON printer accepts.
-    const auto known = types.make(unknown->type_name);
-    return known && known->ParseFromString(unknown->bytes) ? print(types, *known, defaults)
-                                                           : std::nullopt;
+    const auto* const known = types.find(unknown->type_name);
+    return known != nullptr ? wire_to_json(types, *known, unknown->bytes, defaults) : std::nullopt;
   }
   const MessageType& type = message.type();
   if (type.codec == nullptr || type.codec->as_protobuf == nullptr) return std::nullopt;
-  return print(types,
-               *static_cast<const ProtobufMessage*>(type.codec->as_protobuf(message.value())),
-               defaults);
+  const auto& value =
+      *static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(message.value()));
+  return wire_to_json(types, *value.GetDescriptor(), value.SerializePartialAsString(), defaults);
 }
 
 // For names of types, which rarely contain more than identifiers.
@@ -163,34 +134,33 @@ std::string json_string(std::string_view text) {
 }  // namespace
 
 Result<Message> message_from_json(const MessageTypes& types, std::string_view type,
-                                  std::string_view json) {
-  const auto known = types.make(type);
-  if (!known) return unexpected(unknown_type(types, type));
-  GOAKT_TRY(const std::string bytes, bytes_of(types, type, json));
-  // Rejects what valid JSON may lack, such as a required field.
-  if (!known->ParseFromString(bytes))
-    return fail(ErrorCode::invalid_message, "not a valid " + std::string(type));
+                                  std::string_view json, const Kind* receiver) {
+  GOAKT_TRY(const auto* const known, type_to_parse(types, type, receiver));
+  GOAKT_TRY(const std::string bytes, json_to_wire(types, *known, json));
   return Message::parse(type, bytes);
 }
 
 Result<Message> message_from_text(const MessageTypes& types, std::string_view type,
-                                  std::string_view text) {
-  const auto known = types.make(type);
-  if (!known) return unexpected(unknown_type(types, type));
+                                  std::string_view text, const Kind* receiver) {
+  GOAKT_TRY(const auto* const descriptor, type_to_parse(types, type, receiver));
+  GOAKT_CHECK(check_text_limits(type, text));
+  const auto known = types.make(*descriptor);
   google::protobuf::TextFormat::Parser parser;
   FirstError error;
   parser.RecordErrorsTo(&error);
-  parser.SetRecursionLimit(100);
   if (!parser.ParseFromString(std::string(text), known.get()))
     return fail(ErrorCode::invalid_message,
                 "not a valid " + std::string(type) + ": " + error.text());
   return Message::parse(type, known->SerializeAsString());
 }
 
-Result<Message> message_from_bytes(std::string_view type, std::string_view bytes) {
+Result<Message> message_from_bytes(std::string_view type, std::string_view bytes,
+                                   const Kind* receiver) {
   if (type.empty())
     return fail(ErrorCode::invalid_message,
                 "serialized bytes need \"type\", the name of their message type");
+  GOAKT_CHECK(check_type_name(type));
+  GOAKT_CHECK(check_handled(type, receiver));
   return Message::parse(type, bytes);
 }
 

@@ -9,23 +9,31 @@
 #include <string>
 #include <string_view>
 
-// Conversion of messages from and to protobuf's JSON mapping, with reflection, for operators.
+namespace goakt {
+struct Kind;
+}
+
+// Conversion of messages from and to protobuf's JSON mapping, for both HTTP ports. Time and memory
+// are linear in the input.
 namespace goakt::node {
 
 // Creates a message of the type from JSON. A type without a C++ class in this process, known from a
-// descriptor set, is sent as bytes. Error: invalid_message with the path of the mistake, or if the
-// type is unknown.
+// descriptor set, is sent as bytes. `receiver` is the kind of the actor that will get the message,
+// if it is known. Errors: unhandled, before any parsing, if that kind has no handler for the type;
+// invalid_message with the path of the mistake, or if the type is unknown.
 [[nodiscard]] GOAKT_API Result<Message> message_from_json(const MessageTypes& types,
                                                           std::string_view type,
-                                                          std::string_view json);
-// Creates a message from protobuf's text format.
+                                                          std::string_view json,
+                                                          const Kind* receiver = nullptr);
+// The same for protobuf's text format.
 [[nodiscard]] GOAKT_API Result<Message> message_from_text(const MessageTypes& types,
                                                           std::string_view type,
-                                                          std::string_view text);
-// Creates a message from serialized bytes. The type may be unknown: the bytes are then sent as they
-// are.
+                                                          std::string_view text,
+                                                          const Kind* receiver = nullptr);
+// The same for serialized bytes. The type may be unknown: the bytes are then sent as they are.
 [[nodiscard]] GOAKT_API Result<Message> message_from_bytes(std::string_view type,
-                                                           std::string_view bytes);
+                                                           std::string_view bytes,
+                                                           const Kind* receiver = nullptr);
 
 // Whether JSON has the scalar, repeated and map fields whose values are the defaults.
 enum class Defaults : std::uint8_t { omitted, printed };

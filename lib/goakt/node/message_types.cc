@@ -1,13 +1,13 @@
 #include "goakt/node/message_types.h"
 
 #include "goakt/node/internal/descriptor_sets.h"
+#include "goakt/node/internal/example_message.h"
+#include "goakt/node/internal/json_mapping.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/descriptor_database.h>
 #include <google/protobuf/dynamic_message.h>
-#include <google/protobuf/util/json_util.h>
-#include <google/protobuf/util/type_resolver_util.h>
 
 #include <algorithm>
 #include <map>
@@ -39,50 +39,6 @@ std::string type_of(const FieldDescriptor& field) {
   return field.type_name();
 }
 
-// Sets the first member of each oneof to its default, because protobuf prints no member of an unset
-// oneof. A field with the label `optional` is a oneof, too. `levels` ends the recursion of types
-// that contain themselves.
-void choose_oneof_members(google::protobuf::Message& message, int levels) {
-  if (levels == 0) return;
-  const Descriptor& type = *message.GetDescriptor();
-  const google::protobuf::Reflection& reflection = *message.GetReflection();
-  for (int i = 0; i < type.oneof_decl_count(); ++i) {
-    const FieldDescriptor* field = type.oneof_decl(i)->field(0);
-    switch (field->cpp_type()) {
-      case FieldDescriptor::CPPTYPE_INT32:
-        reflection.SetInt32(&message, field, field->default_value_int32());
-        break;
-      case FieldDescriptor::CPPTYPE_INT64:
-        reflection.SetInt64(&message, field, field->default_value_int64());
-        break;
-      case FieldDescriptor::CPPTYPE_UINT32:
-        reflection.SetUInt32(&message, field, field->default_value_uint32());
-        break;
-      case FieldDescriptor::CPPTYPE_UINT64:
-        reflection.SetUInt64(&message, field, field->default_value_uint64());
-        break;
-      case FieldDescriptor::CPPTYPE_DOUBLE:
-        reflection.SetDouble(&message, field, field->default_value_double());
-        break;
-      case FieldDescriptor::CPPTYPE_FLOAT:
-        reflection.SetFloat(&message, field, field->default_value_float());
-        break;
-      case FieldDescriptor::CPPTYPE_BOOL:
-        reflection.SetBool(&message, field, field->default_value_bool());
-        break;
-      case FieldDescriptor::CPPTYPE_ENUM:
-        reflection.SetEnum(&message, field, field->default_value_enum());
-        break;
-      case FieldDescriptor::CPPTYPE_STRING:
-        reflection.SetString(&message, field, field->default_value_string());
-        break;
-      case FieldDescriptor::CPPTYPE_MESSAGE:
-        choose_oneof_members(*reflection.MutableMessage(&message, field), levels - 1);
-        break;
-    }
-  }
-}
-
 }  // namespace
 
 struct MessageTypes::Impl {
@@ -102,8 +58,6 @@ struct MessageTypes::Impl {
   const std::shared_ptr<const MessageTypes> known;  // underlay of the pool; null: compiled-in types
   DescriptorPool pool;
   google::protobuf::DynamicMessageFactory factory{&pool};
-  std::unique_ptr<google::protobuf::util::TypeResolver> resolver{
-      google::protobuf::util::NewTypeResolverForDescriptorPool("type.googleapis.com", &pool)};
   std::map<std::string, std::string, std::less<>> from;  // type -> its descriptor set
 };
 
@@ -151,9 +105,9 @@ std::vector<MessageTypeName> MessageTypes::names(std::string_view prefix) const 
 }
 
 std::optional<MessageShape> MessageTypes::describe(std::string_view name) const {
-  const auto prototype = make(name);
-  if (!prototype) return std::nullopt;
-  const Descriptor& type = *prototype->GetDescriptor();
+  const Descriptor* const found = find(name);
+  if (found == nullptr) return std::nullopt;
+  const Descriptor& type = *found;
   MessageShape shape;
   shape.name = type.full_name();
   if (const auto it = impl_->from.find(name); it != impl_->from.end()) shape.from = it->second;
@@ -161,25 +115,20 @@ std::optional<MessageShape> MessageTypes::describe(std::string_view name) const 
     const FieldDescriptor& field = *type.field(i);
     shape.fields.push_back({field.json_name(), type_of(field), field.is_repeated()});
   }
-  constexpr int kOneofLevels = 3;
-  choose_oneof_members(*prototype, kOneofLevels);
-  google::protobuf::util::JsonPrintOptions options;
-  options.always_print_primitive_fields = true;
-  if (!google::protobuf::util::MessageToJsonString(*prototype, &shape.skeleton, options).ok())
-    shape.skeleton = "{}";
+  const auto example = make(type);
+  fill_example(*example);
+  shape.skeleton = wire_to_json(*this, type, example->SerializePartialAsString(), Defaults::printed)
+                       .value_or("{}");
   return shape;
 }
 
-std::unique_ptr<google::protobuf::Message> MessageTypes::make(std::string_view name) const {
-  const Descriptor* type = impl_->pool.FindMessageTypeByName(std::string(name));
-  if (type == nullptr) return nullptr;
-  const auto* prototype = impl_->factory.GetPrototype(type);
-  return std::unique_ptr<google::protobuf::Message>(prototype == nullptr ? nullptr
-                                                                         : prototype->New());
+const Descriptor* MessageTypes::find(std::string_view name) const {
+  // Protobuf looks up each prefix of an unknown name, which takes quadratic time.
+  return name.size() <= kMaxName ? impl_->pool.FindMessageTypeByName(std::string(name)) : nullptr;
 }
 
-google::protobuf::util::TypeResolver& MessageTypes::resolver() const {
-  return *impl_->resolver;
+std::unique_ptr<google::protobuf::Message> MessageTypes::make(const Descriptor& type) const {
+  return std::unique_ptr<google::protobuf::Message>(impl_->factory.GetPrototype(&type)->New());
 }
 
 }  // namespace goakt::node

@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,11 +11,8 @@
 #include <vector>
 
 namespace google::protobuf {
+class Descriptor;
 class Message;
-
-namespace util {
-class TypeResolver;
-}
 }  // namespace google::protobuf
 
 namespace goakt::node {
@@ -30,7 +28,7 @@ struct MessageShape {
   std::string name;
   std::string from;  // as in MessageTypeName
   std::vector<MessageField> fields;
-  std::string skeleton;  // JSON with all fields at their defaults, as a template
+  std::string skeleton;  // a valid message in JSON with all fields at their defaults
 };
 
 struct MessageTypeName {
@@ -44,6 +42,9 @@ struct MessageTypeName {
 // thread-safe.
 class GOAKT_API MessageTypes {
  public:
+  // The maximum length of the name of a type, in bytes.
+  static constexpr std::size_t kMaxName = 255;
+
   // The compiled-in types only.
   MessageTypes();
   ~MessageTypes();
@@ -65,10 +66,10 @@ class GOAKT_API MessageTypes {
   // Returns nothing if the type is unknown.
   std::optional<MessageShape> describe(std::string_view name) const;
 
-  // Creates an empty message; null if the type is unknown. It must not outlive this object.
-  std::unique_ptr<google::protobuf::Message> make(std::string_view name) const;
-  // Resolves all these types for protobuf's JSON functions.
-  google::protobuf::util::TypeResolver& resolver() const;
+  // Returns the type, or null if it is unknown.
+  const google::protobuf::Descriptor* find(std::string_view name) const;
+  // Creates an empty message of a type from find(). It must not outlive this object.
+  std::unique_ptr<google::protobuf::Message> make(const google::protobuf::Descriptor& type) const;
 
  private:
   struct Impl;

@@ -58,6 +58,14 @@ class Tally final : public goakt::Actor {
       goakt::handlers(&Tally::add, &Tally::bump, &Tally::fail, &Tally::wait, &Tally::echo);
 };
 
+// Has no list of handlers, so it takes messages of all types.
+class Sink final : public goakt::Actor {
+ public:
+  void receive(goakt::ReceiveContext& ctx) override {
+    if (ctx.is_ask()) ctx.response(Count());
+  }
+};
+
 class Ledger final : public goakt::Durable<Count> {
   Count add(const Add& order) {
     if (order.amount() != 0) change() = plus(state(), order.amount());
@@ -93,4 +101,5 @@ class Ledger final : public goakt::Durable<Count> {
 GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Tally>();
   plugin.grain<Ledger>();
+  plugin.actor<Sink>("api.sink");
 }

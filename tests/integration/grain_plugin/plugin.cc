@@ -36,7 +36,8 @@ void note(const char* what, const goakt::Context& context) {
 
 // A name that begins with "broken" cannot be activated.
 class Counter final : public goakt::Actor {
-  goakt::Task<Total> add(const Add& order, ReceiveContext& ctx) {
+  goakt::Task<goakt::Result<Total>> add(const Add& order, ReceiveContext& ctx) {
+    if (order.pause_ms() < 0) co_return goakt::fail("grains.BadPause", "the pause is negative");
     if (order.pause_ms() != 0) {
       ctx.log().info("grain pauses");
       if (auto woken = co_await ctx.sleep(order.pause_ms() * 1ms); !woken)

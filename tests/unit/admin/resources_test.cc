@@ -216,10 +216,8 @@ TEST_CASE("a benchmark runs as an operation, and next to actors only if forced")
     const auto done = finished(client, call(client, post("/v1/bench", body)));
     CHECK_MESSAGE(contains(done, "\"state\":\"succeeded\""), done);
   }
-  const auto unhandled = finished(
-      client, call(client, post("/v1/bench", R"({"kind":"test.quiet","messages":5,"message":
-          {"type":"google.protobuf.Empty"}})")));
-  CHECK(contains(unhandled, "did not handle 5 messages"));
+  CHECK(status_of(client, post("/v1/bench", R"({"kind":"test.quiet","messages":5,"message":
+          {"type":"google.protobuf.Empty"}})")) == 424);
   CHECK(status_of(client, post("/v1/bench", R"({"kind":"test.quiet","message":{"raw":"?"}})")) ==
         400);
   CHECK(running.node().system().num_actors() == 0);

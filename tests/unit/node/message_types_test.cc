@@ -240,6 +240,48 @@ TEST_CASE("descriptor sets may contain identical files and compiled-in types") {
   has(folder.problem(), "c.desc: its shop/item.proto differs from that of");
 }
 
+TEST_CASE("the files of a newer protobuf give way to those of the node") {
+  FileDescriptorProto newer;
+  FileDescriptorProto::descriptor()->file()->CopyTo(&newer);
+  newer.add_message_type()->set_name("FeatureSet");
+  // Like google/api/annotations.proto and google/protobuf/cpp_features.proto, it defines an option.
+  FileDescriptorProto item = item_file();
+  item.add_dependency(newer.name());
+  auto& option = *item.add_extension();
+  option.set_name("feature");
+  option.set_number(1000);
+  option.set_type(FieldDescriptorProto::TYPE_BOOL);
+  option.set_extendee(".google.protobuf.FeatureSet");
+  const Folder folder;
+  folder.write("a.desc", set_of({newer, item}));
+  // Another protoc has written other options for the same file.
+  item.mutable_options()->set_cc_enable_arenas(true);
+  auto& field = *item.mutable_message_type(0)->mutable_field(0);
+  field.GetReflection()->MutableUnknownFields(&field)->AddVarint(99, 1);
+  folder.write("b.desc", set_of({item}));
+  const auto types = MessageTypes::load(folder.path());
+  REQUIRE_MESSAGE(types, folder.problem());
+  CHECK(message_from_json(**types, "shop.Item", R"({"name":"tea"})"));
+
+  FileDescriptorProto edition = file("new.proto", "shop");
+  edition.set_syntax("editions");
+  folder.write("c.desc", set_of({edition}));
+  has(folder.problem(), "c.desc: new.proto uses protobuf editions");
+}
+
+TEST_CASE("the size of a descriptor set in a request is limited") {
+  FileDescriptorProto wide = item_file();
+  for (int i = 3; i < 6'000; ++i)
+    add_field(*wide.mutable_message_type(0), "f" + std::to_string(i), i,
+              FieldDescriptorProto::TYPE_BOOL);
+  for (const auto& proto : {wide, file("long.proto", std::string(300, 'p'))}) {
+    const auto types =
+        MessageTypes::with(std::make_shared<MessageTypes>(), set_of({proto}).SerializeAsString());
+    REQUIRE(!types);
+    has(types.error().message(), "exceeds the limits");
+  }
+}
+
 TEST_CASE("a descriptor set in a request adds types for this request only") {
   const Folder folder;
   folder.write("shop.desc", set_of({item_file()}));
@@ -248,9 +290,9 @@ TEST_CASE("a descriptor set in a request adds types for this request only") {
   {
     const auto types = MessageTypes::with(*known, set_of({order_file()}).SerializeAsString());
     REQUIRE(types);
-    CHECK((*types)->make("shop.Order"));
-    CHECK((*types)->make("shop.Item"));
-    CHECK((*types)->make("google.protobuf.StringValue"));
+    CHECK((*types)->find("shop.Order"));
+    CHECK((*types)->find("shop.Item"));
+    CHECK((*types)->find("google.protobuf.StringValue"));
     const auto message = message_from_text(**types, "shop.Order", "first_item { name: 'tea' }");
     REQUIRE(message);
     CHECK(json_from_message(**types, *message) ==
@@ -259,7 +301,7 @@ TEST_CASE("a descriptor set in a request adds types for this request only") {
     REQUIRE(!wrong);
     has(wrong.error().message(), "line 1, column");
   }
-  CHECK(!(*known)->make("shop.Order"));
+  CHECK(!(*known)->find("shop.Order"));
   FileDescriptorProto hides = file("mine.proto", "shop");
   hides.add_message_type()->set_name("Item");
   for (const auto& bytes : {std::string("\xff"), set_of({hides}).SerializeAsString()}) {

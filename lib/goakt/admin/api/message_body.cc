@@ -26,12 +26,13 @@ Status take_embedded_type(MessageBody& body) {
   return {};
 }
 
-Result<Message> without_context(const MessageBody& body, const node::MessageTypes& types) {
-  if (body.text) return node::message_from_text(types, body.type, *body.text);
-  if (!body.raw) return node::message_from_json(types, body.type, body.json.value_or("{}"));
+Result<Message> without_context(const MessageBody& body, const Kind* kind,
+                                const node::MessageTypes& types) {
+  if (body.text) return node::message_from_text(types, body.type, *body.text, kind);
+  if (!body.raw) return node::message_from_json(types, body.type, body.json.value_or("{}"), kind);
   const auto bytes = base64_decode(*body.raw);
   if (!bytes) return fail(ErrorCode::invalid_message, "raw is not valid base64");
-  return node::message_from_bytes(body.type, *bytes);
+  return node::message_from_bytes(body.type, *bytes, kind);
 }
 
 }  // namespace
@@ -77,7 +78,7 @@ const Kind* kind_of_actor(const Pid& actor, const node::Node& node) {
 
 Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node) {
   GOAKT_TRY(const MessageBody::Types types, body.types(node));
-  const Kind* const kind = body.type.empty() ? kind_of_actor(to, node) : nullptr;
+  const Kind* const kind = body.needs_kind_of(to) ? kind_of_actor(to, node) : nullptr;
   return to_message(std::move(body), kind, *types);
 }
 
@@ -91,7 +92,7 @@ Result<Message> to_message(MessageBody body, const Kind* kind, const node::Messa
     }
     body.type = kind->accepts.front()->name;
   }
-  GOAKT_TRY(Message message, without_context(body, types));
+  GOAKT_TRY(Message message, without_context(body, kind, types));
   if (!body.context) return message;
   return std::move(message).with_context(std::move(body.context));
 }

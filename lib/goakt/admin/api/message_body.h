@@ -25,6 +25,11 @@ struct MessageBody {
 
   static MessageBody read(Fields& fields);
 
+  // Returns true if the kind of the receiver must be looked up. That of a remote actor costs a
+  // round trip, so it is asked for only to find the type; the actor's node refuses what it does not
+  // handle.
+  bool needs_kind_of(const Pid& to) const { return to.is_local() || type.empty(); }
+
   using Types = std::shared_ptr<const node::MessageTypes>;
 
   // The message types of the node and those of `descriptors`. Error: invalid_message.
@@ -35,7 +40,8 @@ struct MessageBody {
 const Kind* kind_of_actor(const Pid& actor, const node::Node& node);
 
 // Creates the message for an actor. If the body has no type, "@type" in the message is used, or
-// else the only type that the actor's kind handles. Error: invalid_message.
+// else the only type that the actor's kind handles. Errors: invalid_message; unhandled if the kind
+// has no handler for the type.
 [[nodiscard]] Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node);
 // Creates the message for an actor of the kind; null if the kind is unknown.
 [[nodiscard]] Result<Message> to_message(MessageBody body, const Kind* kind,

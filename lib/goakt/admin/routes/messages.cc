@@ -128,8 +128,7 @@ tl::expected<RequestedMessage, ProblemDetails> read_message(const Request& reque
     return problem(ProblemDetails::invalid(std::move(errors)));
   auto types = parts.types(node);
   if (!types) return problem(types.error());
-  const Kind* const its_kind = parts.type.empty() ? kind() : nullptr;
-  auto message = to_message(std::move(parts), its_kind, **types);
+  auto message = to_message(std::move(parts), kind(), **types);
   if (!message) return problem(message.error());
   // A durable actor then recognizes a repetition that another node has received.
   if (const std::string_view key = request.header("idempotency-key"); !key.empty())
@@ -329,7 +328,7 @@ class Batch {
     if (!pid) return problem(pid.error());
     const auto types = parts.types(node_);
     if (!types) return problem(types.error());
-    const bool needs_kind = parts.type.empty() || (!timeout && !pid->is_local());
+    const bool needs_kind = !timeout || parts.needs_kind_of(*pid);
     const Kind* const kind = needs_kind ? kind_of(to, *pid) : nullptr;
     auto message = to_message(std::move(parts), kind, **types);
     if (!message) return problem(message.error());

@@ -1,5 +1,7 @@
 #include "goakt/node/internal/descriptor_sets.h"
 
+#include "goakt/node/message_types.h"
+
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/descriptor.pb.h>
 
@@ -8,6 +10,7 @@
 #include <fstream>
 #include <iterator>
 #include <map>
+#include <vector>
 
 namespace goakt::node {
 
@@ -60,8 +63,87 @@ std::vector<std::string> symbols_of(const FileDescriptorProto& file) {
   std::vector<std::string> names;
   for (const auto& type : file.message_type()) names.push_back(in_package(file, type.name()));
   for (const auto& type : file.enum_type()) names.push_back(in_package(file, type.name()));
-  for (const auto& type : file.service()) names.push_back(in_package(file, type.name()));
   return names;
+}
+
+// Removes the definitions of custom options from a file or a message type.
+template <class Scope>
+void remove_custom_options(Scope& scope) {
+  auto& extensions = *scope.mutable_extension();
+  const auto is_option = [](const auto& field) {
+    return field.extendee().starts_with(".google.protobuf.");
+  };
+  extensions.erase(std::remove_if(extensions.begin(), extensions.end(), is_option),
+                   extensions.end());
+}
+
+void remove_nested_custom_options(google::protobuf::DescriptorProto& type) {
+  remove_custom_options(type);
+  for (auto& nested : *type.mutable_nested_type()) remove_nested_custom_options(nested);
+}
+
+// Removes what has no effect on messages. It differs between versions of protoc and of shared
+// files, and may refer to parts of descriptor.proto that are newer than the node's copy.
+void keep_only_types(FileDescriptorProto& file) {
+  file.clear_source_code_info();
+  file.clear_options();
+  file.clear_service();
+  remove_custom_options(file);
+  for (auto& type : *file.mutable_message_type()) remove_nested_custom_options(type);
+  file.DiscardUnknownFields();
+}
+
+bool is_file_of_protobuf(const FileDescriptorProto& file) {
+  return file.name().starts_with("google/protobuf/") && file.package() == "google.protobuf";
+}
+
+// Protobuf takes quadratic time and memory for long names and long lists of definitions, and
+// follows chains of types recursively. Therefore the sets of requests are small. `definitions` is
+// the number that is still allowed.
+bool fits_in_request(const google::protobuf::Message& part, int& definitions) {
+  using google::protobuf::FieldDescriptor;
+  const google::protobuf::Reflection& reflection = *part.GetReflection();
+  std::vector<const FieldDescriptor*> fields;
+  reflection.ListFields(part, &fields);
+  for (const FieldDescriptor* field : fields) {
+    const bool is_list = field->is_repeated();
+    const int size = is_list ? reflection.FieldSize(part, field) : 1;
+    if (is_list && (definitions -= size) < 0) return false;
+    for (int i = 0; i < size; ++i) {
+      if (field->cpp_type() == FieldDescriptor::CPPTYPE_STRING) {
+        const std::string text = is_list ? reflection.GetRepeatedString(part, field, i)
+                                         : reflection.GetString(part, field);
+        if (text.size() > MessageTypes::kMaxName) return false;
+      } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
+        const auto& inner = is_list ? reflection.GetRepeatedMessage(part, field, i)
+                                    : reflection.GetMessage(part, field);
+        if (!fits_in_request(inner, definitions)) return false;
+      }
+    }
+  }
+  return true;
+}
+
+Status check_request_limits(const std::string& name, const FileDescriptorSet& set) {
+  constexpr int kMaxFiles = 200;
+  constexpr int kMaxDefinitions = 5'000;
+  int definitions = kMaxDefinitions;
+  if (set.file_size() <= kMaxFiles && fits_in_request(set, definitions)) return {};
+  return invalid_set(name,
+                     "it exceeds the limits of " + std::to_string(kMaxFiles) + " files, " +
+                         std::to_string(kMaxDefinitions) + " definitions and " +
+                         std::to_string(MessageTypes::kMaxName) + " bytes per name",
+                     "add it to plugins.proto-dir, which has no such limits");
+}
+
+Result<FileDescriptorSet> parse_set(const std::string& name, std::string_view bytes) {
+  FileDescriptorSet set;
+  if (bytes.size() > kLargestSet ||
+      !set.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    return invalid_set(name, "not a descriptor set");
+  if (set.file().empty()) return invalid_set(name, "it contains no .proto file");
+  for (FileDescriptorProto& file : *set.mutable_file()) keep_only_types(file);
+  return set;
 }
 
 Result<std::vector<std::string>> set_files(const std::string& folder, bool must_exist) {
@@ -100,16 +182,9 @@ class PoolBuilder {
  public:
   PoolBuilder(const DescriptorPool& below, DescriptorPool& pool) : below_(below), pool_(pool) {}
 
-  Status add(const std::string& name, std::string_view bytes) {
-    FileDescriptorSet set;
-    if (bytes.size() > kLargestSet ||
-        !set.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-      return invalid_set(name, "not a descriptor set");
-    if (set.file().empty()) return invalid_set(name, "it contains no .proto file");
-    for (FileDescriptorProto& file : *set.mutable_file()) {
-      file.clear_source_code_info();
+  Status add(const std::string& name, FileDescriptorSet set) {
+    for (FileDescriptorProto& file : *set.mutable_file())
       GOAKT_CHECK(add(Entry{std::move(file), name}));
-    }
     return {};
   }
 
@@ -126,8 +201,7 @@ class PoolBuilder {
         }
         ErrorCollector errors;
         const auto* file = pool_.BuildFileCollectingErrors(entry.proto, &errors);
-        if (file == nullptr)
-          return invalid_set(entry.from, entry.proto.name() + " is invalid: " + errors.text());
+        if (file == nullptr) return invalid_file(entry, errors.text());
         files.push_back({file, std::filesystem::path(entry.from).filename().string()});
         it = entries_.erase(it);
       }
@@ -139,7 +213,13 @@ class PoolBuilder {
  private:
   Status add(Entry entry) {
     const std::string name = entry.proto.name();
-    if (const auto* known = below_.FindFileByName(name)) return check_same(entry, *known);
+    // Each protoc includes its own version of protobuf's files. The node uses its copies.
+    if (const auto* known = below_.FindFileByName(name))
+      return is_file_of_protobuf(entry.proto) ? Status() : check_same(entry, *known);
+    if (entry.proto.syntax() == "editions")
+      return invalid_set(entry.from,
+                         name + " uses protobuf editions, which this node does not support",
+                         "declare syntax = \"proto3\" or \"proto2\" in that file");
     GOAKT_CHECK(check_hides_nothing(entry));
     const auto [it, is_new] = entries_.try_emplace(name, std::move(entry));
     if (!is_new && it->second.proto.SerializeAsString() != entry.proto.SerializeAsString())
@@ -154,7 +234,7 @@ class PoolBuilder {
       if (below_.FindFileContainingSymbol(name) == &known) continue;
       return invalid_set(
           entry.from, "another " + entry.proto.name() + " is loaded, which does not define " + name,
-          "rename the .proto file");
+          "generate the set and the plugins from the same version of that file, or rename it");
     }
     return {};
   }
@@ -168,6 +248,14 @@ class PoolBuilder {
                          "remove it from the set: known types need no descriptor set");
     }
     return {};
+  }
+
+  static tl::unexpected<Error> invalid_file(const Entry& entry, const std::string& error) {
+    const bool needs_newer = error.find(R"(".google.protobuf.)") != std::string::npos;
+    return invalid_set(entry.from, entry.proto.name() + " is invalid: " + error,
+                       needs_newer ? "the node uses its own copies of google/protobuf/*.proto, "
+                                     "which may be older than those of your protoc"
+                                   : kCommand);
   }
 
   bool is_ready(const Entry& entry) const {
@@ -199,7 +287,8 @@ Result<std::vector<DescriptorSetFile>> read_descriptor_sets(const std::string& f
   for (const std::string& path : paths) {
     const std::string name = "plugins.proto-dir: " + path;
     GOAKT_TRY(const std::string bytes, read_file(path, name));
-    GOAKT_CHECK(builder.add(name, bytes));
+    GOAKT_TRY(FileDescriptorSet set, parse_set(name, bytes));
+    GOAKT_CHECK(builder.add(name, std::move(set)));
   }
   return builder.build();
 }
@@ -208,8 +297,11 @@ Result<std::vector<DescriptorSetFile>> add_descriptor_set(std::string_view bytes
                                                           const DescriptorPool& below,
                                                           DescriptorPool& pool) {
   const auto add = [&]() -> Result<std::vector<DescriptorSetFile>> {
+    const std::string name = "the descriptor set of the request";
+    GOAKT_TRY(FileDescriptorSet set, parse_set(name, bytes));
+    GOAKT_CHECK(check_request_limits(name, set));
     PoolBuilder builder(below, pool);
-    GOAKT_CHECK(builder.add("the descriptor set of the request", bytes));
+    GOAKT_CHECK(builder.add(name, std::move(set)));
     return builder.build();
   };
   auto files = add();
