@@ -38,6 +38,22 @@ class FirstError final : public google::protobuf::io::ErrorCollector {
   std::string text_;
 };
 
+// Protobuf takes quadratic time to look up a long name, which a text can have in brackets.
+class ShortNameFinder final : public google::protobuf::TextFormat::Finder {
+ public:
+  const google::protobuf::FieldDescriptor* FindExtension(google::protobuf::Message* message,
+                                                         const std::string& name) const override {
+    return name.size() <= MessageTypes::kMaxName ? Finder::FindExtension(message, name) : nullptr;
+  }
+
+  const google::protobuf::Descriptor* FindAnyType(const google::protobuf::Message& message,
+                                                  const std::string& prefix,
+                                                  const std::string& name) const override {
+    return name.size() <= MessageTypes::kMaxName ? Finder::FindAnyType(message, prefix, name)
+                                                 : nullptr;
+  }
+};
+
 // Protobuf's text parser does not limit the depth of an Any, so it would overflow the stack. It
 // also creates an object for each message, and a descriptor set in the request decides their size.
 Status check_text_limits(std::string_view type, std::string_view text) {
@@ -59,20 +75,27 @@ Status check_text_limits(std::string_view type, std::string_view text) {
   return {};
 }
 
+// Listing all types is slow for a batch with thousands of lines, so it is the last resort.
+std::vector<std::string> sendable_types(const MessageTypes& types, const Kind* receiver) {
+  std::vector<std::string> names;
+  if (receiver != nullptr)
+    for (const MessageType* type : receiver->accepts) names.emplace_back(type->name);
+  if (names.empty())
+    for (MessageTypeName& known : types.names("")) names.push_back(std::move(known.name));
+  return names;
+}
+
 // Returns the type that was probably meant: one whose name ends with `type`, because the package is
 // missing, or one with a similar name. Returns "" if there is none.
-std::string similar_type(const MessageTypes& types, std::string_view type) {
+std::string similar_type(const std::vector<std::string>& names, std::string_view type) {
   const std::string without_package = "." + std::string(type);
-  std::vector<std::string> names;
-  for (MessageTypeName& known : types.names("")) {
-    if (known.name.ends_with(without_package)) return known.name;
-    names.push_back(std::move(known.name));
-  }
+  for (const std::string& name : names)
+    if (name.ends_with(without_package)) return name;
   return nearest(std::string(type), names);
 }
 
-Error unknown_type(const MessageTypes& types, std::string_view type) {
-  const std::string similar = similar_type(types, type);
+Error unknown_type(const MessageTypes& types, std::string_view type, const Kind* receiver) {
+  const std::string similar = similar_type(sendable_types(types, receiver), type);
   return Error(ErrorCode::invalid_message, "unknown message type \"" + std::string(type) + "\"")
       .with_hint(similar.empty() ? "load the plugin that uses it, or add its descriptor set to "
                                    "plugins.proto-dir; goaktctl type list shows the known types"
@@ -102,7 +125,7 @@ Result<const google::protobuf::Descriptor*> type_to_parse(const MessageTypes& ty
                                                           const Kind* receiver) {
   GOAKT_CHECK(check_type_name(type));
   const auto* const known = types.find(type);
-  if (known == nullptr) return unexpected(unknown_type(types, type));
+  if (known == nullptr) return unexpected(unknown_type(types, type, receiver));
   GOAKT_CHECK(check_handled(type, receiver));
   return known;
 }
@@ -148,6 +171,8 @@ Result<Message> message_from_text(const MessageTypes& types, std::string_view ty
   google::protobuf::TextFormat::Parser parser;
   FirstError error;
   parser.RecordErrorsTo(&error);
+  const ShortNameFinder finder;
+  parser.SetFinder(&finder);
   if (!parser.ParseFromString(std::string(text), known.get()))
     return fail(ErrorCode::invalid_message,
                 "not a valid " + std::string(type) + ": " + error.text());
