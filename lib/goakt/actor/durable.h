@@ -83,8 +83,8 @@ std::optional<DurableKind> durable_kind_of() {
 // the class are neither stored nor rolled back.
 //
 // All protected functions but state() and upgrade() are changes. They throw an Error outside a
-// handler, and so does a co_await after a change. A durable actor is a top-level actor without
-// reentrancy, stash or keep_on_restart. docs/actors/durable-state.md has the guarantees.
+// handler, and so does a co_await after a change. A durable actor is a top-level actor or a grain,
+// without reentrancy, stash or keep_on_restart. docs/actors/durable-state.md has the guarantees.
 template <class State>
 class Durable : public internal::DurableActor {
   static_assert(internal::ProtobufMessage<State>, "durable state is a protobuf message");

@@ -107,12 +107,12 @@ struct LeaderChanged {
   WallTime timestamp;   // The system's wall clock at the event.
 };
 
-// The actors and grains of a node that has left are being started on other nodes.
+// The actors of a node that has left are being started on other nodes.
 struct RelocationStarted {
   std::string address;       // The id of the member, as in node::Node::id().
   WallTime timestamp;        // The system's wall clock at the event.
   std::uint64_t actors = 0;  // The number of actors to relocate.
-  std::uint64_t grains = 0;  // Always 0, because only GoAkt (Go) has grains.
+  std::uint64_t grains = 0;  // Always 0, because grains are not relocated.
   bool best_effort = false;  // Always false; the field mirrors GoAkt's event.
 };
 
@@ -121,7 +121,7 @@ struct RelocationFailed {
   std::string address;       // The id of the member, as in node::Node::id().
   WallTime timestamp;        // The system's wall clock at the event.
   std::uint64_t actors = 0;  // The number of actors that were not started.
-  std::uint64_t grains = 0;  // Always 0, because only GoAkt (Go) has grains.
+  std::uint64_t grains = 0;  // Always 0, because grains are not relocated.
   std::string error;         // The names of the first of these actors, each with the reason.
 };
 

@@ -16,7 +16,7 @@ class ControlPlane;
 }
 
 // The factories from which the settings of a node choose by name. The library has none of its own:
-// the program supplies them, for example from goakt::adapters (docs/using-the-library.md).
+// run_node() supplies them, and plugins can add discovery providers.
 struct Adapters {
   // It must not connect yet.
   using ControlPlaneFactory = std::function<std::unique_ptr<controlplane::ControlPlane>(

@@ -26,9 +26,9 @@ namespace wire {
 class Serializers;
 }
 
-// A class of actors that operators and other nodes can spawn by name.
+// A class of actors that operators and other nodes can spawn by name, or a class of grains.
 struct Kind {
-  std::string name;  // as in `goaktctl spawn --kind`, for example "bank.account"
+  std::string name;  // as in `goaktctl spawn --kind`, for example "bank.office"
   std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
   std::vector<const MessageType*> accepts;  // the handled message types; empty: any type
   SpawnOptions defaults;                    // for options that a spawn request does not set
