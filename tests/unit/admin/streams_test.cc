@@ -108,6 +108,17 @@ TEST_CASE("a stream delivers an event that occurs while it waits") {
   CHECK(got);
 }
 
+TEST_CASE("a caller without a role cannot watch a public document") {
+  Running running({{"admin.loopback-role", "none"}});
+  auto port = running.by_port();
+  auto socket = running.by_socket();
+  for (const std::string path : {"/v1", "/v1/schemas"}) {
+    CHECK(status_of(port, get(path)) == 200);
+    CHECK(status_of(port, get(path + "?watch=true&maxAge=1ms")) == 401);
+    CHECK(status_of(socket, get(path + "?watch=true&maxAge=1ms")) == 200);
+  }
+}
+
 TEST_CASE("too many streams are rejected, and open ones do not block other requests") {
   Running running({{"admin.max-streams", "16"}});
   std::atomic<int> ended{0};

@@ -95,6 +95,13 @@ class WatchStream final : public ObjectStream {
 }  // namespace
 
 HandlerResult watch(const Request& request, const NodeRouter& router, AdminMetrics& admin_metrics) {
+  // Some documents are public, but strangers must not occupy the few streams of a node.
+  if (request.role == Role::none) {
+    Response response = ProblemDetails(Problem::unauthenticated, "watching requires credentials")
+                            .to_response(request);
+    response.set_header("WWW-Authenticate", "Bearer");
+    return response;
+  }
   const auto interval = query_number(request, "intervalMs", 2'000, 100, 3'600'000);
   if (!interval) return problem(interval.error());
   Request asked = request;
