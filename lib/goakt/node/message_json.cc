@@ -1,6 +1,7 @@
 #include "goakt/node/message_json.h"
 
 #include "goakt/actor/messages.h"
+#include "goakt/base/json.h"
 #include "goakt/base/text.h"
 #include "goakt/message/type.h"
 #include "goakt/node/internal/json_mapping.h"
@@ -15,6 +16,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -54,11 +56,31 @@ class ShortNameFinder final : public google::protobuf::TextFormat::Finder {
   }
 };
 
+// Returns the largest number of fields among a type and the types that it can contain.
+int widest_type(const google::protobuf::Descriptor& root) {
+  int widest = 0;
+  std::set seen{&root};
+  for (std::vector pending{&root}; !pending.empty();) {
+    const google::protobuf::Descriptor& type = *pending.back();
+    pending.pop_back();
+    widest = std::max(widest, type.field_count());
+    std::vector<const google::protobuf::FieldDescriptor*> fields;
+    if (type.extension_range_count() > 0) type.file()->pool()->FindAllExtensions(&type, &fields);
+    for (int i = 0; i < type.field_count(); ++i) fields.push_back(type.field(i));
+    for (const auto* field : fields)
+      if (const auto* inner = field->message_type(); inner != nullptr && seen.insert(inner).second)
+        pending.push_back(inner);
+  }
+  return widest;
+}
+
 // Protobuf's text parser does not limit the depth of an Any, so it would overflow the stack. It
-// also creates an object for each message, and a descriptor set in the request decides their size.
-Status check_text_limits(std::string_view type, std::string_view text) {
+// also creates an object with all fields for each message, and a request can define the types.
+Status check_text_limits(const google::protobuf::Descriptor& type, std::string_view text) {
   using google::protobuf::io::Tokenizer;
   constexpr int kMaxMessages = 10'000;
+  constexpr int kMaxFields = 250'000;
+  const int max_messages = std::min(kMaxMessages, kMaxFields / std::max(1, widest_type(type)));
   google::protobuf::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
   FirstError ignored;  // The parser reports the same errors.
   Tokenizer tokens(&input, &ignored);
@@ -66,10 +88,10 @@ Status check_text_limits(std::string_view type, std::string_view text) {
   for (int depth = 0, messages = 0; tokens.Next();) {
     const std::string& token = tokens.current().text;
     if ((token == "}" || token == ">") && depth > 0) --depth;
-    if ((token == "{" || token == "<") && (++depth > kMaxMessageDepth || ++messages > kMaxMessages))
-      return fail(ErrorCode::invalid_message, "not a valid " + std::string(type) +
+    if ((token == "{" || token == "<") && (++depth > kMaxMessageDepth || ++messages > max_messages))
+      return fail(ErrorCode::invalid_message, "not a valid " + type.full_name() +
                                                   ": the text format is limited to " +
-                                                  std::to_string(kMaxMessages) + " messages in " +
+                                                  std::to_string(max_messages) + " messages in " +
                                                   std::to_string(kMaxMessageDepth) + " levels");
   }
   return {};
@@ -144,16 +166,6 @@ std::optional<std::string> try_print(const MessageTypes& types, const Message& m
   return wire_to_json(types, *value.GetDescriptor(), value.SerializePartialAsString(), defaults);
 }
 
-// For names of types, which rarely contain more than identifiers.
-std::string json_string(std::string_view text) {
-  std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    out += static_cast<unsigned char>(c) < 0x20 ? '?' : c;
-  }
-  return out + '"';
-}
-
 }  // namespace
 
 Result<Message> message_from_json(const MessageTypes& types, std::string_view type,
@@ -166,7 +178,7 @@ Result<Message> message_from_json(const MessageTypes& types, std::string_view ty
 Result<Message> message_from_text(const MessageTypes& types, std::string_view type,
                                   std::string_view text, const Kind* receiver) {
   GOAKT_TRY(const auto* const descriptor, type_to_parse(types, type, receiver));
-  GOAKT_CHECK(check_text_limits(type, text));
+  GOAKT_CHECK(check_text_limits(*descriptor, text));
   const auto known = types.make(*descriptor);
   google::protobuf::TextFormat::Parser parser;
   FirstError error;
@@ -196,7 +208,7 @@ std::string json_from_message(const MessageTypes& types, const Message& message,
   if (const auto json = try_print(types, message, defaults)) return *json;
   const auto* unknown = message.as<UnknownMessage>();
   const auto bytes = unknown ? Result<std::string>(unknown->bytes) : message.serialize();
-  const std::string name = json_string(unknown ? unknown->type_name : message.type().name);
+  const std::string name = Json(unknown ? unknown->type_name : message.type().name).dump();
   return "{\"@type\":" + name + (bytes ? ",\"@raw\":\"" + base64_encode(*bytes) + "\"}" : "}");
 }
 

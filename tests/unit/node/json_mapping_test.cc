@@ -8,6 +8,7 @@
 #include <google/protobuf/text_format.h>
 #include <google/protobuf/util/json_util.h>
 
+#include <ctime>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -51,6 +52,12 @@ file { name: "old.proto" package: "t"
     field { name: "id" number: 1 type: TYPE_INT32 label: LABEL_REQUIRED default_value: "-7" }
     field { name: "part" number: 2 type: TYPE_GROUP type_name: ".t.Old.Part" label: LABEL_REQUIRED }
     nested_type { name: "Part" field { name: "size" number: 3 type_name: ".t.Size" label: LABEL_REQUIRED } } }
+  message_type { name: "Open" extension_range { start: 10 end: 20 }
+    field { name: "id" number: 1 type: TYPE_INT32 }
+    field { name: "a" number: 2 type_name: ".t.Open" oneof_index: 0 }
+    field { name: "b" number: 3 type: TYPE_INT32 oneof_index: 0 }
+    oneof_decl { name: "choice" } }
+  extension { name: "more" number: 10 type: TYPE_INT32 extendee: ".t.Open" }
   message_type { name: "Endless"
     field { name: "a" number: 1 type_name: ".t.Endless" label: LABEL_REQUIRED }
     field { name: "b" number: 2 type_name: ".t.Endless" label: LABEL_REQUIRED } } }
@@ -66,6 +73,21 @@ const MessageTypes& types() {
     return *loaded;
   }();
   return *types;
+}
+
+// The type M has a list of itself, `m`, and then the fields `f2` to `f<fields>`.
+std::shared_ptr<const MessageTypes> types_with_fields(int fields) {
+  std::string text = R"(file { name: "m.proto" message_type { name: "M"
+      field { name: "m" number: 1 type_name: ".M" label: LABEL_REPEATED })";
+  for (int i = 2; i <= fields; ++i) {
+    const std::string number = std::to_string(i);
+    text += "field { name: 'f" + number + "' number: " + number + " type: TYPE_INT32 }";
+  }
+  google::protobuf::FileDescriptorSet set;
+  REQUIRE(google::protobuf::TextFormat::ParseFromString(text + "}}", &set));
+  const auto loaded = MessageTypes::with(std::make_shared<MessageTypes>(), set.SerializeAsString());
+  REQUIRE(loaded);
+  return *loaded;
 }
 
 std::string round_trip(std::string_view type, std::string_view json) {
@@ -201,6 +223,61 @@ TEST_CASE("bytes are printed as protobuf's parser would read them") {
   CHECK(printed("t.New", "\xb0\x01\x01\xa8\x01\x02") == R"({"left":2})");
   CHECK(printed("t.New", "\x8a\x01\x01\x01\x88\x01\x02") == R"({"list":[-1,1]})");
   CHECK(printed("google.protobuf.Value", "") == "null");
+}
+
+TEST_CASE("a member of a oneof is not merged across another member") {
+  CHECK(printed("t.Open", "\x12\x02\x08\x01\x18\x01\x12\x02\x18\x02") == R"({"a":{"b":2}})");
+  CHECK(printed("t.Open", "\x12\x02\x08\x01\x12\x02\x18\x02") == R"({"a":{"id":1,"b":2}})");
+}
+
+TEST_CASE("an integer is read exactly or refused") {
+  CHECK(round_trip("t.New", R"({"i32":"1e3"})") == R"({"i32":1000})");
+  CHECK(round_trip("t.New", R"({"i64":9007199254740993})") == R"({"i64":"9007199254740993"})");
+  CHECK(round_trip("t.New", R"({"i64":9007199254740991.0})") == R"({"i64":"9007199254740991"})");
+  for (const std::string number : {"9007199254740993.0", R"("-9007199254740993.0")", R"("1.5")",
+                                   R"("nan")", R"("9223372036854775808")", R"("")"})
+    CHECK_MESSAGE(!message_from_json(types(), "t.New", R"({"i64":)" + number + "}"), number);
+}
+
+TEST_CASE("no JSON is printed that would be read as another message") {
+  const auto is_raw = [](std::string_view type, std::string_view bytes) {
+    return printed(type, bytes).find("@raw") != std::string::npos;
+  };
+  for (const std::string path : {"userId", "a,b", "a(b)", ""})
+    CHECK(is_raw("google.protobuf.FieldMask", "\x0a"s + static_cast<char>(path.size()) + path));
+  CHECK(is_raw("google.protobuf.Value", "\x11\0\0\0\0\0\0\xf8\x7f"s));
+  CHECK(is_raw("google.protobuf.Value", "\x11\0\0\0\0\0\0\xf0\x7f"s));
+  CHECK(round_trip("t.New", R"({"d":-0.0,"f":-0.0})") == R"({"d":-0.0,"f":-0.0})");
+}
+
+TEST_CASE("extensions are not lost") {
+  const std::string json = R"({"id":1,"[t.more]":2})";
+  CHECK(round_trip("t.Open", json) == json);
+  const auto message = message_from_json(types(), "t.Open", R"({"[t.more]":2})");
+  REQUIRE(message);
+  CHECK(json_from_message(types(), *message, Defaults::printed) == R"({"id":0,"[t.more]":2})");
+  CHECK(!message_from_json(types(), "t.New", R"({"[t.more]":2})"));
+  CHECK(printed("t.Open", "\x58\x01").find("@raw") != std::string::npos);
+}
+
+TEST_CASE("a text has fewer messages if their type has many fields") {
+  const std::string text = repeated("m{}", 1'000);
+  CHECK(message_from_text(*types_with_fields(25), "M", text));
+  const auto wide = types_with_fields(4'000);
+  CHECK(message_from_text(*wide, "M", repeated("m{}", 10)));
+  CHECK(!message_from_text(*wide, "M", text));
+}
+
+TEST_CASE("the cost of an object does not depend on the number of fields of its type") {
+  const auto cpu_time = [](int fields) {
+    const auto known = types_with_fields(fields);
+    const std::string object = R"({"f)" + std::to_string(fields) + R"(":1},)";
+    const std::string json = R"({"m":[)" + repeated(object, 20'000) + "{}]}";
+    const std::clock_t begin = std::clock();
+    REQUIRE(message_from_json(*known, "M", json));
+    return std::clock() - begin;
+  };
+  CHECK(cpu_time(4'900) < 10 * cpu_time(2));
 }
 
 TEST_CASE("invalid bytes have no JSON form, also inside an Any") {

@@ -2,8 +2,10 @@
 #include "goakt/base/text.h"
 #include "goakt/node/internal/json_mapping.h"
 #include "goakt/node/internal/well_known_types.h"
+#include "goakt/node/internal/wire_type.h"
 
 #include <google/protobuf/descriptor.h>
+#include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/util/time_util.h>
 #include <google/protobuf/wire_format_lite.h>
@@ -14,6 +16,7 @@
 #include <cmath>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -40,17 +43,19 @@ std::optional<T> integer_of_text(std::string_view text) {
   return value;
 }
 
-// Accepts 1000, "1000" and 1e3.
+// Accepts 1000 and 1e3, with or without quotes.
 template <class T>
 std::optional<T> integer_of_json(const Json& json) {
-  if (json.is_string()) return integer_of_text<T>(json.text());
+  if (const auto value = json.is_string() ? integer_of_text<T>(json.text()) : std::nullopt)
+    return value;
   const auto narrow = [](auto value) {
     return std::in_range<T>(value) ? std::optional(static_cast<T>(value)) : std::nullopt;
   };
   if (const auto value = json.integer()) return narrow(*value);
   if (const auto value = json.count()) return narrow(*value);
-  const auto real = json.number();
-  if (!real || std::trunc(*real) != *real || std::abs(*real) >= 0x1p63) return std::nullopt;
+  // From 2^53 on, a real number may have been rounded.
+  const auto real = json.is_string() ? parse_real(json.text()) : json.number();
+  if (!real || std::trunc(*real) != *real || std::abs(*real) >= 0x1p53) return std::nullopt;
   return narrow(static_cast<std::int64_t>(*real));
 }
 
@@ -153,11 +158,36 @@ std::optional<SecondsAndNanos> duration_of_text(std::string_view text) {
   return SecondsAndNanos{sign * static_cast<std::int64_t>(*seconds), sign * *nanos};
 }
 
-const FieldDescriptor* field_of_key(const Descriptor& type, const std::string& key) {
-  for (int i = 0; i < type.field_count(); ++i)
-    if (type.field(i)->json_name() == key) return type.field(i);
-  return type.FindFieldByName(key);
-}
+// What is needed of a type for each of its objects. It is computed once, so that the cost of an
+// object does not depend on the number of fields of its type.
+class FieldIndex {
+ public:
+  explicit FieldIndex(const Descriptor& type) : type_(type) {
+    for (int i = 0; i < type.field_count(); ++i) {
+      const FieldDescriptor* const field = type.field(i);
+      if (field->json_name() != field->name()) by_json_name_.emplace(field->json_name(), field);
+      if (field->is_required()) required_.push_back(field);
+    }
+  }
+
+  // The key is the JSON name of a field, its name, or the full name of an extension in brackets.
+  const FieldDescriptor* find(const std::string& key) const {
+    if (const auto it = by_json_name_.find(key); it != by_json_name_.end()) return it->second;
+    if (!key.starts_with('[') || !key.ends_with(']')) return type_.FindFieldByName(key);
+    if (key.size() > MessageTypes::kMaxName || type_.options().message_set_wire_format())
+      return nullptr;
+    const auto* const found =
+        type_.file()->pool()->FindExtensionByName(key.substr(1, key.size() - 2));
+    return found != nullptr && found->containing_type() == &type_ ? found : nullptr;
+  }
+
+  const std::vector<const FieldDescriptor*>& required() const { return required_; }
+
+ private:
+  const Descriptor& type_;
+  std::map<std::string_view, const FieldDescriptor*> by_json_name_;  // if it is not the name
+  std::vector<const FieldDescriptor*> required_;
+};
 
 // Null stands for an absent field, unless it is a value of the field's type.
 bool is_absent(const FieldDescriptor& field, const Json& json) {
@@ -185,10 +215,10 @@ class WireWriter {
       case JsonForm::field_mask:
         return field_mask(json);
       case JsonForm::timestamp:
-        return time(timestamp_of_text(json.text())) ||
+        return put_time(timestamp_of_text(json.text())) ||
                expected(R"(a time such as "2026-01-31T12:00:00Z")", json);
       case JsonForm::duration:
-        return time(duration_of_text(json.text())) ||
+        return put_time(duration_of_text(json.text())) ||
                expected(R"(a duration such as "1.5s")", json);
     }
     return false;
@@ -204,25 +234,23 @@ class WireWriter {
 
  private:
   bool fields(const Descriptor& type, const Json& object, bool is_in_any) {
-    std::vector<const FieldDescriptor*> present;
+    const FieldIndex& index = indexes_.try_emplace(&type, type).first->second;
+    // The members of a oneof share the entry of its first member.
+    std::map<const FieldDescriptor*, const FieldDescriptor*> present;
     for (const auto& [key, json] : object.members()) {
       if (is_in_any && key == "@type") continue;
-      const FieldDescriptor* const found = field_of_key(type, key);
+      const FieldDescriptor* const found = index.find(key);
       if (found == nullptr) return refuse(type.full_name() + " has no such field") || in(key);
       if (is_absent(*found, json)) continue;
-      for (const FieldDescriptor* other : present) {
-        const auto* const oneof = other->containing_oneof();
-        if (other == found || (oneof != nullptr && oneof == found->containing_oneof()))
-          return refuse(other->json_name() + " is already set") || in(key);
-      }
-      present.push_back(found);
+      const auto* const oneof = found->containing_oneof();
+      const auto [entry, is_new] =
+          present.emplace(oneof != nullptr ? oneof->field(0) : found, found);
+      if (!is_new) return refuse(entry->second->json_name() + " is already set") || in(key);
       if (!field(*found, json)) return in(key);
     }
-    for (int i = 0; i < type.field_count(); ++i) {
-      const FieldDescriptor* const wanted = type.field(i);
-      if (wanted->is_required() && std::ranges::find(present, wanted) == present.end())
+    for (const FieldDescriptor* wanted : index.required())
+      if (!present.contains(wanted))
         return refuse("the field is required") || in(wanted->json_name());
-    }
     return true;
   }
 
@@ -280,8 +308,7 @@ class WireWriter {
       return expected("a value of " + (named != nullptr ? named->full_name() : field.type_name()),
                       json);
     }
-    const auto wire_type =
-        WireFormatLite::WireTypeForFieldType(static_cast<WireFormatLite::FieldType>(field.type()));
+    const auto wire_type = wire_type_of(field);
     put_tag(field.number(), wire_type);
     if (wire_type == WireFormatLite::WIRETYPE_VARINT) {
       out_ += varint(*bits);
@@ -342,7 +369,7 @@ class WireWriter {
     return true;
   }
 
-  bool time(const std::optional<SecondsAndNanos>& time) {
+  bool put_time(const std::optional<SecondsAndNanos>& time) {
     if (!time) return false;
     put_tag(1, WireFormatLite::WIRETYPE_VARINT);
     out_ += varint(static_cast<std::uint64_t>(time->seconds));
@@ -406,6 +433,7 @@ class WireWriter {
   }
 
   const MessageTypes& types_;
+  std::map<const Descriptor*, FieldIndex> indexes_;
   std::string out_;
   int depth_ = 0;
   std::string mistake_;

@@ -2,6 +2,7 @@
 #include "goakt/base/text.h"
 #include "goakt/node/internal/json_mapping.h"
 #include "goakt/node/internal/well_known_types.h"
+#include "goakt/node/internal/wire_type.h"
 
 #include <climits>
 #include <google/protobuf/descriptor.h>
@@ -41,10 +42,6 @@ struct WireRecord {
 
 using WireRecords = std::span<const WireRecord>;
 
-WireFormatLite::WireType wire_type_of(const FieldDescriptor& field) {
-  return WireFormatLite::WireTypeForFieldType(static_cast<WireFormatLite::FieldType>(field.type()));
-}
-
 CodedInputStream stream_of(std::string_view bytes) {
   return CodedInputStream(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                           static_cast<int>(bytes.size()));
@@ -71,7 +68,8 @@ bool read_bits(CodedInputStream& in, WireRecord& record) {
   return true;
 }
 
-// Appends the records of the known fields. Returns false if the bytes are invalid.
+// Appends the records of the known fields. Returns false if the bytes are invalid, or may have an
+// extension that is unknown to the pool of the type.
 bool scan_records(const Descriptor& type, std::string_view bytes,
                   std::vector<WireRecord>& records) {
   CodedInputStream in = stream_of(bytes);
@@ -79,7 +77,12 @@ bool scan_records(const Descriptor& type, std::string_view bytes,
     const std::uint32_t tag = in.ReadTag();
     const auto wire_type = WireFormatLite::GetTagWireType(tag);
     const bool is_delimited = wire_type == WireFormatLite::WIRETYPE_LENGTH_DELIMITED;
-    WireRecord record{type.FindFieldByNumber(WireFormatLite::GetTagFieldNumber(tag))};
+    const int number = WireFormatLite::GetTagFieldNumber(tag);
+    WireRecord record{type.FindFieldByNumber(number)};
+    if (record.field == nullptr && type.extension_range_count() > 0) {
+      record.field = type.file()->pool()->FindExtensionByNumber(&type, number);
+      if (record.field == nullptr) return false;
+    }
     record.is_packed = record.field != nullptr && record.field->is_packable() && is_delimited;
     if (record.field == nullptr ||
         (wire_type != wire_type_of(*record.field) && !record.is_packed)) {
@@ -109,18 +112,20 @@ int number_of_record(const WireRecord& record) {
 }
 
 // Returns the records of a message in the order of their numbers. As in protobuf's parser, several
-// occurrences of the message are merged, and the last member of a oneof replaces the others.
+// occurrences of the message are merged, and a member of a oneof clears the other members.
 std::optional<std::vector<WireRecord>> records_of(const Descriptor& type, WireRecords occurrences) {
   std::vector<WireRecord> records;
   for (const WireRecord& occurrence : occurrences)
     if (!scan_records(type, occurrence.bytes, records)) return std::nullopt;
+  // Seen from the end, a member is chosen until another one appears.
   std::map<const google::protobuf::OneofDescriptor*, const FieldDescriptor*> chosen;
-  for (const WireRecord& record : records)
-    if (const auto* oneof = record.field->real_containing_oneof()) chosen[oneof] = record.field;
-  std::erase_if(records, [&](const WireRecord& record) {
-    const auto* const oneof = record.field->real_containing_oneof();
-    return oneof != nullptr && chosen[oneof] != record.field;
-  });
+  for (auto record = records.rbegin(); record != records.rend(); ++record) {
+    const auto* const oneof = record->field->real_containing_oneof();
+    if (oneof == nullptr) continue;
+    const FieldDescriptor*& member = chosen.try_emplace(oneof, record->field).first->second;
+    if (member != record->field) member = record->field = nullptr;
+  }
+  std::erase_if(records, [](const WireRecord& record) { return record.field == nullptr; });
   if (!std::ranges::is_sorted(records, {}, number_of_record))
     std::ranges::stable_sort(records, {}, number_of_record);
   return records;
@@ -175,18 +180,18 @@ class JsonPrinter {
       switch (json_form_of(type)) {
         case JsonForm::fields:
           out_ += '{';
-          return fields(type, records) && close('}');
+          return fields(type, records) && put_end('}');
         case JsonForm::only_field:
           return field(*type.field(0), records);
         case JsonForm::value:
-          return records.empty() ? put("null") : field(*records.front().field, records);
+          return value(records);
         case JsonForm::any:
           return any(type, records);
         case JsonForm::field_mask:
           return field_mask(records);
         case JsonForm::timestamp:
         case JsonForm::duration:
-          return time(type, records);
+          return put_time(type, records);
       }
       return false;
     });
@@ -205,10 +210,12 @@ class JsonPrinter {
     return is_printed;
   }
 
-  // Each member and item is followed by a comma, and close() removes the last one.
+  // Each member and item is followed by a comma, and put_end() removes the last one.
   bool fields(const Descriptor& type, WireRecords records) {
     const auto member = [&](const FieldDescriptor& one, WireRecords own) {
-      return string(one.json_name()) && put(":") && field(one, own) && put(",");
+      return (one.is_extension() ? put_string('[' + one.full_name() + ']')
+                                 : put_string(one.json_name())) &&
+             put(":") && field(one, own) && put(",");
     };
     if (defaults_ == Defaults::printed) {
       for (int i = 0; i < type.field_count(); ++i) {
@@ -218,12 +225,12 @@ class JsonPrinter {
                                                        one.containing_oneof() == nullptr);
         if ((has_default || !own.empty()) && !member(one, own)) return false;
       }
-      return true;
     }
     while (!records.empty()) {
       const FieldDescriptor& one = *records.front().field;
       const WireRecords own = with_number(records, one.number());
       records = records.subspan(own.size());
+      if (defaults_ == Defaults::printed && !one.is_extension()) continue;
       const bool is_default = !one.is_repeated() && !one.has_presence() && own.back().bits == 0 &&
                               own.back().bytes.empty();
       if (!is_default && !member(one, own)) return false;
@@ -238,7 +245,7 @@ class JsonPrinter {
     for (const WireRecord& record : own)
       if (record.is_packed ? !packed(record) : !(element(field, {&record, 1}) && put(",")))
         return false;
-    return close(']');
+    return put_end(']');
   }
 
   bool packed(const WireRecord& list) {
@@ -264,7 +271,7 @@ class JsonPrinter {
     out_ += '{';
     for (const auto& [key, entry] : by_key)
       if (!(put(key) && put(":") && with_records(type, entry, print) && put(","))) return false;
-    return close('}');
+    return put_end('}');
   }
 
   bool element(const FieldDescriptor& field, WireRecords own) {
@@ -281,9 +288,9 @@ class JsonPrinter {
       case FieldDescriptor::CPPTYPE_UINT32:
         return put(std::to_string(low));
       case FieldDescriptor::CPPTYPE_INT64:
-        return string(std::to_string(static_cast<std::int64_t>(record.bits)));
+        return put_string(std::to_string(static_cast<std::int64_t>(record.bits)));
       case FieldDescriptor::CPPTYPE_UINT64:
-        return string(std::to_string(record.bits));
+        return put_string(std::to_string(record.bits));
       case FieldDescriptor::CPPTYPE_DOUBLE:
         return real(std::bit_cast<double>(record.bits));
       case FieldDescriptor::CPPTYPE_FLOAT:
@@ -294,19 +301,20 @@ class JsonPrinter {
         if (is_null_value(field)) return put("null");
         const auto number = static_cast<std::int32_t>(low);
         const auto* const named = field.enum_type()->FindValueByNumber(number);
-        return named != nullptr ? string(named->name()) : put(std::to_string(number));
+        return named != nullptr ? put_string(named->name()) : put(std::to_string(number));
       }
       default:
-        return field.type() == FieldDescriptor::TYPE_BYTES ? string(base64_encode(record.bytes))
-                                                           : string(record.bytes);
+        return field.type() == FieldDescriptor::TYPE_BYTES ? put_string(base64_encode(record.bytes))
+                                                           : put_string(record.bytes);
     }
   }
 
   // Writes the fewest digits that are read as the same number.
   template <class T>
   bool real(T value) {
-    if (std::isnan(value)) return string("NaN");
-    if (std::isinf(value)) return string(value > 0 ? "Infinity" : "-Infinity");
+    if (std::isnan(value)) return put_string("NaN");
+    if (std::isinf(value)) return put_string(value > 0 ? "Infinity" : "-Infinity");
+    if (value == 0 && std::signbit(value)) return put("-0.0");  // "-0" is read as an integer.
     const auto size = static_cast<double>(std::abs(value));
     const bool is_plain = size == 0 || (size >= 1e-4 && size < 1e15);
     char text[32];
@@ -314,22 +322,36 @@ class JsonPrinter {
     return put({text, std::to_chars(text, std::end(text), value, format).ptr});
   }
 
+  bool value(WireRecords records) {
+    if (records.empty()) return put("null");
+    const WireRecord& last = records.back();
+    // "NaN" and "Infinity" would be read as strings.
+    const bool is_number = last.field->type() == FieldDescriptor::TYPE_DOUBLE;
+    return (!is_number || std::isfinite(std::bit_cast<double>(last.bits))) &&
+           field(*last.field, records);
+  }
+
   bool any(const Descriptor& any_type, WireRecords records) {
     const WireRecord url = last_record(*any_type.field(0), records);
     const WireRecord content = last_record(*any_type.field(1), records);
     if (url.bytes.empty() && content.bytes.empty()) return put("{}");
-    if (!(put(R"({"@type":)") && string(url.bytes) && put(","))) return false;
+    if (!(put(R"({"@type":)") && put_string(url.bytes) && put(","))) return false;
     const Descriptor* const type = type_of_url(types_, url.bytes);
-    if (type == nullptr) return content.bytes.empty() && close('}');
+    if (type == nullptr) return content.bytes.empty() && put_end('}');
     if (json_form_of(*type) != JsonForm::fields)
-      return put(R"("value":)") && message(*type, {&content, 1}) && close('}');
+      return put(R"("value":)") && message(*type, {&content, 1}) && put_end('}');
     return with_records(*type, {&content, 1},
-                        [&](WireRecords inner) { return fields(*type, inner) && close('}'); });
+                        [&](WireRecords inner) { return fields(*type, inner) && put_end('}'); });
   }
 
   bool field_mask(WireRecords paths) {
     std::string text;
     for (const WireRecord& path : paths) {
+      // Such a path would be read as another one, or not at all.
+      const auto is_ambiguous = [](char c) {
+        return (c >= 'A' && c <= 'Z') || c == ',' || c == '(' || c == ')';
+      };
+      if (path.bytes.empty() || std::ranges::any_of(path.bytes, is_ambiguous)) return false;
       if (!text.empty()) text += ',';
       for (const char c : path.bytes) {
         if (c >= 'a' && c <= 'z' && text.ends_with('_'))
@@ -338,17 +360,17 @@ class JsonPrinter {
           text += c;
       }
     }
-    return string(text);
+    return put_string(text);
   }
 
-  bool time(const Descriptor& type, WireRecords records) {
+  bool put_time(const Descriptor& type, WireRecords records) {
     constexpr std::int32_t kSecond = 1'000'000'000;
     const auto seconds = static_cast<std::int64_t>(last_record(*type.field(0), records).bits);
     const auto nanos = static_cast<std::int32_t>(last_record(*type.field(1), records).bits);
     const auto print = [&](auto value) {
       value.set_seconds(seconds);
       value.set_nanos(nanos);
-      return string(TimeUtil::ToString(value));
+      return put_string(TimeUtil::ToString(value));
     };
     if (json_form_of(type) == JsonForm::timestamp)
       return seconds >= TimeUtil::kTimestampMinSeconds &&
@@ -360,7 +382,7 @@ class JsonPrinter {
            print(google::protobuf::Duration());
   }
 
-  bool string(std::string_view text) {
+  bool put_string(std::string_view text) {
     const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
     if (std::ranges::all_of(text, is_plain)) return put("\"") && put(text) && put("\"");
     return google::protobuf::internal::IsStructurallyValidUTF8(text.data(),
@@ -373,7 +395,7 @@ class JsonPrinter {
     return true;
   }
 
-  bool close(char bracket) {
+  bool put_end(char bracket) {
     if (out_.ends_with(',')) out_.pop_back();
     out_ += bracket;
     return true;
