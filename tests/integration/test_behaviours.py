@@ -247,10 +247,11 @@ def _(place):
 
 
 @row("no handler for a type from a descriptor set",
-     [problem(424, "unhandled-message", "unhandled message", hint=f"the kind {NARROW} has no handler for shop.Order")] * 2)
+     [problem(424, "unhandled-message", "unhandled message", hint=f"the kind {NARROW} has no handler for shop.Order")] * 3)
 def _(place):
     target = place.target(kind=NARROW)
-    return [place.send(target, "order"), place.ask(target, "order")]
+    return [place.send(target, "order"), place.ask(target, "order"),
+            api(place.caller, "POST", "/v1/schedules", {"target": target, "inMs": 1, **body_of("order")})]
 
 
 @row("a message without a type", [{"reply": {"text": "done"}}, "wrong-state", 201, "accepted"])

@@ -78,8 +78,7 @@ const Kind* kind_of_actor(const Pid& actor, const node::Node& node) {
 
 Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node) {
   GOAKT_TRY(const MessageBody::Types types, body.types(node));
-  const Kind* const kind = body.needs_kind_of(to) ? kind_of_actor(to, node) : nullptr;
-  return to_message(std::move(body), kind, *types);
+  return to_message(std::move(body), kind_of_actor(to, node), *types);
 }
 
 Result<Message> to_message(MessageBody body, const Kind* kind, const node::MessageTypes& types) {

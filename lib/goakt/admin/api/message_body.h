@@ -25,11 +25,6 @@ struct MessageBody {
 
   static MessageBody read(Fields& fields);
 
-  // Returns true if the kind of the receiver must be looked up. That of a remote actor costs a
-  // round trip, so it is asked for only to find the type; the actor's node refuses what it does not
-  // handle.
-  bool needs_kind_of(const Pid& to) const { return to.is_local() || type.empty(); }
-
   using Types = std::shared_ptr<const node::MessageTypes>;
 
   // The message types of the node and those of `descriptors`. Error: invalid_message.

@@ -328,8 +328,7 @@ class Batch {
     if (!pid) return problem(pid.error());
     const auto types = parts.types(node_);
     if (!types) return problem(types.error());
-    const bool needs_kind = !timeout || parts.needs_kind_of(*pid);
-    const Kind* const kind = needs_kind ? kind_of(to, *pid) : nullptr;
+    const Kind* const kind = kind_of(to, *pid);
     auto message = to_message(std::move(parts), kind, **types);
     if (!message) return problem(message.error());
     Outgoing outgoing{*pid, *std::move(message), !timeout};
