@@ -1,6 +1,7 @@
 #include "goakt/admin/router.h"
 
 #include "goakt/admin/api/query_check.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
 #include <exception>
@@ -46,13 +47,6 @@ bool matches_segments(const std::vector<std::string>& pattern,
                     });
 }
 
-std::optional<int> hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return std::nullopt;
-}
-
 }  // namespace
 
 bool percent_decode(std::string_view text, std::string& out) {
@@ -63,10 +57,9 @@ bool percent_decode(std::string_view text, std::string& out) {
       continue;
     }
     if (i + 2 >= text.size()) return false;
-    const auto high = hex_digit(text[i + 1]);
-    const auto low = hex_digit(text[i + 2]);
-    if (!high || !low) return false;
-    out.push_back(static_cast<char>(*high * 16 + *low));
+    const auto byte = hex_decode(text.substr(i + 1, 2));
+    if (!byte) return false;
+    out += *byte;
     i += 2;
   }
   return true;

@@ -60,9 +60,9 @@ class Responder {
   // Sends the whole response. Responses from other threads wake the loop once per burst.
   void send(Response response);
   // Sends the head, with headers that keep proxies from storing or delaying the stream, and its
-  // body as the first piece. `canceled` is called at most once, on the
-  // loop's thread, when Stream::is_canceled() becomes true; possibly before stream() has returned,
-  // if that is called on another thread.
+  // body as the first piece. `canceled` is called at most once, on the loop's thread, when
+  // Stream::is_canceled() becomes true; possibly before stream() has returned, if that is called on
+  // another thread.
   Stream stream(Response head, net::Function<void()> canceled = {});
 
   // The loop of the connection, for timers. Valid until the server is destroyed.

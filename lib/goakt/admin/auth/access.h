@@ -33,8 +33,8 @@ class Access {
   // returned function applies them; it cannot fail. Errors: those of open().
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
-  // Sets the request's caller and role. The role is none if the request
-  // has an unknown token or that of an application.
+  // Sets the request's caller and role. The role is none if the request has an unknown token or
+  // that of an application.
   void identify(Request& request) const;
 
   // For the API for applications. Returns what the header Authorization grants, which is the role

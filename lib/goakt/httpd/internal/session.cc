@@ -128,7 +128,7 @@ void Session::begin_response(const Request* request) {
   enter(State::handling);
   is_canceled_.store(false, std::memory_order_relaxed);
   keep_alive_ = request != nullptr && request->keep_alive;
-  has_body_ = request == nullptr || request->method != "HEAD";
+  sends_body_ = request == nullptr || request->method != "HEAD";
   has_chunks_ = request != nullptr && !request->is_http_1_0;
 }
 
@@ -136,7 +136,7 @@ void Session::respond(Response response) {
   if (state_ != State::handling) return;
   const bool has_content = response.status != 204;
   send_head(response, has_content ? Framing::length : Framing::none);
-  if (has_body_ && has_content) send(std::move(response.body));
+  if (sends_body_ && has_content) send(std::move(response.body));
   finish_response();
 }
 
@@ -152,13 +152,13 @@ void Session::begin_stream(Response head, net::Function<void()> canceled) {
   write(std::move(head.body), {});
   // Reads again, to notice when the client goes.
   if (!parser_.has_begun()) connection_.resume();
-  if (!has_body_ || table_.is_stopping()) cancel_stream();
+  if (!sends_body_ || table_.is_stopping()) cancel_stream();
 }
 
 void Session::write(std::string piece, net::Function<void()> ready) {
   if (connection_.unsent() > kMaxStreamBacklog) drop();
   // An empty chunk would end the body.
-  if (state_ == State::streaming && has_body_ && !piece.empty()) {
+  if (state_ == State::streaming && sends_body_ && !piece.empty()) {
     if (has_chunks_) send(chunk_header(piece.size()));
     send(std::move(piece));
     if (has_chunks_) send("\r\n");
@@ -173,7 +173,7 @@ void Session::end_stream() {
   on_canceled_ = {};
   on_ready_ = {};
   if (state_ != State::streaming) return;
-  if (has_body_ && has_chunks_) send("0\r\n\r\n");
+  if (sends_body_ && has_chunks_) send("0\r\n\r\n");
   finish_response();
 }
 

@@ -92,7 +92,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   // About the current request.
   Server::Handler handler_;  // from its admission until it is complete
   bool keep_alive_ = true;
-  bool has_body_ = true;
+  bool sends_body_ = true;
   bool has_chunks_ = true;  // HTTP/1.0 has none: a stream ends with its connection
   std::atomic<bool> is_canceled_ = false;
   net::Function<void()> on_canceled_;
