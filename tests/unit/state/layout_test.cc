@@ -162,6 +162,25 @@ TEST_CASE("PostgreSQL: all tables can be published, also those of a store that a
         "");
 }
 
+TEST_CASE("PostgreSQL: a check refuses an unsafe server also before the migration") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  fill_as_1_2(store);
+  store.sql("ALTER DATABASE " + store.name + " SET synchronous_commit = off");
+  check_error(store.open(kPatient)->check("shop"), ErrorCode::state_unavailable,
+              "synchronous_commit = off");
+}
+
+TEST_CASE("PostgreSQL: a connection does not wait for a long migration") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  fill_as_1_2(store);
+  store.sql("BEGIN; LOCK meta");
+  check_error(store.open(kPatient)->connect("shop")->store_id(), ErrorCode::state_unavailable,
+              "lock timeout");
+  store.sql("ROLLBACK");
+}
+
 TEST_CASE("PostgreSQL: nodes of another layout are refused") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;

@@ -63,6 +63,12 @@ Result<Store::Meta> Store::find_or_create(Session& session, TimePoint deadline) 
     if (server.number(0, 1) == 0)
       GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
   }
+  // A backend that waits for a lock does not notice that its client has left, so each attempt
+  // during a long migration would leave one behind. A pooler allows no setting beyond one
+  // statement.
+  GOAKT_CHECK(execute(
+      session, "DO $$ BEGIN SET LOCAL lock_timeout = '1s'; PERFORM FROM {schema}.meta; END $$", {},
+      deadline));
   GOAKT_TRY(
       const Table row,
       execute(session, "SELECT store, layout, to_jsonb(m) ->> 'system' <> '' FROM {schema}.meta m",
@@ -84,7 +90,12 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
   };
   GOAKT_CHECK(is_expected(id()));
   if (meta.layout < current_layout()) {
-    if (purpose == Purpose::check) return {};
+    if (purpose == Purpose::check) {
+      // This is the signature of layout 1, which is the only older one.
+      const Parameter expected[] = {text(meta.store.to_string())};
+      GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
+      return {};
+    }
     GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
   }
   if (!meta.is_claimed && purpose == Purpose::check) system = {};
