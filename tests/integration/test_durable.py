@@ -280,7 +280,8 @@ def test_a_message_of_an_operator_succeeds_only_after_its_commit(folder):
         assert ask(node, "a") == 602
 
 
-def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder):
+@pytest.mark.parametrize("key", [[], ["--meta", "goaktd-idempotency-key=once"]], ids=["unkeyed", "keyed"])
+def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder, key):
     with alone(folder, "--state.timeout=10m", "--system.ask-timeout=1s") as node:
         def letters():
             return [one["id"] for one in request(node, "GET", "/v1/deadletters")[1]["items"] if one["replayable"]]
@@ -289,12 +290,12 @@ def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder):
         ask(node, "a", "Add", amount=1)
         # The tell of this schedule finds the actor fenced.
         sql(folder, "UPDATE actors SET version = version + 5")
-        node.ctl("schedule", "once", "a", "--in", "1ms", "--type", "durable.Add", "--json", '{"amount": 10}',
-                 "--meta", "goaktd-idempotency-key=once")
+        node.ctl("schedule", "once", "a", "--in", "1ms", "--type", "durable.Add", "--json", '{"amount": 10}', *key)
         [letter] = eventually("the dead letter", letters)
         assert ask(node, "a") == 1
         with locked(folder):
-            assert node.try_ctl("deadletter", "replay", letter).returncode != 0
+            failed = node.try_ctl("deadletter", "replay", letter)
+            assert failed.returncode != 0 and "may or may not be committed" in failed.stdout + failed.stderr
             assert letters() == [letter]
         eventually("a replay succeeds", lambda: node.try_ctl("deadletter", "replay", letter).returncode == 0)
         assert (letters(), ask(node, "a")) == ([], 11)

@@ -32,6 +32,8 @@ class ProblemDetails {
 
   const std::string& detail() const { return detail_; }
 
+  const std::string& hint() const { return hint_; }
+
   Json to_json(std::string_view instance, std::string_view request_id) const;
   // The short form, for a part of a response: code, status, detail and hint.
   Json to_json() const;

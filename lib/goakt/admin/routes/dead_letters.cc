@@ -14,8 +14,10 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/base/text.h"
+#include "goakt/base/uuid.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 
@@ -198,7 +200,34 @@ tl::expected<void, ProblemDetails> await_commit(const To& to, Message message, c
   }));
 }
 
-tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node::Node& node) {
+// The idempotency keys for letters that have none. A letter keeps its key until a replay has a
+// definite result. A key that is derived from the letter would not do, because the receiver would
+// repeat a rejection after its cause is removed. Thread-safe.
+class ReplayKeys {
+ public:
+  std::string key_of(const Deadletter& letter) {
+    MutexLock lock(mutex_);
+    return "replay-" + keys_.try_emplace(letter.message, Uuid::random()).first->second.to_string();
+  }
+
+  void forget(const Deadletter& letter) {
+    MutexLock lock(mutex_);
+    keys_.erase(letter.message);
+  }
+
+  // Removes the keys of letters that are no longer kept.
+  void prune() {
+    MutexLock lock(mutex_);
+    std::erase_if(keys_, [](const auto& entry) { return entry.first.expired(); });
+  }
+
+ private:
+  Mutex mutex_;
+  std::map<std::weak_ptr<const Message>, Uuid, std::owner_less<>> keys_ GOAKT_GUARDED_BY(mutex_);
+};
+
+tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node::Node& node,
+                                                 ReplayKeys& keys) {
   const auto named = [&](std::string_view address) {
     return find_actor(node.system(), address, NameMatch::exact, ActorScope::user).value_or(Pid());
   };
@@ -208,16 +237,32 @@ tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node:
     return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
   auto copy = letter.message->copy();
   if (!copy) return problem(copy.error());
-  const Pid from = named(letter.sender);
-  if (!grain) return await_commit(actor, *std::move(copy), from, node);
   // An activation that fails would make a second letter of the message, beside the one that is
   // kept.
-  if (auto active = await_commit(*grain, Message::make<ActivateGrain>(), Pid(), node); !active)
-    return active;
-  return await_commit(*grain, *std::move(copy), from, node);
+  if (grain)
+    if (auto active = await_commit(*grain, Message::make<ActivateGrain>(), Pid(), node); !active)
+      return active;
+  // Only a message with a wire form can have a key.
+  if (copy->idempotency_key().empty() && copy->serialize())
+    copy = std::move(*copy).with_idempotency_key(keys.key_of(letter));
+  const bool is_keyed = !copy->idempotency_key().empty();
+  const Pid from = named(letter.sender);
+  auto committed = grain ? await_commit(*grain, *std::move(copy), from, node)
+                         : await_commit(actor, *std::move(copy), from, node);
+  const int status = committed ? 200 : http_status(committed.error().code());
+  if (status < 500 && status != 429) keys.forget(letter);
+  if (status != 504 || !is_keyed) return committed;
+  return problem(std::move(committed).error().with_hint(
+      "the message may or may not be committed; another replay does not apply it twice"));
 }
 
-Status replay_all(node::Node& node, const std::vector<std::string>& ids, node::Operation& op) {
+std::string detail_with_hint(const ProblemDetails& details) {
+  return details.detail() + (details.hint().empty() ? "" : "; " + details.hint());
+}
+
+Status replay_all(node::Node& node, const std::vector<std::string>& ids, ReplayKeys& keys,
+                  node::Operation& op) {
+  keys.prune();
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
   replay_dead_letters_if(
@@ -226,11 +271,11 @@ Status replay_all(node::Node& node, const std::vector<std::string>& ids, node::O
         const std::string id = id_of(letter);
         left.erase(id);
         if (op.is_cancelled()) return false;
-        const auto sent = replay_letter(letter, node);
+        const auto sent = replay_letter(letter, node, keys);
         if (sent)
           op.item_done();
         else
-          op.item_failed({id, "deadletter", sent.error().code(), sent.error().detail()});
+          op.item_failed({id, "deadletter", sent.error().code(), detail_with_hint(sent.error())});
         return sent.has_value();
       });
   for (const std::string& id : left)
@@ -238,7 +283,7 @@ Status replay_all(node::Node& node, const std::vector<std::string>& ids, node::O
   return {};
 }
 
-Prepared replay(const Request& request, node::Node& node) {
+Prepared replay(const Request& request, node::Node& node, const std::shared_ptr<ReplayKeys>& keys) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -253,9 +298,10 @@ Prepared replay(const Request& request, node::Node& node) {
     return change;
   }
   node::OperationRequest spec{"deadletter.replay", node.id(), request.caller, request.request_id};
-  change.run = [&node, spec = std::move(spec), wanted = *ids]() -> HandlerResult {
-    auto operation = node.operations().start(
-        spec, [&node, wanted](node::Operation& op) { return replay_all(node, wanted, op); });
+  change.run = [&node, keys, spec = std::move(spec), wanted = *ids]() -> HandlerResult {
+    auto operation = node.operations().start(spec, [&node, keys, wanted](node::Operation& op) {
+      return replay_all(node, wanted, *keys, op);
+    });
     if (!operation) return problem(operation.error());
     return accepted_response(**operation);
   };
@@ -272,7 +318,9 @@ void add_dead_letter_routes(Router& router, node::Node& node, AdminMetrics& admi
   router.add("GET", "/v1/deadletters/stats", Role::viewer,
              [&node](const Request& request) { return stats(request, node); });
   router.change("POST", "/v1/deadletters/replay", Role::operate,
-                [&node](const Request& request) { return replay(request, node); });
+                [&node, keys = std::make_shared<ReplayKeys>()](const Request& request) {
+                  return replay(request, node, keys);
+                });
 }
 
 }  // namespace goakt::admin
