@@ -4,6 +4,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/admin/router.h"
 
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -22,13 +23,19 @@ class AdminMetrics;
 // Returns the actor's kind, or null if it is unknown. It may have to ask another node.
 using KindOf = std::function<const Kind*()>;
 
+// When a tell has succeeded.
+enum class TellEnd : std::uint8_t {
+  accepted,   // The message is on its way.
+  committed,  // Its changes are stored, because the receiver may be durable; see commit.h.
+};
+
 // The actor or grain to which a request sends its message, on this node or another.
 struct Receiver {
   std::string noun;  // "actor" or "grain"
   std::string name;
   KindOf kind;
-  // Called before a tell. Returns true if the receiver may be durable; see commit.h.
-  std::function<tl::expected<bool, ProblemDetails>()> prepare_tell;
+  // Called before a tell, to find out what it has to wait for. It may activate a grain.
+  std::function<tl::expected<TellEnd, ProblemDetails>()> prepare_tell;
   std::function<Status(Message)> tell;
   std::function<Result<AskFuture>(Message, Duration timeout)> ask;
   // Returns true if it waits until its node can reach the store of names.

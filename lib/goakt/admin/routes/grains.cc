@@ -162,14 +162,14 @@ tl::expected<Receiver, ProblemDetails> grain_receiver(const Request& request, no
   if (const Status possible = check_can_activate(id, node); !possible)
     return problem(possible.error());
   const auto prepare_tell = [id, &request, &node,
-                             &admin_metrics]() -> tl::expected<bool, ProblemDetails> {
+                             &admin_metrics]() -> tl::expected<TellEnd, ProblemDetails> {
     const GrainAccess grains(node.system());
-    if (grains.is_durable(id.kind())) return true;
+    if (grains.is_durable(id.kind())) return TellEnd::committed;
     // Otherwise the sender would not learn of an unknown kind, or of an activation that fails.
     if (!grains.find(id).is_running() && !find_grain_elsewhere(id, node).value_or(std::nullopt))
       if (const auto active = await_activation(id, request, node, admin_metrics); !active)
         return problem(active.error());
-    return may_be_durable(id, node);
+    return may_be_durable(id, node) ? TellEnd::committed : TellEnd::accepted;
   };
   return Receiver{.noun = "grain",
                   .name = id.to_string(),

@@ -61,11 +61,11 @@ ProblemDetails problem_of_reply(const Error& error) {
 
 HandlerResult tell_receiver(const Receiver& to, Message message, Duration timeout,
                             AdminMetrics& admin_metrics) {
-  const auto awaits_commit = to.prepare_tell();
-  if (!awaits_commit) return problem(awaits_commit.error());
+  const auto end = to.prepare_tell();
+  if (!end) return problem(end.error());
   Json json;
   json.set("accepted", 1);
-  if (!*awaits_commit) {
+  if (*end == TellEnd::accepted) {
     if (const Status sent = to.tell(std::move(message)); !sent) return problem(sent.error());
     return json_response(json, 202);
   }
@@ -144,7 +144,10 @@ Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, nod
       .noun = "actor",
       .name = std::string(request.param("name")),
       .kind = kind,
-      .prepare_tell = [pid, kind, &node] { return may_be_durable(pid, kind(), node); },
+      .prepare_tell =
+          [pid, kind, &node] {
+            return may_be_durable(pid, kind(), node) ? TellEnd::committed : TellEnd::accepted;
+          },
       .tell = [pid](Message message) { return tell_in_order(pid, std::move(message)); },
       // Not Pid::ask, which may run the actor on this thread: then the timeout could not end the
       // wait.
