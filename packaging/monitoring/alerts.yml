@@ -153,6 +153,15 @@ groups:
           description: Restore the database. Restarting nodes does not help, and discards queued messages.
           runbook_url: docs/operations/troubleshooting.md#state-store
 
+      - alert: GoaktDatabaseBlocksRequests
+        expr: goakt_state_blocked_requests > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The database blocks {{ $value }} requests of durable actors on {{ $labels.instance }}."
+          description: Their replies wait. goaktctl cluster check names an actor and the error.
+          runbook_url: docs/operations/troubleshooting.md#state-blocked
+
       - alert: GoaktDatabasePollFails
         expr: goakt_state_poll_up == 0
         for: 2m

@@ -160,6 +160,29 @@ def test_a_locked_row_stops_no_other_actor(folder, database, bank):
         assert told < bank.audit(node, database)
 
 
+def test_a_lasting_lock_is_reported_until_it_ends(folder, database, bank):
+    with member_with("ab", folder, database.url) as node:
+        bank.pay(node)
+        eventually("the credit arrives", lambda: bank.final_state(node, database))
+        with database.holding("LOCK goakt.actors"):
+            told = bank.tell(node, 1)
+            assert "lock timeout" in check_says(node, {"state-blocked": f"{KIND}/"})["state-blocked"]["detail"]
+            assert metric(node, "goakt_state_blocked_requests") >= 1
+        check_says_healthy(node)
+        assert metric(node, "goakt_state_blocked_requests") == 0
+        assert told < bank.audit(node, database)
+
+
+def test_many_blocked_saves_stop_no_other_actor(folder, database, bank):
+    writers = [f"w{i}" for i in range(16)]
+    with member_with(["a", *writers], folder, database.url) as node, concurrent.futures.ThreadPoolExecutor(len(writers)) as pool:
+        with database.holding("LOCK goakt.events"):
+            list(pool.map(lambda writer: bank.ask(node, writer, bank.new_transfer("nobody"), timeout=1), writers))
+            check_says(node, {"state-blocked": f"and {len(writers) - 1} more"})
+            assert {bank.ask(node, "a").outcome for _ in range(10)} == {Outcome.DONE}
+        eventually("all are saved", lambda: database.sql("SELECT count(*) FROM goakt.events") == str(len(writers)))
+
+
 def test_a_save_waits_while_the_disk_is_full(folder, bank):
     """The tables are on a small file system that only the server sees. A full disk for its log would make it crash instead."""
     database = Postgres(folder)

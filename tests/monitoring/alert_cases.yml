@@ -193,6 +193,7 @@ tests:
       - {series: 'goakt_state_lost_actors{job="goakt", instance="a"}', values: 0 2x9 0}
       - {series: 'goakt_state_lost_actors{job="goakt", instance="b"}', values: 0 2x9 0}
       - {series: 'goakt_state_poll_up{job="goakt", instance="a"}', values: 1 0x9 1}
+      - {series: 'goakt_state_blocked_requests{job="goakt", instance="a"}', values: 0 3x9 0}
     promql_expr_test:
       - expr: *firing
         eval_time: 1m
@@ -203,6 +204,7 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="GoaktDataLoss", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDatabasePollFails", severity="warning", job="goakt", instance="a"}'}
+          - {value: 1, labels: '{alertname="GoaktDatabaseBlocksRequests", severity="critical", job="goakt", instance="a"}'}
       - expr: *firing
         eval_time: 11m
         exp_samples: []

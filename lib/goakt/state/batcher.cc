@@ -7,17 +7,10 @@ namespace goakt::state {
 
 namespace {
 
-using Results = Result<std::vector<std::optional<Response>>>;
+using Results = Result<std::vector<Verdict>>;
 
 std::string_view id_of(const CallPtr& call) {
-  return std::visit(
-      [](const auto& request) -> std::string_view {
-        if constexpr (requires { request.id; })
-          return request.id;
-        else
-          return {};
-      },
-      call->request);
+  return call->id();
 }
 
 std::size_t size_of(const Call& call) {
@@ -50,29 +43,20 @@ Results load(Connection& connection, const std::vector<CallPtr>& calls) {
   return results;
 }
 
-Results save(Connection& connection, const std::vector<CallPtr>& calls,
-             std::vector<CallPtr>& lost) {
-  GOAKT_TRY(const auto saved, connection.save(requests_of<Save>(calls)));
-  Results::value_type results(calls.size());
-  for (std::size_t i = 0; i < calls.size(); ++i) {
-    if (saved[i])
-      results[i].emplace();
-    else if (saved[i].error() == Refusal::lost)
-      lost.push_back(calls[i]);
-  }
+Results save(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(const auto saves, connection.save(requests_of<Save>(calls)));
+  Results::value_type results;
+  for (const Saved& saved : saves)
+    results.push_back(saved ? Verdict() : Verdict(tl::unexpect, saved.error()));
   return results;
 }
 
-Results verify(Connection& connection, const std::vector<CallPtr>& calls,
-               std::vector<CallPtr>& lost) {
-  GOAKT_TRY(auto verified, connection.verify(requests_of<Verify>(calls)));
-  Results::value_type results(calls.size());
-  for (std::size_t i = 0; i < calls.size(); ++i) {
-    if (verified[i])
-      results[i] = Response{.messages = std::move(*verified[i])};
-    else if (verified[i].error() == Refusal::lost)
-      lost.push_back(calls[i]);
-  }
+Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(auto verifies, connection.verify(requests_of<Verify>(calls)));
+  Results::value_type results;
+  for (Verified& verified : verifies)
+    results.push_back(verified ? Verdict(Response{.messages = std::move(*verified)})
+                               : Verdict(tl::unexpect, verified.error()));
   return results;
 }
 
@@ -94,15 +78,32 @@ Batcher::Finished give_up(CallPtr call, ErrorCode code, const std::string& reaso
   return {std::move(call), fail(code, std::string(error_text(code)) + ": " + reason)};
 }
 
+// If the lock may be that of the call's own commit, which waits for a standby, it is an outage.
+bool blocks(const Error& error, const Call& call) {
+  return error.is(ErrorCode::request_timeout) && !call.may_be_applied &&
+         !std::holds_alternative<Probe>(call.request);
+}
+
 }  // namespace
 
-void Batch::execute(Connection& connection) {
+std::string_view Call::id() const {
+  return std::visit(
+      [](const auto& what) -> std::string_view {
+        if constexpr (requires { what.id; })
+          return what.id;
+        else
+          return {};
+      },
+      request);
+}
+
+Result<std::vector<Verdict>> Batch::execute(Connection& connection) const {
   const Request& first = calls.front()->request;
-  results = std::holds_alternative<Load>(first)     ? load(connection, calls)
-            : std::holds_alternative<Save>(first)   ? save(connection, calls, lost)
-            : std::holds_alternative<Verify>(first) ? verify(connection, calls, lost)
-            : std::holds_alternative<Lookup>(first) ? look_up(connection, calls)
-                                                    : probe(connection);
+  return std::holds_alternative<Load>(first)     ? load(connection, calls)
+         : std::holds_alternative<Save>(first)   ? save(connection, calls)
+         : std::holds_alternative<Verify>(first) ? verify(connection, calls)
+         : std::holds_alternative<Lookup>(first) ? look_up(connection, calls)
+                                                 : probe(connection);
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {
@@ -120,8 +121,20 @@ Batcher::Queue* Batcher::oldest_queue() {
   return oldest;
 }
 
+// `rival` is the queue that is served otherwise, if there is one.
+std::optional<Batch> Batcher::take_blocked(const Queue* rival) {
+  while (!blocked_.empty() && blocked_.front()->is_abandoned) blocked_.pop_front();
+  if (blocked_.empty() || retrying_.size() == max_retrying_ ||
+      (rival != nullptr && rival->front()->queued <= last_retry_))
+    return {};
+  retrying_.push_back(std::move(blocked_.front()));
+  blocked_.pop_front();
+  return Batch{.calls = {retrying_.back()}};
+}
+
 std::optional<Batch> Batcher::take() {
   Queue* const queue = oldest_queue();
+  if (auto retry = take_blocked(queue)) return retry;
   if (queue == nullptr) return {};
   std::vector<CallPtr> taken;
   std::size_t bytes = 0;
@@ -156,18 +169,21 @@ void Batcher::requeue(std::vector<CallPtr> calls) {
 }
 
 std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
-  in_flight_.erase(in_flight_.find(oldest_queue_time(batch)));
+  if (std::erase(retrying_, batch.calls.front()) != 0)
+    last_retry_ = now;
+  else
+    in_flight_.erase(in_flight_.find(oldest_queue_time(batch)));
   std::vector<Finished> finished;
   if (batch.results) {
     finished.reserve(batch.calls.size());
     for (std::size_t i = 0; i < batch.calls.size(); ++i) {
-      const bool is_lost = std::ranges::count(batch.lost, batch.calls[i]) != 0;
-      if (auto& response = (*batch.results)[i])
-        finished.push_back({std::move(batch.calls[i]), std::move(*response)});
+      if (Verdict& verdict = (*batch.results)[i])
+        finished.push_back({std::move(batch.calls[i]), std::move(*verdict)});
       else
         finished.push_back(give_up(std::move(batch.calls[i]), ErrorCode::state_conflict,
-                                   is_lost ? "the database has lost committed changes of the actor"
-                                           : "another activation has loaded the actor"));
+                                   verdict.error() == Refusal::lost
+                                       ? "the database has lost committed changes of the actor"
+                                       : "another activation has loaded the actor"));
     }
     return finished;
   }
@@ -177,15 +193,18 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
   for (CallPtr& call : batch.calls) {
     if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
       call->may_be_applied = true;
-    if (error.is(ErrorCode::request_timeout)) {
+    if (blocks(error, *call)) {
       // Halving the batch would cost its other calls a lock timeout for each step.
-      call->max_batch = 1;
-      // If the lock may be that of its own commit, which waits for a standby, it is an outage.
-      if (!call->may_be_applied) call->queued = now;
-    } else if (!error.is(ErrorCode::state_unavailable)) {
-      // The cause may be one of the calls, or that together they take longer than the timeout.
-      call->max_batch = (batch.calls.size() + 1) / 2;
+      call->blocked_since = call->blocked_since.value_or(now);
+      call->blocked_by = error.message();
+      blocked_.push_back(std::move(call));
+      continue;
     }
+    // The time for which it was blocked does not count as an outage.
+    if (std::exchange(call->blocked_since, std::nullopt)) call->queued = now;
+    // The cause may be one of the calls, or that together they take longer than the timeout.
+    if (!error.is(ErrorCode::state_unavailable))
+      call->max_batch = error.is(ErrorCode::request_timeout) ? 1 : (batch.calls.size() + 1) / 2;
     if (is_rejection(error) && batch.calls.size() == 1)
       finished.push_back(give_up(std::move(call), ErrorCode::state_unavailable, error.message()));
     else
@@ -193,11 +212,14 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
   }
   requeue(std::move(again));
   // Also those that were never sent, because older requests may occupy all connections.
-  std::erase_if(queues_[Request(Load()).index()], [&](const CallPtr& load) {
-    if (now - load->submitted < load_timeout_) return false;
-    finished.push_back(give_up(load, ErrorCode::state_unavailable, error.message()));
+  const auto expire = [&](const CallPtr& call) {
+    if (!std::holds_alternative<Load>(call->request) || now - call->submitted < timeout_)
+      return false;
+    finished.push_back(give_up(call, ErrorCode::state_unavailable, error.message()));
     return true;
-  });
+  };
+  std::erase_if(queues_[Request(Load()).index()], expire);
+  std::erase_if(blocked_, expire);
   return finished;
 }
 
@@ -208,6 +230,19 @@ std::optional<TimePoint> Batcher::waiting_since() const {
     if (!queue.empty() && (!oldest || queue.front()->queued < *oldest))
       oldest = queue.front()->queued;
   return oldest;
+}
+
+Blockage Batcher::blockage(TimePoint now) const {
+  std::size_t calls = 0;
+  const Call* longest = nullptr;
+  for (const Queue* queue : {&retrying_, &blocked_})
+    for (const CallPtr& call : *queue) {
+      if (call->is_abandoned || now - *call->blocked_since < timeout_) continue;
+      ++calls;
+      if (longest == nullptr || call->blocked_since < longest->blocked_since) longest = call.get();
+    }
+  if (longest == nullptr) return {};
+  return {calls, std::string(longest->id()), longest->blocked_by};
 }
 
 }  // namespace goakt::state

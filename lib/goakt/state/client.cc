@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 
 #include <algorithm>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -12,18 +13,26 @@ namespace {
 
 // How long a connection rests after the database has not served it.
 constexpr auto kRetryDelay = std::chrono::milliseconds(100);
-constexpr auto kChoreRetryDelay = std::chrono::seconds(1);
+constexpr auto kBackgroundRetryDelay = std::chrono::seconds(1);
 constexpr auto kBacklogInterval = std::chrono::seconds(4);
 // While polls succeed, no probe is needed.
 constexpr auto kMaxSilence = 2 * Client::kPollInterval;
 constexpr auto kWarningInterval = std::chrono::seconds(10);
+
+// Returns the error with which the node refuses its database, or else the result of `request`.
+template <class Send>
+auto if_admitted(const std::function<Status(Connection&)>& admit, Connection& connection,
+                 const Send& request) -> std::invoke_result_t<Send, Connection&> {
+  if (admit) GOAKT_CHECK(admit(connection));
+  return std::invoke(request, connection);
+}
 
 }  // namespace
 
 Client::Client(Options options, Host host)
     : options_(std::move(options)),
       host_(std::move(host)),
-      batcher_(options_.timeout),
+      batcher_(options_.timeout, options_.connections),
       free_connections_(options_.connections) {}
 
 Client::~Client() {
@@ -43,9 +52,9 @@ CallPtr Client::submit(Request request, Call::Done done) {
 }
 
 void Client::dispatch() {
-  for (; free_connections_ > 0 && !due_chores_.empty();
-       --free_connections_, due_chores_.pop_front())
-    due_chores_.front()();
+  for (; free_connections_ > 0 && !due_background_.empty();
+       --free_connections_, due_background_.pop_front())
+    due_background_.front()();
   for (; free_connections_ > 0; --free_connections_) {
     auto taken = batcher_.take();
     if (!taken) break;
@@ -53,10 +62,7 @@ void Client::dispatch() {
     options_.pool->run(
         // It does not refer to the client, so a simulation can let it arrive after a crash.
         [admit = options_.admit, batch](Connection& connection) {
-          if (Status admitted = admit ? admit(connection) : Status(); !admitted)
-            batch->results = unexpected(std::move(admitted).error());
-          else
-            batch->execute(connection);
+          batch->results = if_admitted(admit, connection, std::bind_front(&Batch::execute, batch));
         },
         [this, batch, began = host_.clock.now()] { finish(std::move(*batch), began); });
   }
@@ -95,14 +101,18 @@ void Client::record(const Batch& batch, Duration duration) {
   if (std::holds_alternative<Save>(batch.calls.front()->request))
     metrics_.batch_size.record(batch.calls.size());
   if (batch.results) {
-    last_error_.clear();
     last_success_ = host_.clock.now();
-    for (const auto& response : *batch.results)
-      if (!response) ++metrics_.conflicts;
-    metrics_.conflicts -= batch.lost.size();
-    for (const CallPtr& call : batch.lost) report_loss(*call);
+    for (std::size_t i = 0; i < batch.calls.size(); ++i) {
+      const Verdict& verdict = (*batch.results)[i];
+      if (verdict) continue;
+      if (verdict.error() == Refusal::lost)
+        report_loss(*batch.calls[i]);
+      else
+        ++metrics_.conflicts;
+    }
     return;
   }
+  last_failure_ = host_.clock.now();
   last_error_ = batch.results.error().message();
   if (const TimePoint now = host_.clock.now(); now >= next_warning_) {
     next_warning_ = now + kWarningInterval;
@@ -122,11 +132,12 @@ void Client::wake_receivers(const Call& call) const {
 
 void Client::report_loss(const Call& call) {
   const auto* save = std::get_if<Save>(&call.request);
-  const std::string& id = save ? save->id : std::get<Verify>(call.request).id;
+  const std::string id(call.id());
   const std::int64_t seen = save ? save->version - 1 : std::get<Verify>(call.request).version;
   host_.logger.error("data loss: the database lacks a version that it has committed",
                      {{"actor", id}, {"version", seen}});
   ++metrics_.losses;
+  last_loss_ = host_.clock.now();
   // The finding does not wait for the next reading of the backlog.
   if (metrics_.backlog.lost_actors == 0) {
     metrics_.backlog.lost_actors = 1;
@@ -135,65 +146,67 @@ void Client::report_loss(const Call& call) {
 }
 
 template <class T>
-void Client::repeat(Chore& chore, Result<T> (Connection::*request)(),
+void Client::repeat(BackgroundRequest& background, Result<T> (Connection::*request)(),
                     Duration (Client::*on_result)(T)) {
   const auto result = std::make_shared<Result<T>>();
   const auto execute = [admit = options_.admit, request, result](Connection& connection) {
-    if (Status admitted = admit ? admit(connection) : Status(); !admitted)
-      *result = unexpected(std::move(admitted).error());
-    else
-      *result = (connection.*request)();
+    *result = if_admitted(admit, connection, request);
   };
-  const auto done = [this, &chore, request, on_result, result](TimePoint began) {
-    record_chore(chore, *result ? nullptr : &result->error(), began);
-    const Duration delay = *result ? (this->*on_result)(std::move(**result)) : kChoreRetryDelay;
+  const auto done = [this, &background, request, on_result, result](TimePoint began) {
+    record_background(background, *result ? nullptr : &result->error(), began);
+    const Duration delay =
+        *result ? (this->*on_result)(std::move(**result)) : kBackgroundRetryDelay;
     // First, so that a waiting batch gets its turn even if the delay is zero.
     free_connection();
-    host_.timers(delay, [this, &chore, request, on_result] { repeat(chore, request, on_result); });
+    host_.timers(
+        delay, [this, &background, request, on_result] { repeat(background, request, on_result); });
   };
   MutexLock lock(mutex_);
-  due_chores_.emplace_back([this, execute, done] {
+  due_background_.emplace_back([this, execute, done] {
     options_.pool->run(execute, std::bind_front(done, host_.clock.now()));
   });
   dispatch();
 }
 
-void Client::record_chore(Chore& chore, const Error* error, TimePoint began) {
+void Client::record_background(BackgroundRequest& background, const Error* error, TimePoint began) {
   MutexLock lock(mutex_);
   const TimePoint now = host_.clock.now();
   metrics_.request_ns.record(static_cast<std::uint64_t>((now - began).count()));
+  background.began = began;
   if (error == nullptr) {
     last_success_ = now;
-    chore.failing_since.reset();
+    background.failing_since.reset();
     return;
   }
   // An outage is reported as such.
-  if (!chore.failing_since || !is_available()) chore.failing_since = now;
-  chore.error = error->message();
-  if (const Status health = health_of(chore); !health && now >= chore.next_warning) {
-    chore.next_warning = now + kWarningInterval;
+  if (!background.failing_since || !is_available()) background.failing_since = now;
+  background.error = error->message();
+  if (const Status health = health_of(background); !health && now >= background.next_warning) {
+    background.next_warning = now + kWarningInterval;
     host_.logger.log(LogLevel::warn, "a background request to the state store keeps failing",
                      health.error());
   }
 }
 
-Status Client::health_of(const Chore& chore) const {
-  if (!chore.failing_since || last_success_ < time_after(*chore.failing_since, options_.timeout))
+Status Client::health_of(const BackgroundRequest& background) const {
+  if (!background.failing_since ||
+      last_success_ < time_after(*background.failing_since, options_.timeout))
     return {};
-  return fail(ErrorCode::state_unavailable, std::string(chore.consequence) + ": " + chore.error);
+  return fail(ErrorCode::state_unavailable,
+              std::string(background.consequence) + ": " + background.error);
 }
 
 Status Client::background_health() const {
   MutexLock lock(mutex_);
   GOAKT_CHECK(health_of(poll_));
-  return health_of(backlog_);
+  return health_of(backlog_reading_);
 }
 
 void Client::start_polling() {
   if (is_polling_.exchange(true)) return;
   probe_if_silent();
   repeat(poll_, &Connection::poll, &Client::wake_polled);
-  repeat(backlog_, &Connection::backlog, &Client::keep_backlog);
+  repeat(backlog_reading_, &Connection::backlog, &Client::keep_backlog);
 }
 
 Duration Client::wake_polled(std::vector<std::string> ids) {
@@ -206,7 +219,9 @@ Duration Client::wake_polled(std::vector<std::string> ids) {
 
 Duration Client::keep_backlog(Backlog backlog) {
   MutexLock lock(mutex_);
-  metrics_.backlog = std::move(backlog);
+  // A reading that began before a loss may not show it.
+  if (backlog.lost_actors != 0 || backlog_reading_.began > last_loss_)
+    metrics_.backlog = std::move(backlog);
   return kBacklogInterval;
 }
 
@@ -228,15 +243,18 @@ bool Client::is_available() const {
 Status Client::health() const {
   if (is_available()) return {};
   MutexLock lock(mutex_);
+  // Other requests may succeed meanwhile, as reads do on a full disk.
+  const bool has_failed = last_failure_ >= waiting_since_.load();
   return fail(ErrorCode::state_unavailable,
               std::string(error_text(ErrorCode::state_unavailable)) + ": " +
-                  (last_error_.empty() ? "the database does not keep up" : last_error_));
+                  (has_failed ? last_error_ : "the database does not keep up"));
 }
 
 ClientMetrics Client::metrics() const {
   MutexLock lock(mutex_);
   ClientMetrics metrics = metrics_;
   metrics.pending_bytes = static_cast<std::size_t>(pending_bytes_.load());
+  metrics.blockage = batcher_.blockage(host_.clock.now());
   return metrics;
 }
 

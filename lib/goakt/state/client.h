@@ -31,6 +31,7 @@ struct ClientMetrics {
   std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
   std::uint64_t losses = 0;       // those with Refusal::lost
   Backlog backlog;                // of the whole database, a few seconds ago
+  Blockage blockage;              // at this moment
 };
 
 // Sends the requests of all durable actors of a node in batches, and polls for due messages.
@@ -67,7 +68,8 @@ class GOAKT_API Client {
   // Waits for the requests that can be sent at once.
   void close();
 
-  // Returns false if a request of an actor, or a probe, has had no result for Options::timeout.
+  // Returns false if a request of an actor, or a probe, has waited for Options::timeout. Requests
+  // that are blocked by a lock do not count; see ClientMetrics::blockage.
   bool is_available() const;
   // Error: state_unavailable, with the last error of the database.
   Status health() const;
@@ -84,8 +86,9 @@ class GOAKT_API Client {
 
  private:
   // A background request, and its failures since its last success.
-  struct Chore {
+  struct BackgroundRequest {
     const char* const consequence;  // of a lasting failure
+    TimePoint began = {};           // its last attempt that has ended
     std::optional<TimePoint> failing_since = {};
     std::string error = {};
     TimePoint next_warning = {};
@@ -100,9 +103,10 @@ class GOAKT_API Client {
 
   // Sends the request again and again. `on_result` returns the delay until the next time.
   template <class T>
-  void repeat(Chore& chore, Result<T> (Connection::*request)(), Duration (Client::*on_result)(T));
-  void record_chore(Chore& chore, const Error* error, TimePoint began);
-  Status health_of(const Chore& chore) const GOAKT_REQUIRES(mutex_);
+  void repeat(BackgroundRequest& background, Result<T> (Connection::*request)(),
+              Duration (Client::*on_result)(T));
+  void record_background(BackgroundRequest& background, const Error* error, TimePoint began);
+  Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
   Duration wake_polled(std::vector<std::string> ids);
   Duration keep_backlog(Backlog backlog);
   void probe_if_silent();
@@ -117,12 +121,16 @@ class GOAKT_API Client {
   Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
   std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
   // Each takes the next free connection.
-  std::deque<std::function<void()>> due_chores_ GOAKT_GUARDED_BY(mutex_);
+  std::deque<std::function<void()>> due_background_ GOAKT_GUARDED_BY(mutex_);
   // The mutex guards their members.
-  Chore poll_{"the poll fails, so reminders, retries of durable messages and the feed stall"};
-  Chore backlog_{"the backlog cannot be read, so failed messages and lost data are not reported"};
+  BackgroundRequest poll_{
+      "the poll fails, so reminders, retries of durable messages and the feed stall"};
+  BackgroundRequest backlog_reading_{
+      "the backlog cannot be read, so failed messages and lost data are not reported"};
   TimePoint last_success_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
-  std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // empty after a success
+  TimePoint last_loss_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
+  TimePoint last_failure_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
+  std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // of that failure
   TimePoint next_warning_ GOAKT_GUARDED_BY(mutex_){};
   ClientMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
 };

@@ -35,12 +35,17 @@ struct Fixture {
   // Takes a batch of one call, which the database refuses. Returns the error of that call.
   ErrorCode refuse_next() {
     Batch batch = *batcher.take();
-    batch.results = std::vector<std::optional<Response>>(1);
+    batch.results = std::vector{Verdict(tl::unexpect, Refusal::fenced)};
     return batcher.finish(std::move(batch), now).at(0).result.error().code();
   }
 
+  void succeed(Batch batch) {
+    batch.results = std::vector<Verdict>(batch.calls.size());
+    batcher.finish(std::move(batch), now);
+  }
+
   TimePoint now{};
-  Batcher batcher{5s};
+  Batcher batcher{5s, 4};
 };
 
 TEST_CASE_FIXTURE(Fixture, "a batch has one type, and distinct ids in ascending order") {
@@ -116,32 +121,85 @@ TEST_CASE_FIXTURE(Fixture, "a request is retried after a lock timeout") {
     const CallPtr call = add(request);
     for (int attempt = 0; attempt < 3; ++attempt)
       REQUIRE(fail_next(ErrorCode::request_timeout).empty());
-    CHECK(batcher.take()->calls == std::vector{call});
+    Batch retry = *batcher.take();
+    CHECK(retry.calls == std::vector{call});
+    succeed(std::move(retry));
   }
 }
 
 TEST_CASE_FIXTURE(Fixture, "a locked row delays the others by one lock timeout") {
   const CallPtr locked = save("a");
-  std::vector<CallPtr> others{save("b"), save("c"), save("d")};
+  const std::vector<CallPtr> others{save("b"), save("c"), save("d")};
   CHECK(fail_next(ErrorCode::request_timeout).empty());
-  others.push_back(save("e"));
+  const CallPtr later = save("e");
   now += 2s;
   CHECK(fail_next(ErrorCode::request_timeout).empty());
-  for (const CallPtr& other : others) CHECK(batcher.take()->calls == std::vector{other});
-  CHECK(batcher.take()->calls == std::vector{locked});
+  for (const CallPtr& next : {later, others[0], others[1], others[2], locked}) {
+    Batch batch = *batcher.take();
+    CHECK(batch.calls == std::vector{next});
+    succeed(std::move(batch));
+  }
+}
+
+TEST_CASE_FIXTURE(Fixture, "blocked calls leave half of the connections to the others") {
+  for (int i = 0; i < 20; ++i) save(std::to_string(i));
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  CHECK(batcher.take()->calls.size() == 1);
+  CHECK(batcher.take()->calls.size() == 1);
+  CHECK_FALSE(batcher.take());
+  now += 1h;
+  CHECK_FALSE(batcher.waiting_since());
+  const CallPtr other = save("other");
+  CHECK(batcher.take()->calls == std::vector{other});
+  CHECK(batcher.waiting_since() == other->submitted);
+}
+
+TEST_CASE_FIXTURE(Fixture, "on one connection, blocked calls and the others take turns") {
+  for (int i = 0; i < 20; ++i) save(std::to_string(i));
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  for (int round = 0; round < 30; ++round) {
+    const CallPtr other = save("other");
+    now += 2s;
+    CHECK(fail_next(ErrorCode::request_timeout).empty());
+    Batch batch = *batcher.take();
+    REQUIRE(batch.calls == std::vector{other});
+    succeed(std::move(batch));
+  }
+}
+
+TEST_CASE_FIXTURE(Fixture,
+                  "a call is reported from the timeout on, until it is no longer blocked") {
+  save("a");
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  now += 4s;
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  CHECK(batcher.blockage(now).calls == 0);
+  Batch retry = *batcher.take();
+  const CallPtr later = save("b");
+  CHECK(fail_next(ErrorCode::request_timeout).empty());
+  now += 5s;
+  const Blockage blockage = batcher.blockage(now);
+  CHECK(blockage.calls == 2);
+  CHECK(blockage.id == "a");
+  CHECK(blockage.error == Error(ErrorCode::request_timeout).message());
+  succeed(std::move(retry));
+  CHECK(batcher.blockage(now).id == "b");
+  later->is_abandoned = true;
+  CHECK(batcher.blockage(now).calls == 0);
 }
 
 TEST_CASE_FIXTURE(Fixture,
                   "a lock looks like an outage only if the save's own commit may hold it") {
   save("a");
-  now += 1h;
   CHECK(fail_next(ErrorCode::request_timeout).empty());
-  const TimePoint last_response = now;
-  CHECK(batcher.waiting_since() == last_response);
+  CHECK_FALSE(batcher.waiting_since());
+  now += 1h;
   CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
+  const TimePoint no_response = now;
   now += 1h;
   CHECK(fail_next(ErrorCode::request_timeout).empty());
-  CHECK(batcher.waiting_since() == last_response);
+  CHECK(batcher.waiting_since() == no_response);
+  CHECK(batcher.blockage(now).calls == 0);
 }
 
 TEST_CASE_FIXTURE(Fixture, "the load of a locked row expires as in an outage") {

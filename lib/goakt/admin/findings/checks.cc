@@ -174,7 +174,8 @@ void inspect_durable_state(Inspection& in) {
   constexpr auto kToleratedDelay = std::chrono::minutes(1);
   const state::Client* const database = state_client(in.node.system());
   if (database == nullptr) return;
-  const state::Backlog backlog = database->metrics().backlog;
+  const state::ClientMetrics seen = database->metrics();
+  const state::Backlog& backlog = seen.backlog;
   if (backlog.lost_actors > 0)
     in.add(
         FindingKind::data_loss, {},
@@ -184,6 +185,11 @@ void inspect_durable_state(Inspection& in) {
   if (const Status health = database->health(); !health)
     return in.add(FindingKind::state_store, in.node.id(),
                   in.node.id() + ": " + health.error().message());
+  if (const state::Blockage& blocked = seen.blockage; blocked.calls > 0)
+    in.add(FindingKind::state_blocked, in.node.id(),
+           in.node.id() + ": the database blocks the requests of " + blocked.id +
+               (blocked.calls > 1 ? " and " + std::to_string(blocked.calls - 1) + " more" : "") +
+               ": " + blocked.error);
   if (const Status health = database->background_health(); !health)
     in.add(FindingKind::state_poll, in.node.id(), in.node.id() + ": " + health.error().message());
   if (backlog.failed > 0)

@@ -28,6 +28,8 @@ namespace goakt::admin {
     "cluster.peers-port of all members")                                                           \
   X(paused, "paused", "restore the connections of that member to the store and the other members") \
   X(state_store, "state-store", "check the database, and the settings state.* of that member")     \
+  X(state_blocked, "state-blocked",                                                                \
+    "end the transaction that holds the lock, or raise statement_timeout")                         \
   X(state_poll, "state-poll",                                                                      \
     "remove the cause in the database; calls of durable actors continue")                          \
   X(data_loss, "data-loss",                                                                        \

@@ -339,6 +339,9 @@ void durable_state(Exposition& out, node::Node& node) {
   const state::ClientMetrics seen = database->metrics();
   out.gauge("goakt_state_up", "1 if the database of durable actors serves this node.",
             database->is_available() ? 1 : 0);
+  out.gauge("goakt_state_blocked_requests",
+            "Requests that locks or statement timeouts have blocked for state.timeout.",
+            static_cast<double>(seen.blockage.calls));
   out.gauge("goakt_state_poll_up",
             "1 unless the background requests to that database keep failing.",
             database->background_health() ? 1 : 0);
