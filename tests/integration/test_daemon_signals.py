@@ -9,7 +9,7 @@ import time
 
 from support import build
 from support.actors import stick, with_stuck_actor
-from support.admin import UnixConnection, admin_of
+from support.admin import UnixConnection, admin_of, post
 from support.node import Node
 from support.service_manager import ServiceManager
 from support.waiting import eventually
@@ -77,6 +77,19 @@ def test_an_actor_that_does_not_end_makes_an_unclean_stop(folder):
         node.send(signal.SIGTERM)
         node.ends(80)
         assert node.lines("goaktd stopped uncleanly")[0]["actorsLeft"] == 1, "actors left"
+
+
+def test_a_stopping_node_refuses_calls_to_grains_so_that_they_can_be_retried(folder):
+    with with_stuck_actor(folder, f"--plugin={build.plugin('grain_plugin')}") as node:
+        node.ready()
+        stick(node)
+        node.send(signal.SIGTERM)
+
+        def call():
+            return post(node, "/v1/grains/grains.counter/a/ask", {"type": "grains.Add", "message": {"amount": 1}})
+
+        eventually("the node refuses calls", lambda: call()[0] != 200)
+        assert call()[0] == 503
 
 
 def pause(node):

@@ -45,7 +45,7 @@ Command send_command() {
       .noun = "actor",
       .verb = "send",
       .aliases = {"send"},
-      .summary = "Send a message without waiting for a reply",
+      .summary = "Send a message, waiting only for the commit of a durable actor",
       .http = "POST /v1/actors/{name}/messages, POST /v1/messages",
       .examples = {"goaktctl send hello --string hi",
                    "goaktctl send office --type bank.Open --json '{\"accounts\": 5}'",

@@ -50,6 +50,8 @@ Result<AskFuture> AskFuture::ask(const ActorSystem& system, const GrainId& to, M
   if (!message) return fail(ErrorCode::invalid_message);
   if (system.internals().state < internal::System::State::running)
     return fail(ErrorCode::actor_system_not_started);
+  // As a reply, this error would leave open whether a handler has begun.
+  if (!system.internals().running()) return fail(ErrorCode::system_shutting_down);
   GOAKT_TRY(AskFuture pending, open(system.no_sender(), message, timeout));
   pending.grain_ = to.path();
   static_cast<void>(
