@@ -161,7 +161,7 @@ def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_qu
         assert there.ask("counter/1", 0, tells=10)["value"] == 55
         assert "backend" in here.call("backend/1")["detail"]
         owner.ctl("cordon", "self")
-        assert there.call("counter/3")["code"] == "no-eligible-node"
+        assert "is cordoned" in there.call("counter/3")["detail"]
         assert there.call("unknown/1")["code"] == "kind-not-registered"
         owner.ctl("uncordon", "self")
         gateway.stop()
