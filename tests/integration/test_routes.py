@@ -109,8 +109,7 @@ def one_caller(folder):
         yield cluster, node
 
 
-@pytest.mark.bulk
-@pytest.mark.slow
+@pytest.mark.release
 def test_no_number_of_names_breaks_later_tells(folder):
     with one_caller(folder) as (cluster, node):
         for number in range(FLOOD):

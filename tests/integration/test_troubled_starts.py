@@ -128,8 +128,7 @@ def test_a_start_that_hangs_holds_back_no_other(folder):
         check_says_healthy(first)
 
 
-@pytest.mark.bulk
-@pytest.mark.slow
+@pytest.mark.release
 def test_large_records_are_relocated_after_a_crash(folder):
     large, small = [f"large{number}" for number in range(400)], [f"small{number}" for number in range(10)]
     flags = (["--cluster.roles=db"], [], ["--cluster.roles=db"])
