@@ -15,4 +15,6 @@ foreach(file IN LISTS sources)
   string(REPLACE _test.cc "" name ${file})
   string(REPLACE / . name ${name})
   goakt_doctest(NAME interop.${name} PROGRAM test_interop FILES ${file} TIMEOUT 900)
+  # These tests wait for minutes. If they start first, the others use the processors meanwhile.
+  set_tests_properties(interop.${name} PROPERTIES COST 100)
 endforeach()
