@@ -199,8 +199,9 @@ def test_a_renamed_system_gets_its_store_by_a_command(folder):
     refused = run_goaktd(*renamed, "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--data.dir={folder}/data",
                          "--state.timeout=1s", "--system.actor-init-max-retries=1")
     assert refused.returncode != 0 and "goaktctl state reassign" in refused.stderr, refused.stderr
-    with Node(folder / "tool", shared(folder), "--state.engine=sqlite", "--system.name=new") as node:
-        node.ready().ctl("state", "reassign", "-y")
+    with Node(folder / "tool", shared(folder), "--state.engine=sqlite", "--system.name=new", "--state.timeout=10m") as node:
+        eventually("the node is not ready", lambda: status_of(node.ready(), "/readyz") == 503)
+        node.ctl("state", "reassign", "-y")
     with running(Node(folder / "new", *renamed)) as node:
         assert ask(node, "a") == 3
 

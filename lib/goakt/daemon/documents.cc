@@ -132,7 +132,8 @@ std::string bash_completion() {
          "  [[ $before == = ]] && before=${COMP_WORDS[COMP_CWORD-2]} value=1\n"
          "  case $before in\n" +
          below +
-         "    --role) COMPREPLY=($(compgen -W 'viewer operator admin caller' -- \"$word\")); return ;;\n"
+         "    --role) COMPREPLY=($(compgen -W 'viewer operator admin caller' -- \"$word\")); "
+         "return ;;\n"
          "    -c|--config|check|convert|--*.cert|--*.key|--*-file|--log.file|--plugin)\n"
          "      COMPREPLY=($(compgen -f -- \"$word\")); return ;;\n"
          "  esac\n"

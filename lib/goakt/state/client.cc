@@ -27,6 +27,11 @@ auto if_admitted(const std::function<Status(Connection&)>& admit, Connection& co
   return std::invoke(request, connection);
 }
 
+Status unavailable(const std::string& reason) {
+  return fail(ErrorCode::state_unavailable,
+              std::string(error_text(ErrorCode::state_unavailable)) + ": " + reason);
+}
+
 }  // namespace
 
 Client::Client(Options options, Host host)
@@ -245,9 +250,14 @@ Status Client::health() const {
   MutexLock lock(mutex_);
   // Other requests may succeed meanwhile, as reads do on a full disk.
   const bool has_failed = last_failure_ >= waiting_since_.load();
-  return fail(ErrorCode::state_unavailable,
-              std::string(error_text(ErrorCode::state_unavailable)) + ": " +
-                  (has_failed ? last_error_ : "the database does not keep up"));
+  return unavailable(has_failed ? last_error_ : "the database does not keep up");
+}
+
+Status Client::readiness() const {
+  GOAKT_CHECK(health());
+  MutexLock lock(mutex_);
+  if (last_success_ != TimePoint::min() || last_error_.empty()) return {};
+  return unavailable(last_error_);
 }
 
 ClientMetrics Client::metrics() const {

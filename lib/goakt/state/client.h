@@ -73,6 +73,9 @@ class GOAKT_API Client {
   bool is_available() const;
   // Error: state_unavailable, with the last error of the database.
   Status health() const;
+  // Like health(), but reports at once a database that has failed and never served this node.
+  // Otherwise a rolling update would take a node with wrong settings for ready.
+  Status readiness() const;
   // Error: state_unavailable, if a background request has failed for Options::timeout while others
   // have succeeded.
   Status background_health() const;

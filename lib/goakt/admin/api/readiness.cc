@@ -36,7 +36,7 @@ std::vector<Check> check_readiness(node::Node& node) {
     checks.push_back({"names", false, Problem::no_quorum,
                       "the store of names does not respond; the actors of this node are paused"});
   if (const state::Client* const database = state_client(node.system())) {
-    const Status health = database->health();
+    const Status health = database->readiness();
     checks.push_back({"state-store", health.has_value(), Problem::state_unavailable,
                       health ? "" : health.error().message()});
   }
