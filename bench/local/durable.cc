@@ -111,7 +111,7 @@ class BareWriter {
     const auto rows =
         must(connection_->load(std::vector<std::string_view>(ids.begin(), ids.end())));
     for (std::size_t i = 0; i < count; ++i)
-      saves_.push_back({ids[i], rows[i].token, rows[i].version, stored});
+      saves_.push_back({ids[i], rows[i].token, rows[i].version, stored, {}, rows[i].created});
   }
 
   // Saves the next `size` rows in one transaction.
@@ -123,8 +123,8 @@ class BareWriter {
       batch.push_back(&save);
     }
     std::ranges::sort(batch);  // by id
-    if (std::ranges::count(must(connection_->save(batch)), false) > 0)
-      give_up(Error(ErrorCode::state_conflict, "a save was refused"));
+    for (const state::Saved& saved : must(connection_->save(batch)))
+      if (!saved) give_up(Error(ErrorCode::state_conflict, "a save was refused"));
   }
 
  private:
