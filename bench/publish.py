@@ -88,11 +88,11 @@ def label(series):
 def setup(rows):
     """Returns the programs with their versions, and a sentence about the machine and the repetitions."""
     series = [s for row in rows for s in row.values()]
-    versions = {s["program"]: s["version"] for s in series}
+    versions = {p: " and ".join(dict.fromkeys(s["version"] for s in series if s["program"] == p)) for p in PROGRAMS}
     machines = sorted({f"{s['cpu']} with {s['cpus']} CPUs" for s in series})
     reps = sorted({s["reps"] for s in series})
     count = f"{reps[0]} to {reps[-1]}" if len(reps) > 1 else reps[0]
-    return ([f"{name} {versions[p]}" for p, name in PROGRAMS.items() if p in versions],
+    return ([f"{name} {versions[p]}" for p, name in PROGRAMS.items() if versions[p]],
             f"Measured in {count} repetitions on {' and '.join(machines)}.")
 
 
