@@ -169,6 +169,19 @@ def test_limits_and_timeouts(folder):
         assert add(api, "tally/a") == 0
 
 
+def test_a_named_actor_refuses_the_same_types_on_any_node(folder):
+    # Parsing would find that 7 is no FieldMask.
+    unparsable = {"type": "google.protobuf.FieldMask", "message": 7}
+    with two_nodes(folder) as (nodes, apis):
+        # The second actor takes the name while the other node has the first one's kind in its cache.
+        for kind, refusal in (("demo.counter", (424, "unhandled-message")), ("demo.echo", (400, "invalid-message"))):
+            nodes[0].ctl("spawn", "named", "--kind", kind)
+            for api in apis * 2:
+                assert settled(lambda: api.post("/v1/actors/named/ask", unparsable)).problem() == refusal
+            nodes[0].ctl("kill", "named", "--yes")
+        assert settled(lambda: apis[1].post("/v1/actors/nobody/ask", {**unparsable, "message": "a"})).problem()[0] == 404
+
+
 def test_statuses_and_keys_are_the_same_on_any_node(folder):
     with two_nodes(folder) as (nodes, (owner, other)):
         assert (add(owner, "tally/a"), add(owner, "ledger/a")) == (0, 0)

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -51,40 +52,6 @@ class InFlight {
   const std::size_t all_bytes_;
 };
 
-// Responds with the result of an ask, which owns it.
-struct PendingCall final : RemoteAskHandler {
-  explicit PendingCall(Exchange of_call)
-      : exchange(std::move(of_call)),
-        in_flight(std::in_place, exchange.counters(), exchange.request.body.size()) {}
-
-  void on_started(std::uint64_t) override {}
-
-  void on_reply(Result<Message> reply) override {
-    const std::unique_ptr<PendingCall> self(this);
-    finish(response_to(reply));
-  }
-
-  OrProblem<httpd::Response> response_to(const Result<Message>& reply) const {
-    if (!reply && !is_success_without_reply(reply.error()))
-      return problem(admin::problem_of_ask(reply.error()));
-    if (!reply || !reply_format || reply->is<Ack>()) return httpd::Response{.status = 204};
-    return write_reply(*reply, *reply_format, *types);
-  }
-
-  void finish(OrProblem<httpd::Response> response) {
-    in_flight.reset();  // First, because the client's next call may need the place.
-    if (response)
-      exchange.respond(*std::move(response));
-    else
-      exchange.fail(response.error());
-  }
-
-  Exchange exchange;
-  std::optional<InFlight> in_flight;
-  std::optional<Format> reply_format;  // empty if the caller does not want the reply
-  std::shared_ptr<const node::MessageTypes> types;
-};
-
 void begin_span(Exchange& exchange, const ActorSystem& system) {
   const httpd::Request& request = exchange.request;
   exchange.span = Span::of_request(system, "POST", request.header(TraceParent::kHeader),
@@ -110,46 +77,15 @@ OrProblem<std::optional<std::chrono::milliseconds>> milliseconds_of(const httpd:
                                                 " milliseconds");
 }
 
-}  // namespace
-
-struct Calls::Ask {
-  Pid actor;  // empty for a grain
-  Body body;
-  Duration timeout;
-  std::shared_ptr<const node::MessageTypes> types;
+// What the headers of a call ask for.
+struct CallHeaders {
+  std::optional<std::chrono::milliseconds> timeout;
+  std::string key;  // for idempotency; empty if there is none
+  std::chrono::milliseconds age = {};
 };
 
-Calls::Calls(node::Node& node, std::size_t max_calls)
-    : node_(node), runtime_(node.system()), max_calls_(max_calls) {}
-
-void Calls::start(Exchange exchange, const Target& target) const {
-  begin_span(exchange, node_.system());
-  auto call = std::make_unique<PendingCall>(std::move(exchange));
-  if (!call->in_flight->fits(max_calls_))
-    return call->finish(
-        problem(ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
-                    .with_hint("api.max-calls sets the limit")));
-  auto ask = prepare(call->exchange.request, target);
-  if (!ask) return call->finish(problem(std::move(ask).error()));
-  std::string().swap(call->exchange.request.body);
-  if (target.wants_reply) call->reply_format = ask->body.format;
-  call->types = std::move(ask->types);
-  if (const ContextRef& trace = call->exchange.span.context())
-    ask->body.message = std::move(ask->body.message).with_context(trace);
-  // A call without a reply is an ask as well, which ends after the handler and its commit.
-  const TimePoint limit = runtime_.clock().now() + ask->timeout;
-  if (target.grain)
-    runtime_.ask(*target.grain, std::move(ask->body.message), {}, limit, *call.release());
-  else
-    runtime_.ask(ask->actor, std::move(ask->body.message), {}, limit, *call.release());
-}
-
-OrProblem<Calls::Ask> Calls::prepare(const httpd::Request& request, const Target& target) const {
-  const Status valid =
-      target.grain ? target.grain->validate() : names::check_user_actor(target.actor);
-  if (!valid) return problem(valid.error());
-
-  const auto timeout = milliseconds_of(request, "request-timeout", 1, kMaxTimeout.count());
+OrProblem<CallHeaders> read_headers(const httpd::Request& request) {
+  const auto timeout = milliseconds_of(request, "request-timeout", 1, Calls::kMaxTimeout.count());
   if (!timeout) return problem(timeout.error());
   const auto age = milliseconds_of(request, "idempotency-age", 0, UINT32_MAX);
   if (!age) return problem(age.error());
@@ -158,20 +94,143 @@ OrProblem<Calls::Ask> Calls::prepare(const httpd::Request& request, const Target
   if (key.empty() && request.count("idempotency-key") != 0)
     return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
   if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
-  if (*age && **age > (key.empty() ? Duration::zero() : key_retention(target)))
-    return problem(ProblemDetails(Problem::idempotency_mismatch,
-                                  "the receiver would not recognize a repetition of this age, so "
-                                  "the message could be applied twice")
-                       .with_hint("only durable actors keep keys, for state.key-retention"));
+  return CallHeaders{*timeout, std::string(key), age->value_or(std::chrono::milliseconds())};
+}
 
-  auto types = node_.types();
-  auto body = read_body(request, target.type, kind_of(target), *types);
-  if (!body) return problem(std::move(body).error());
-  if (!key.empty()) body->message = std::move(body->message).with_idempotency_key(std::string(key));
-  const auto actor = target.grain ? OrProblem<Pid>(Pid()) : find_actor(target.actor);
-  if (!actor) return problem(actor.error());
-  const Duration time = *timeout ? **timeout : std::min<Duration>(node_.ask_timeout(), kMaxTimeout);
-  return Ask{*actor, *std::move(body), time, std::move(types)};
+}  // namespace
+
+// A request until its response. Once its message has been sent, the ask owns it.
+struct Calls::Call final : RemoteAskHandler {
+  Call(Exchange of_call, Target to, std::shared_ptr<const node::MessageTypes> known)
+      : exchange(std::move(of_call)),
+        in_flight(std::in_place, exchange.counters(), exchange.request.body.size()),
+        target(std::move(to)),
+        types(std::move(known)) {}
+
+  OrProblem<Body> parse_for(const Kind* receiver) const {
+    return read_body(exchange.request, target.type, receiver, *types);
+  }
+
+  void on_started(std::uint64_t) override {}
+
+  void on_reply(Result<Message> reply) override {
+    const std::unique_ptr<Call> self(this);
+    finish(response_to(reply));
+  }
+
+  OrProblem<httpd::Response> response_to(const Result<Message>& reply) const {
+    if (!reply && !is_success_without_reply(reply.error()))
+      return problem(admin::problem_of_ask(reply.error()));
+    if (!reply || !target.wants_reply || reply->is<Ack>()) return httpd::Response{.status = 204};
+    return write_reply(*reply, format, *types);
+  }
+
+  void finish(OrProblem<httpd::Response> response) {
+    in_flight.reset();  // First, because the client's next call may need the place.
+    if (response)
+      exchange.respond(*std::move(response));
+    else
+      exchange.fail(response.error());
+  }
+
+  Exchange exchange;
+  std::optional<InFlight> in_flight;
+  const Target target;
+  const std::shared_ptr<const node::MessageTypes> types;
+  CallHeaders headers;
+  TimePoint deadline;
+  Format format = Format::wrapped_json;
+};
+
+Calls::Calls(node::Node& node, std::size_t max_calls)
+    : node_(node),
+      runtime_(node.system()),
+      max_calls_(max_calls),
+      remote_kinds_(std::make_shared<RemoteKinds>(node)) {}
+
+void Calls::start(Exchange exchange, Target target) const {
+  begin_span(exchange, node_.system());
+  auto call = std::make_unique<Call>(std::move(exchange), std::move(target), node_.types());
+  if (!call->in_flight->fits(max_calls_))
+    return call->finish(
+        problem(ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
+                    .with_hint("api.max-calls sets the limit")));
+  const Target& to = call->target;
+  const Status valid = to.grain ? to.grain->validate() : names::check_user_actor(to.actor);
+  if (!valid) return call->finish(problem(valid.error()));
+  auto headers = read_headers(call->exchange.request);
+  if (!headers) return call->finish(problem(std::move(headers).error()));
+  call->headers = *std::move(headers);
+  call->deadline = runtime_.clock().now() +
+                   (call->headers.timeout ? Duration(*call->headers.timeout)
+                                          : std::min<Duration>(node_.ask_timeout(), kMaxTimeout));
+
+  const bool is_remote = is_on_another_node(to);
+  const auto kind = is_remote ? remote_kinds_->cached(to.actor) : local_kind_of(to);
+  if (!kind) return send_after_lookup(std::move(call));
+  auto body = call->parse_for(*kind);
+  // A cached kind refuses no message, because the name may belong to another actor by now.
+  if (is_remote && !body && body.error().code() == Problem::unhandled_message)
+    return send_after_lookup(std::move(call));
+  send(std::move(call), *kind, std::move(body));
+}
+
+bool Calls::is_on_another_node(const Target& target) const {
+  return !target.grain && node_.store() != nullptr && !runtime_.find({}, target.actor);
+}
+
+// The first of the result and the deadline takes the call. Both do so on the connection's loop,
+// because the threads of the cluster must not parse messages.
+void Calls::send_after_lookup(std::unique_ptr<Call> call) const {
+  const std::string name = call->target.actor;
+  const TimePoint deadline = call->deadline;
+  auto post = call->exchange.responder().executor();
+  const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
+  const auto resume = std::make_shared<std::function<void(Result<const Kind*>)>>(
+      [this, waiting, post = std::move(post)](Result<const Kind*> kind) {
+        post([this, waiting, kind = std::move(kind)] {
+          if (*waiting) send_with_kind(std::move(*waiting), kind);
+        });
+      });
+  // The timer cannot be cancelled, so it must not keep the connection.
+  runtime_.at(deadline, [weak = std::weak_ptr(resume)] {
+    if (const auto pending = weak.lock()) (*pending)(fail(ErrorCode::request_timeout));
+  });
+  remote_kinds_->read(name, [resume](Result<const Kind*> kind) { (*resume)(std::move(kind)); });
+}
+
+void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind) const {
+  if (!kind)
+    return call->finish(problem(Problem::cluster_unavailable,
+                                "the actor registry does not respond: " + kind.error().message()));
+  auto body = call->parse_for(*kind);
+  send(std::move(call), *kind, std::move(body));
+}
+
+void Calls::send(std::unique_ptr<Call> call, const Kind* kind, OrProblem<Body> body) const {
+  const CallHeaders& headers = call->headers;
+  if (headers.age > (headers.key.empty() ? Duration::zero() : key_retention(kind)))
+    return call->finish(
+        problem(ProblemDetails(Problem::idempotency_mismatch,
+                               "the receiver would not recognize a repetition of this age, so "
+                               "the message could be applied twice")
+                    .with_hint("only durable actors keep keys, for state.key-retention")));
+  if (!body) return call->finish(problem(std::move(body).error()));
+  std::string().swap(call->exchange.request.body);
+  call->format = body->format;
+  Message message = std::move(body->message);
+  if (!headers.key.empty()) message = std::move(message).with_idempotency_key(headers.key);
+  if (const ContextRef& trace = call->exchange.span.context())
+    message = std::move(message).with_context(trace);
+
+  // A call without a reply is an ask as well, which ends after the handler and its commit.
+  const TimePoint deadline = call->deadline;
+  // The ID is copied, because the reply may destroy the call before ask() returns.
+  if (const std::optional<GrainId> grain = call->target.grain)
+    return runtime_.ask(*grain, std::move(message), {}, deadline, *call.release());
+  const auto actor = find_actor(call->target.actor);
+  if (!actor) return call->finish(problem(actor.error()));
+  runtime_.ask(*actor, std::move(message), {}, deadline, *call.release());
 }
 
 OrProblem<Pid> Calls::find_actor(const std::string& name) const {
@@ -184,8 +243,7 @@ OrProblem<Pid> Calls::find_actor(const std::string& name) const {
   return problem(Problem::actor_not_found, "there is no actor " + name);
 }
 
-// Returns null for a named actor on another node, because only that node knows its kind.
-const Kind* Calls::kind_of(const Target& target) const {
+const Kind* Calls::local_kind_of(const Target& target) const {
   if (target.grain) {
     const Kind* const kind = node_.kinds().find(target.grain->kind());
     return kind != nullptr && kind->grain ? kind : nullptr;
@@ -194,9 +252,7 @@ const Kind* Calls::kind_of(const Target& target) const {
   return actor ? node_.kinds().find(actor.kind()) : nullptr;
 }
 
-// The kind of a named actor is known only to its node.
-Duration Calls::key_retention(const Target& target) const {
-  const Kind* const kind = target.grain ? node_.kinds().find(target.grain->kind()) : nullptr;
+Duration Calls::key_retention(const Kind* kind) const {
   if (kind != nullptr && !kind->durable) return Duration::zero();
   if (kind != nullptr && kind->durable->key_retention.count() > 0)
     return kind->durable->key_retention;

@@ -1,11 +1,14 @@
 #pragma once
 
 #include "goakt/actor/remote.h"
+#include "goakt/api/body.h"
 #include "goakt/api/exchange.h"
+#include "goakt/api/remote_kinds.h"
 #include "goakt/base/grain_id.h"
 
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -38,19 +41,24 @@ class Calls {
   Calls(node::Node& node, std::size_t max_calls);
 
   // Never blocks.
-  void start(Exchange exchange, const Target& target) const;
+  void start(Exchange exchange, Target target) const;
 
  private:
-  struct Ask;
+  struct Call;
 
-  OrProblem<Ask> prepare(const httpd::Request& request, const Target& target) const;
+  bool is_on_another_node(const Target& target) const;
+  void send_after_lookup(std::unique_ptr<Call> call) const;
+  void send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind) const;
+  // `kind` is that of the receiver, or null if it is unknown.
+  void send(std::unique_ptr<Call> call, const Kind* kind, OrProblem<Body> body) const;
+  Duration key_retention(const Kind* kind) const;
   OrProblem<Pid> find_actor(const std::string& name) const;
-  const Kind* kind_of(const Target& target) const;
-  Duration key_retention(const Target& target) const;
+  const Kind* local_kind_of(const Target& target) const;
 
   node::Node& node_;
   const RemoteAccess runtime_;
   const std::size_t max_calls_;
+  const std::shared_ptr<RemoteKinds> remote_kinds_;
 };
 
 }  // namespace goakt::api

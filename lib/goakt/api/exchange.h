@@ -37,6 +37,8 @@ class Exchange {
 
   Counters& counters() const { return *counters_; }
 
+  const httpd::Responder& responder() const { return responder_; }
+
   httpd::Request request;
   Span span;                        // ends with the response
   std::string_view route = "none";  // the label in metrics; must be a literal

@@ -73,4 +73,10 @@ net::Loop& Responder::loop() const {
   return session_->loop();
 }
 
+std::function<void(net::Function<void()>)> Responder::executor() const {
+  return [session = session_](net::Function<void()> task) {
+    session->post([task = std::move(task)](Session&) mutable { task(); });
+  };
+}
+
 }  // namespace goakt::httpd

@@ -3,6 +3,7 @@
 #include "goakt/httpd/message.h"
 #include "goakt/net/function.h"
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -67,6 +68,9 @@ class Responder {
 
   // The loop of the connection, for timers. Valid until the server is destroyed.
   net::Loop& loop() const;
+  // Returns a function that runs tasks on that loop. It is thread-safe and may outlive the server;
+  // the tasks are then destroyed without a call.
+  std::function<void(net::Function<void()>)> executor() const;
 
  private:
   std::shared_ptr<internal::Session> session_;
