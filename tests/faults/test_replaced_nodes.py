@@ -17,6 +17,7 @@ from support import build, ledger
 from support.admin import NO_RESPONSE, NOT_SENT, request
 from support.api import grain_path
 from support.cluster import PATIENT_MAP, Cluster
+from support.connections import Connections
 from support.ledger import Call, Outcome
 from support.ports import free_ports
 from support.postgres import Postgres
@@ -87,45 +88,6 @@ class Service:
         return found
 
 
-class Connections:
-    """The connections to one slot. http.client would need a thread for each, and more time than the nodes."""
-
-    def __init__(self, port):
-        self.port, self.idle = port, []
-
-    async def take(self):
-        while self.idle:
-            reader, writer = self.idle.pop()
-            if not reader.at_eof():
-                return reader, writer
-            writer.close()
-        return await asyncio.open_connection("127.0.0.1", self.port)
-
-    async def post(self, path, headers, body):
-        """Returns the status and the document of the response. Never repeats the request."""
-        try:
-            reader, writer = await self.take()
-        except ConnectionError:
-            return NOT_SENT, None
-        lines = (f"{name}: {value}\r\n" for name, value in {"Host": "localhost", "Content-Length": len(body), **headers}.items())
-        writer.write(f"POST {path} HTTP/1.1\r\n{''.join(lines)}\r\n{body}".encode())
-        try:
-            head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()
-            text = await reader.readexactly(int(re.search(r"content-length: (\d+)", head)[1]))
-        except (ConnectionError, asyncio.IncompleteReadError):
-            writer.close()
-            return NO_RESPONSE, None
-        if "connection: close" in head:
-            writer.close()
-        else:
-            self.idle.append((reader, writer))
-        return int(head.split()[1]), json.loads(text)
-
-    def close(self):
-        for _, writer in self.idle:
-            writer.close()
-
-
 class Phase:
     """Clients that call the slots in turn, without knowing which of them has a node."""
 
@@ -140,7 +102,7 @@ class Phase:
                                                     f"SELECT 1 FROM goakt.replies WHERE key = '{transfer.id}'")
 
     async def call(self, account, transfer):
-        path, body = grain_path(f"{ledger.GRAIN_KIND}/{account}") + "/ask", json.dumps(ledger.message(transfer))
+        path, body = grain_path(f"{ledger.GRAIN_KIND}/{account}") + "/ask", json.dumps(ledger.message(transfer)).encode()
         headers = {"Request-Timeout": 1000 * DEADLINE // 2, **({"Idempotency-Key": transfer.id} if transfer else {})}
         begin = time.monotonic()
         for slot in self.slots:
