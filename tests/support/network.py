@@ -6,6 +6,7 @@ import contextlib
 import os
 import pathlib
 import re
+import socket
 import subprocess
 
 import pytest
@@ -36,6 +37,15 @@ class Namespace:
         for kind in ("net",) if USER == 0 else ("user", "net"):
             with open(f"/proc/{self.holder.pid}/ns/{kind}", "rb") as namespace:
                 call(LIBC.setns, namespace.fileno(), 0)
+
+    def socket(self):
+        """Returns a TCP socket of this namespace. Requires root."""
+        with open("/proc/thread-self/ns/net", "rb") as own:
+            self.enter()
+            try:
+                return socket.socket()
+            finally:
+                call(LIBC.setns, own.fileno(), 0)
 
     def ip(self, *words):
         subprocess.run(["ip", *words], preexec_fn=self.enter, capture_output=True, text=True, check=True)

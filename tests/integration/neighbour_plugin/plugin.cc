@@ -1,0 +1,193 @@
+// The grains of tests/support/bystander.py, and the actors of tests/support/neighbours.py. The
+// plugin uses only the public API, so that it can also be built against an earlier release.
+
+#include <goakt/goakt.h>
+
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <fcntl.h>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <unistd.h>
+#include <utility>
+
+namespace {
+
+using namespace std::chrono_literals;
+using goakt::ReceiveContext;
+using google::protobuf::Empty;
+using google::protobuf::Int32Value;
+using google::protobuf::Int64Value;
+using google::protobuf::StringValue;
+using google::protobuf::Struct;
+using google::protobuf::UInt64Value;
+
+int number_in(const Struct& order, const std::string& key) {
+  return static_cast<int>(order.fields().at(key).number_value());
+}
+
+const std::string& text_in(const Struct& order, const std::string& key) {
+  return order.fields().at(key).string_value();
+}
+
+Int32Value count_of(int count) {
+  Int32Value reply;
+  reply.set_value(count);
+  return reply;
+}
+
+std::string nanoseconds_now() {
+  const auto time = std::chrono::steady_clock::now().time_since_epoch();
+  return std::to_string(std::chrono::nanoseconds(time).count());
+}
+
+// -- The bystander
+
+// Identifies an activation, and writes the same history as the actors of tests/faults/plugin.
+class Instance {
+ public:
+  StringValue record(const ReceiveContext& ctx) const {
+    static const int file = ::open(std::getenv("FAULTS_HISTORY"), O_WRONLY | O_APPEND | O_CLOEXEC);
+    const std::string line = nanoseconds_now() + " " + ctx.grain().to_string() + " - " + id_ + "\n";
+    if (::write(file, line.data(), line.size()) < 0) std::abort();
+    StringValue reply;
+    reply.set_value(id_);
+    return reply;
+  }
+
+ private:
+  const std::string id_ = std::string(std::getenv("FAULTS_NODE")) + "/" + nanoseconds_now();
+};
+
+class PlainWitness final : public goakt::Actor {
+  StringValue identify(const Empty&, ReceiveContext& ctx) { return instance_.record(ctx); }
+
+  void note(const Int64Value& token) { tokens_.insert(token.value()); }
+
+  goakt::Result<StringValue> confirm(const UInt64Value& token, ReceiveContext& ctx) {
+    if (tokens_.erase(static_cast<std::int64_t>(token.value())) == 0)
+      return goakt::fail("bystander.Lost", "the tell before this ask has not arrived");
+    return instance_.record(ctx);
+  }
+
+  Instance instance_;
+  std::set<std::int64_t> tokens_;
+
+ public:
+  static constexpr auto handles =
+      goakt::handlers(&PlainWitness::identify, &PlainWitness::note, &PlainWitness::confirm);
+};
+
+class DurableWitness final : public goakt::Durable<Int64Value> {
+  StringValue identify(const Empty&, ReceiveContext& ctx) {
+    change().set_value(state().value() + 1);
+    return instance_.record(ctx);
+  }
+
+  Instance instance_;
+
+ public:
+  static constexpr std::string_view kind = "bystander.durable";
+  static constexpr auto handles = goakt::handlers(&DurableWitness::identify);
+};
+
+// Tells a PlainWitness a token, and asks whether it has arrived. The HTTP API sends only asks.
+class Relay final : public goakt::Actor {
+  goakt::Task<goakt::Result<StringValue>> relay(const Struct& order, ReceiveContext& ctx) {
+    const goakt::GrainId grain(text_in(order, "grain"));
+    Int64Value note;
+    note.set_value(number_in(order, "token"));
+    UInt64Value question;
+    question.set_value(static_cast<std::uint64_t>(note.value()));
+    ctx.tell(grain, note);
+    auto reply = co_await ctx.ask<StringValue>(grain, question, 1min);
+    co_return reply;
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Relay::relay);
+};
+
+// -- The neighbours
+
+class Slow final : public goakt::Actor {
+  goakt::Task<> work(const Empty&, ReceiveContext& ctx) {
+    static_cast<void>(co_await ctx.sleep(1s));
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Slow::work);
+};
+
+// Sends `tells` messages by name to each of the actors slow-0 to slow-(`receivers` - 1).
+class Producer final : public goakt::Actor {
+  Int32Value produce(const Struct& order, ReceiveContext& ctx) {
+    const int receivers = number_in(order, "receivers");
+    const int total = receivers * number_in(order, "tells");
+    for (int i = 0; i < total; ++i) ctx.tell("slow-" + std::to_string(i % receivers), Empty());
+    return count_of(total);
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Producer::produce);
+};
+
+// Starts `calls` blocking calls of an hour, and replies with the number of those that are running.
+class Blocker final : public goakt::Actor {
+  Int32Value block(const Struct& order, ReceiveContext& ctx) {
+    for (int i = 0; i < number_in(order, "calls"); ++i)
+      ctx.pipe_to(ctx.self(), [running = running_] {
+        ++*running;
+        std::this_thread::sleep_for(1h);
+      });
+    return count_of(*running_);
+  }
+
+  const std::shared_ptr<std::atomic<int>> running_ = std::make_shared<std::atomic<int>>(0);
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Blocker::block);
+};
+
+// Creates `schedules` shared schedules with the expression `cron`, and replies with the number of
+// runs that this node has fired since the previous order.
+class Planner final : public goakt::Actor {
+  goakt::Result<Int32Value> plan(const Struct& order, ReceiveContext& ctx) {
+    for (int i = 0; i < number_in(order, "schedules"); ++i) {
+      goakt::ScheduleOptions options;
+      options.reference = "run-" + std::to_string(planned_++);
+      GOAKT_CHECK(ctx.system().schedule_cron(ctx.self(), Empty(), text_in(order, "cron"), options));
+    }
+    return count_of(std::exchange(fired_, 0));
+  }
+
+  void run(const Empty&) { ++fired_; }
+
+  int planned_ = 0;
+  int fired_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Planner::plan, &Planner::run);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("neighbour", plugin) {
+  plugin.grain<PlainWitness>("bystander.plain", {});
+  plugin.grain<DurableWitness>();
+  plugin.actor<Relay>("bystander.relay",
+                      {.reentrancy = goakt::Reentrancy{goakt::ReentrancyMode::allow_all}});
+  plugin.actor<Slow>("neighbour.slow", {.mailbox = goakt::Mailbox::bounded(16)});
+  plugin.actor<Producer>("neighbour.producer");
+  plugin.actor<Blocker>("neighbour.blocker");
+  plugin.actor<Planner>("neighbour.planner");
+}
