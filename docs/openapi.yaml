@@ -589,7 +589,7 @@ components:
         dc: {type: string, description: the id of the datacenter}
         system: {type: string}
         node: {type: string, description: this member}
-        leader: {type: string, description: the oldest member that is present; empty if it is unknown}
+        leader: {type: string, description: "the oldest member that is present and, with etcd, has a session; empty if it is unknown"}
         members: {type: object, required: [active, suspect, dead, left], properties: {active: {type: integer, minimum: 0}, suspect: {type: integer, minimum: 0}, dead: {type: integer, minimum: 0}, left: {type: integer, minimum: 0}}}
         quorum: {type: integer, minimum: 1}
         hasQuorum: {type: boolean}

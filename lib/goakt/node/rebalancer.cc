@@ -2,7 +2,9 @@
 
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/survey.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/move_operation.h"
 #include "goakt/node/node.h"
@@ -68,12 +70,6 @@ bool Rebalancer::is_abandoned(const RebalanceClaim& claim) const {
     return member.is_present() && member.id == claim.owner &&
            member.birthdate == WallTime(Duration(claim.birthdate));
   });
-}
-
-bool Rebalancer::is_oldest_goaktd() const {
-  for (const cluster::MemberInfo& member : node_.cluster()->members())
-    if (member.is_present() && member.node && member.node->goaktd) return member.self;
-  return false;
 }
 
 std::optional<std::string> Rebalancer::find_draining() const {
@@ -167,7 +163,8 @@ void Rebalancer::tick() {
     static_cast<void>(claim_and_start(on_join, false, {}));
   else if (is_own(claim))
     release_claim();
-  else if (!claim.owner.empty() && is_abandoned(claim) && is_oldest_goaktd())
+  else if (!claim.owner.empty() && is_abandoned(claim) &&
+           cluster::is_on_duty(cluster::known_members(*node_.cluster(), placement_.states().get())))
     static_cast<void>(claim_and_start(claim, true, {}));
 }
 

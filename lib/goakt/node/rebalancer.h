@@ -21,7 +21,7 @@ namespace goakt::node {
 class Node;
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
-// runs one fails, the oldest goaktd continues with a new operation. A drain of any member ends it.
+// runs one fails, the goaktd on duty continues with a new operation. A drain of any member ends it.
 // Thread-safe; all calls except is_joining() wait for the store.
 class GOAKT_API Rebalancer {
  public:
@@ -49,7 +49,6 @@ class GOAKT_API Rebalancer {
  private:
   bool is_own(const cluster::RebalanceClaim& claim) const;
   bool is_abandoned(const cluster::RebalanceClaim& claim) const;
-  bool is_oldest_goaktd() const;
   // Returns the id of a member that is being drained.
   std::optional<std::string> find_draining() const;
   // With `resumes`, `wanted` must still be the claim in the store.

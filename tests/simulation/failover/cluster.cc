@@ -400,6 +400,7 @@ std::string Cluster::check_working(const Ids& ids) {
     if (node(id).members() != ids) return name + " has the members " + text_of(node(id).members());
     if (!options_.uses_etcd && !node(id).resolver().is_settled()) return name + " is unsettled. ";
     if (node(id).registry().store_identity().empty()) return name + " cannot claim names. ";
+    if (!node(id).sees_all_working()) return name + " counts a member as not working. ";
   }
   return {};
 }

@@ -186,6 +186,7 @@ void Node::on_event(const goakt::gossip::MemberEvent& event) {
   const MachineId other = machine_at(record.name);
   known_[other] = {cluster::NodeAddress(record.name), wall_time(record.birthdate),
                    event.member.is_gone()};
+  stores_[other] = std::string_view(event.member.meta.bytes).substr(record.encode().size());
   if (other == id_) return;
   if (relocator_) relocator_->wake();
   log("sees " + std::to_string(other) + " " + std::string(state_name(event.member.state)));
@@ -209,6 +210,19 @@ std::vector<cluster::NodeAddress> Node::present_nodes() const {
   std::vector<cluster::NodeAddress> nodes;
   for (const MachineId id : members()) nodes.emplace_back(address_of(id));
   return nodes;
+}
+
+// The store follows the record, where the map ignores it.
+void Node::announce_store() {
+  const std::string store = registry().store_identity();
+  if (std::exchange(announced_store_, store) != store)
+    member_.gossip().update(clock_.now(), member_.record().encode() + store);
+}
+
+bool Node::sees_all_working() {
+  return std::ranges::all_of(view().members, [](const cluster::KnownMember& member) {
+    return member.is_working() || !member.is_present();
+  });
 }
 
 // -- the leader
@@ -237,9 +251,20 @@ cluster::ClusterView Node::view() {
     result.members.push_back({.host = {{.id = node.address.text(), .remoting = node.address},
                                        {moves::has_role(id) ? "role" : "other"}},
                               .birthdate = node.birthdate,
-                              .is_present = !node.is_gone,
                               .is_self = id == id_});
   std::ranges::stable_sort(result.members, {}, &cluster::KnownMember::birthdate);
+  const std::vector<std::string> inactive =
+      options_.uses_etcd ? std::vector<std::string>() : resolver_.status().inactive;
+  std::vector<cluster::MemberEvidence> evidence;
+  for (const cluster::KnownMember& member : result.members) {
+    const MachineId id = machine_at(member.host.id());
+    evidence.push_back({.is_self = member.is_self,
+                        .is_present = !known_.at(id).is_gone,
+                        .store = stores_.at(id),
+                        .is_split_off = std::ranges::count(inactive, member.host.id()) != 0});
+  }
+  const std::vector<cluster::MemberHealth> health = cluster::assess_members(evidence);
+  for (std::size_t i = 0; i < health.size(); ++i) result.members[i].health = health[i];
   return result;
 }
 
@@ -276,6 +301,7 @@ void Node::run_timers(TimePoint now) {
     registry().tick();
   }
   if (!has_started_) continue_start();
+  if (options_.uses_etcd && relocator_) announce_store();
 }
 
 void Node::run_posted() {

@@ -72,8 +72,10 @@ class Node final : public Machine {
 
   std::int64_t birthdate() const { return member_.record().birthdate; }
 
-  // Returns the members that gossip reports as present, the leader first.
+  // Returns the members that gossip reports as present, the oldest first.
   std::vector<MachineId> members() const;
+  // Returns true if it counts all of them as working.
+  bool sees_all_working();
 
   void start(TimePoint now) override;
   void packet_received(TimePoint now, MachineId from, std::string_view bytes) override;
@@ -108,6 +110,9 @@ class Node final : public Machine {
   void on_event(const goakt::gossip::MemberEvent& event);
   void on_resolver_state(const cluster::SplitBrainStatus& status);
 
+  // As node::ActorNames does, through the metadata of gossip.
+  void announce_store();
+
   void start_relocator();
   cluster::ClusterView view();
   std::vector<cluster::NodeAddress> present_nodes() const;
@@ -128,6 +133,9 @@ class Node final : public Machine {
   const std::shared_ptr<goakt::coro::Strand> spawns_;
 
   std::map<MachineId, cluster::KnownNode> known_;
+  // What each member has announced, and what this one has announced last.
+  std::map<MachineId, std::string> stores_;
+  std::string announced_store_;
   std::vector<std::function<void()>> posted_;
   std::map<std::uint64_t, MapCall> map_calls_;
   std::uint64_t last_map_call_ = 0;

@@ -205,16 +205,18 @@ TEST_CASE("a member that cannot register names is skipped") {
 
 TEST_CASE("a member with another store is not chosen") {
   Trio trio;
-  const auto store_users = [&] { return find_store_users(trio.all[0]->membership->members()); };
+  const auto count = [&](MemberHealth health) {
+    return std::ranges::count(trio.all[0]->membership->members(), health, &MemberInfo::health);
+  };
   trio.all[0]->membership->announce_store("one");
   trio.all[1]->membership->announce_store("two");
-  REQUIRE(eventually([&] { return store_users().another.size() == 1; }));
+  REQUIRE(eventually([&] { return count(MemberHealth::other_store) == 1; }));
   CHECK(trio.spawn(0, "a") == "1");
   CHECK(trio.spawn(0, "b") == "1");
   CHECK(trio.spawn(0, "c", {.node = "127.0.0.1:2"}) == "no node 127.0.0.1:2 found in the cluster");
   // A member that has not registered in a store yet is chosen last.
   trio.all[1]->membership->announce_store("");
-  REQUIRE(eventually([&] { return store_users().none.size() == 2; }));
+  REQUIRE(eventually([&] { return count(MemberHealth::no_session) == 2; }));
   CHECK(trio.spawn(0, "d") == "1");
   CHECK(trio.spawn(0, "e", {.node = "127.0.0.1:2"}) == "2");
 }

@@ -235,7 +235,7 @@ TEST_CASE("members with another kind of store are rejected") {
   CHECK(a->size() == 1);
 }
 
-TEST_CASE("members tell each other which store they use") {
+TEST_CASE("members tell each other which store they use, and the oldest with a session leads") {
   TestNode a(node_options(1));
   REQUIRE(a.error() == "");
   const auto join = [&](std::uint16_t number) {
@@ -246,17 +246,17 @@ TEST_CASE("members tell each other which store they use") {
   TestNode b(join(2)), c(join(3)), d(join(4));
   b->announce_store("one");
   c->announce_store("two");
-  const auto users = [&] { return find_store_users(a->members()); };
-  REQUIRE(eventually([&] { return a->size() == 4; }));
-  CHECK(users().none.empty());
+  using enum MemberHealth;
+  const auto has_health = [&](const std::vector<MemberHealth>& expected) {
+    return std::ranges::equal(a->members(), expected, {}, &MemberInfo::health);
+  };
+  CHECK(eventually([&] { return has_health({no_session, working, other_store, no_session}); }));
+  CHECK(eventually([&] { return a->leader() == b->id() && b->is_leader(); }));
   a->announce_store("one");
-  using Ids = std::vector<std::string>;
-  CHECK(eventually([&] { return users().another == Ids{"127.0.0.1:3"}; }));
-  CHECK(eventually([&] { return users().same == Ids{"127.0.0.1:2"}; }));
-  CHECK(users().none == Ids{"127.0.0.1:4"});
-  CHECK(a->is_leader());
+  CHECK(eventually([&] { return has_health({working, working, other_store, no_session}); }));
+  CHECK(eventually([&] { return a->is_leader() && b->leader() == a->id(); }));
   b->announce_store("");
-  CHECK(eventually([&] { return users().none.size() == 2; }));
+  CHECK(eventually([&] { return has_health({working, no_session, other_store, no_session}); }));
 }
 
 TEST_CASE("metadata that is too long is rejected, after omitting the goaktd mark") {

@@ -115,7 +115,7 @@ TEST_CASE_FIXTURE(Leader, "the singletons of departed nodes are restored in lost
     recover();
     CHECK(actors() == Keys{"actors::lost1"});
     // It fails before it has registered its singleton again.
-    members[0].is_present = false;
+    members[0].health = MemberHealth::gone;
     recover();
     CHECK(actors() == Keys{"actors::lost1", "actors::moved1"});
   }

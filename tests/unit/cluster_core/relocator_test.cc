@@ -113,7 +113,7 @@ struct Leader final : Peers {
 
   void lose_last_member() {
     run_for(1s);
-    view.members.back().is_present = false;
+    view.members.back().health = MemberHealth::gone;
     relocator->wake();
     run_for(1ms);
   }
@@ -189,6 +189,27 @@ TEST_CASE("the relocator begins only when the members are settled and have their
   CHECK(leader.requests.empty());
   leader.view.is_settled = true;
   leader.run_for(kUnsettledRelocatorInterval);
+  CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("the relocator takes over from an older member that cannot do the work") {
+  Leader leader;
+  auto& members = leader.view.members;
+  members.insert(members.begin(), {.host = {{.id = "old:1", .remoting = NodeAddress("old:1")}}});
+  members[0].host.status.state = NodeState::cordoned;
+  leader.abandon("x");
+  leader.run_for(1min);
+  CHECK(leader.requests.empty());
+  SUBCASE("it has lost its session") {
+    members[0].health = MemberHealth::no_session;
+  }
+  SUBCASE("the resolver has paused it") {
+    members[0].health = MemberHealth::split_off;
+  }
+  SUBCASE("it is shutting down") {
+    members[0].host.status.state = NodeState::leaving;
+  }
+  leader.run_for(kIdleRelocatorInterval);
   CHECK(leader.requests.size() == 1);
 }
 

@@ -201,6 +201,10 @@ TEST_CASE("the winning side admits a name only after the losing side has paused"
   // Its names may have been taken over, so it stops its actors before stable-after.
   members.heal({0, 1}, {2});
   CHECK(members.run_for(1s) == "aad");
+  for (const std::size_t id : {0, 2})
+    CHECK(members[id].status().inactive == std::vector<std::string>{"2"});
+  CHECK(members.run_for(12s) == "aaa");
+  CHECK(members[0].status().inactive.empty());
 }
 
 TEST_CASE("after a short split without a winner, all actors continue") {

@@ -151,14 +151,17 @@ void inspect_resolver(Inspection& in) {
 }
 
 void inspect_store(Inspection& in) {
-  const cluster::StoreUsers users = cluster::find_store_users(in.members);
-  for (const std::string& id : users.another)
-    in.add(FindingKind::settings, id,
-           id + " registers the names of its actors in another store (cluster.etcd.endpoints), "
-                "so they can exist twice");
-  for (const std::string& id : users.none)
-    in.add(FindingKind::paused, id,
-           id + " cannot register names: it is starting, or the store does not respond to it");
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.self) continue;
+    const std::string& id = member.id;
+    if (member.health == cluster::MemberHealth::other_store)
+      in.add(FindingKind::settings, id,
+             id + " registers the names of its actors in another store (cluster.etcd.endpoints), "
+                  "so they can exist twice");
+    if (member.health == cluster::MemberHealth::no_session)
+      in.add(FindingKind::paused, id,
+             id + " cannot register names: it is starting, or the store does not respond to it");
+  }
   cluster::SplitBrainResolver* const resolver = in.cluster.resolver();
   // On the losing side of a split, this node itself refuses to use the store.
   if (in.node.store() == nullptr || (resolver != nullptr && !resolver->check())) return;

@@ -210,7 +210,11 @@ Status SplitBrainResolver::check() {
 
 SplitBrainStatus SplitBrainResolver::current_status() {
   SplitBrainStatus result{.state = state_, .downs = downs_};
+  if (!result.runs_actors()) result.inactive.push_back(voters_.self().id);
   for (const Voter& voter : voters_) {
+    if (voter.has_resolver && voter.reported == Presence::present &&
+        (!voter.is_member() || voter.latest.state != ResolverState::active))
+      result.inactive.push_back(voter.process.id);
     if (!voter.is_member()) continue;
     if (std::max(voter.contact, voter.known_since) <= now_ - options_.timeout)
       result.unreachable.push_back(voter.process.id);

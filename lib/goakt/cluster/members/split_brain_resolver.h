@@ -41,6 +41,8 @@ struct SplitBrainStatus {
   ResolverState state = ResolverState::joining;
   // The ids of the members that do not respond and may still run actors.
   std::vector<std::string> unreachable = {};
+  // The ids of the members that are present but may not run actors, including this node.
+  std::vector<std::string> inactive = {};
   // The ids of the members with another strategy or timeout.
   std::vector<std::string> misconfigured = {};
   // How often this node has stopped its actors.

@@ -30,7 +30,7 @@ std::vector<std::string> marker_keys(const Partitioning& partitioning) {
 
 bool is_process_present(const NodeSession& owner, const std::vector<KnownMember>& members) {
   return std::ranges::any_of(members, [&](const KnownMember& member) {
-    return member.is_present && member.address() == owner.node &&
+    return member.is_present() && member.address() == owner.node &&
            member.birthdate == WallTime(std::chrono::nanoseconds(owner.birthdate));
   });
 }
@@ -93,7 +93,7 @@ coro::Task<Status> PartitionRecovery::find_losses(const std::vector<StoreEntry>&
 coro::Task<Status> PartitionRecovery::restore_singletons(const std::set<std::size_t>& partitions,
                                                          const std::vector<KnownMember>& members) {
   // A GoAkt (Go) node may have taken over a singleton, which it does not report.
-  const auto is_go = [](const KnownMember& one) { return one.is_present && !one.host.is_goaktd; };
+  const auto is_go = [](const KnownMember& one) { return one.is_present() && !one.host.is_goaktd; };
   if (std::ranges::any_of(members, is_go)) co_return Status();
   const auto known = singletons_.of_others();
   for (const auto& [record, owner] : known) {

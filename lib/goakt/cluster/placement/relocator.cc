@@ -99,16 +99,13 @@ coro::Task<Duration> Relocator::step() {
 // -- The members
 
 bool Relocator::is_responsible() const {
-  const auto oldest = std::ranges::find_if(view_.members, [](const KnownMember& member) {
-    return member.is_present && member.host.is_goaktd;
-  });
-  return view_.has_quorum && oldest != view_.members.end() && oldest->is_self;
+  return view_.has_quorum && is_on_duty(view_.members);
 }
 
 std::vector<NodeAddress> Relocator::present_nodes() const {
   std::vector<NodeAddress> present;
   for (const KnownMember& member : view_.members)
-    if (member.is_present) present.push_back(member.address());
+    if (member.is_present()) present.push_back(member.address());
   return present;
 }
 
@@ -168,7 +165,7 @@ coro::Task<Status> Relocator::look() {
 coro::Task<> Relocator::end_sessions(const std::vector<StoreEntry>& sessions) {
   std::vector<KnownNode> nodes;
   for (const KnownMember& member : view_.members)
-    nodes.push_back({member.address(), member.birthdate, !member.is_present});
+    nodes.push_back({member.address(), member.birthdate, !member.is_present()});
   for (const StoreEntry& session : find_ended_sessions(sessions, nodes)) {
     if (const auto removed = co_await store_.remove(session.key, session.version); !removed)
       continue;

@@ -67,7 +67,7 @@ struct RelocatorOptions {
 };
 
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
-// failed on other members, while this node is the oldest goaktd and the quorum is present. The
+// failed on other members, while this node is on duty (is_on_duty) and the quorum is present. The
 // leader of the cluster can be a GoAkt (Go) node, which then does this for the other nodes of
 // GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to register an
 // actor again whose name a goaktd has taken during a split.
@@ -107,7 +107,7 @@ class Relocator {
   // Returns the time until the next step.
   coro::Task<Duration> step();
 
-  // Returns true if this node is the oldest goaktd and the quorum is present.
+  // Returns true if this node is on duty and the quorum is present.
   bool is_responsible() const;
   std::vector<NodeAddress> present_nodes() const;
   bool is_goaktd(const NodeAddress& node) const;

@@ -9,7 +9,7 @@ namespace goakt::cluster {
 void SingletonReporter::update(const std::vector<KnownMember>& members) {
   for (auto& [process, receiver] : receivers_) receiver.is_present = false;
   for (const KnownMember& member : members) {
-    if (!member.is_present || member.is_self || !member.host.is_goaktd) continue;
+    if (!member.is_present() || member.is_self || !member.host.is_goaktd) continue;
     Receiver& receiver = receivers_[{member.address(), member.birthdate}];
     receiver.is_present = true;
     if (receiver.sequence < singletons_.sequence() &&

@@ -203,12 +203,13 @@ coro::Task<Status> spawn_actor(coro::Strand& strand, SpawnEnvironment environmen
 Result<std::vector<KnownMember>> find_candidates(std::vector<KnownMember> members,
                                                  const NewActor& actor) {
   std::erase_if(members, [&](const KnownMember& member) {
-    return !member.is_present || member.store == StoreUse::another || !is_wanted_for(actor, member);
+    return !member.is_present() || member.health == MemberHealth::other_store ||
+           !is_wanted_for(actor, member);
   });
   if (members.empty()) return unexpected(no_candidate(actor));
   // These would refuse, because they cannot register names now.
-  const auto has_no_store = [](const KnownMember& one) { return one.store == StoreUse::none; };
-  if (!std::ranges::all_of(members, has_no_store)) std::erase_if(members, has_no_store);
+  if (std::ranges::any_of(members, &KnownMember::is_working))
+    std::erase_if(members, [](const KnownMember& member) { return !member.is_working(); });
   // All members, also those of GoAkt, must choose the same node for a singleton.
   if (actor.is_singleton) return members;
   const MemberStatus first = members.front().host.status;

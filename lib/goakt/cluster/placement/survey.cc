@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/survey.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <utility>
@@ -21,12 +22,20 @@ coro::Task<Result<Host>> survey_host(coro::Strand& strand, Peers& peers, Host ho
 
 }  // namespace
 
+bool is_on_duty(const std::vector<KnownMember>& members) {
+  const auto oldest = std::ranges::find_if(members, [](const KnownMember& member) {
+    return member.is_working() && member.host.is_goaktd &&
+           member.host.status.state != NodeState::leaving;
+  });
+  return oldest != members.end() && oldest->is_self;
+}
+
 coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& peers,
                                                    std::vector<KnownMember> members,
                                                    Duration timeout) {
   std::vector<coro::Pending<Result<Host>>> answers;
   for (const KnownMember& member : members)
-    if (member.is_present && member.store == StoreUse::same && member.host.is_active())
+    if (member.is_working() && member.host.is_active())
       answers.push_back(strand.executor().spawn(survey_host(strand, peers, member.host, timeout)));
   std::vector<Host> hosts;
   for (auto& answer : answers)

@@ -149,15 +149,21 @@ Error start_error(const Error& error, bool has_map) {
 Status check_store(const cluster::Membership& membership, const KeepWaiting& keep_waiting) {
   const TimePoint deadline = SystemClock::instance().now() + kStoreChangeTimeout;
   for (;;) {
-    const auto users = cluster::find_store_users(membership.members());
-    if (users.another.empty() || !users.same.empty()) return {};
-    if (!keep_waiting("the member " + users.another.front() + " to use the same etcd"))
+    std::string stranger;
+    for (const cluster::MemberInfo& member : membership.members()) {
+      if (!member.is_other_goaktd()) continue;
+      if (member.health == cluster::MemberHealth::working) return {};
+      if (member.health == cluster::MemberHealth::other_store && stranger.empty())
+        stranger = member.id;
+    }
+    if (stranger.empty()) return {};
+    if (!keep_waiting("the member " + stranger + " to use the same etcd"))
       return fail(ErrorCode::system_shutting_down);
     if (SystemClock::instance().now() >= deadline)
-      return unexpected(Error(ErrorCode::invalid_argument,
-                              "cluster.etcd.endpoints: the member " + users.another.front() +
-                                  " uses another etcd, so names could exist twice")
-                            .with_hint("configure the same etcd for all members"));
+      return unexpected(
+          Error(ErrorCode::invalid_argument, "cluster.etcd.endpoints: the member " + stranger +
+                                                 " uses another etcd, so names could exist twice")
+              .with_hint("configure the same etcd for all members"));
     std::this_thread::sleep_for(kCancelPollInterval);
   }
 }

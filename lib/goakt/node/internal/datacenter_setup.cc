@@ -44,11 +44,14 @@ datacenter::Members datacenter_members(const Node& node) {
   datacenter::Members members{{join_host_port(node.remoting()->host(), node.remoting()->port())}};
   // The losing side of a split must leave the record to the other one.
   const bool can_serve = membership.has_quorum() && !node.is_paused();
+  bool has_working_elder = false;
   for (const cluster::MemberInfo& member : membership.members()) {
     if (member.self)
-      members.is_leader = member.leader && can_serve;
+      members.is_leader = can_serve && !has_working_elder;
     else if (member.is_present() && member.node && member.node->remoting_port != 0)
       members.endpoints.push_back(member.node->remoting_address().text());
+    // Also a GoAkt (Go) node writes the record.
+    if (member.node && member.health == cluster::MemberHealth::working) has_working_elder = true;
   }
   return members;
 }

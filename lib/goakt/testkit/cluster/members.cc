@@ -24,6 +24,7 @@ std::vector<cluster::MembershipEvent> Members::update() {
     const bool responds = process != running_.end() && world_.are_connected(self_, machine);
     if (responds && process->second.birthdate == info.birthdate) {
       member.seen_at = now;
+      info.node = process->second.node;
     } else if (responds || now - member.seen_at >= kFailureDetectionTime) {
       info.state = gossip::State::dead;
       events.push_back({Kind::failed, info.id, info.node->remoting_address()});
@@ -40,7 +41,8 @@ std::vector<cluster::MembershipEvent> Members::update() {
       events.push_back({Kind::joined, info.id, info.node->remoting_address()});
   }
   const auto all = members();
-  const auto oldest = std::ranges::find_if(all, &cluster::MemberInfo::is_present);
+  const auto oldest =
+      std::ranges::find(all, cluster::MemberHealth::working, &cluster::MemberInfo::health);
   if (oldest != all.end() && std::exchange(leader_, oldest->id) != oldest->id)
     events.push_back({Kind::leader_changed, leader_});
   return events;
@@ -63,6 +65,7 @@ std::vector<cluster::MemberInfo> Members::members() const {
   std::vector<cluster::MemberInfo> all;
   for (const auto& [machine, member] : known_) all.push_back(member.info);
   std::ranges::stable_sort(all, {}, &cluster::MemberInfo::birthdate);
+  cluster::set_health(all);
   return all;
 }
 

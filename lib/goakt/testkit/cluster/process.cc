@@ -30,6 +30,8 @@ namespace {
 
 constexpr std::uint16_t kRemotingPort = 50052;
 constexpr std::uint16_t kPeersPort = 3320;
+// What a member announces while it has a session.
+constexpr const char* kStoreName = "etcd";
 
 std::string host_of(Machine machine) {
   return "10.0.0." + std::to_string(machine + 1);
@@ -43,6 +45,7 @@ cluster::MemberInfo describe_member(Machine machine, const config::Settings& set
                          .remoting_port = kRemotingPort,
                          .roles = settings.list("cluster.roles"),
                          .goaktd = cluster::NodeMeta::Mark()};
+  node.goaktd->store = kStoreName;
   std::ranges::sort(node.roles);
   return {.id = node.peers_address(), .since = birthdate, .node = node, .birthdate = birthdate};
 }
@@ -272,6 +275,8 @@ void Process::update_members() {
 
 void Process::set_paused(bool is_paused) {
   is_paused_ = is_paused;
+  if (const auto own = site_.running.find(machine_); own != site_.running.end())
+    own->second.node->goaktd->store = is_paused ? "" : kStoreName;
   const RemoteAccess runtime(kit_->system());
   is_paused ? runtime.pause_actors() : runtime.resume_actors();
 }

@@ -110,19 +110,17 @@ Status check_node(const NodeMeta& node) {
   return {};
 }
 
-StoreUsers find_store_users(const std::vector<MemberInfo>& members) {
-  const auto self = std::find_if(members.begin(), members.end(),
-                                 [](const MemberInfo& member) { return member.self; });
-  StoreUsers users;
-  const std::string own = self == members.end() ? std::string() : store_of(self->node);
-  if (own.empty()) return users;
+void set_health(std::vector<MemberInfo>& members, const std::vector<std::string>& split_off) {
+  std::vector<MemberEvidence> evidence;
+  evidence.reserve(members.size());
   for (const MemberInfo& member : members) {
-    if (!member.is_other_goaktd()) continue;
-    const std::string store = store_of(member.node);
-    auto& list = store.empty() ? users.none : store == own ? users.same : users.another;
-    list.push_back(member.id);
+    evidence.push_back({.is_self = member.self,
+                        .is_present = member.is_present(),
+                        .is_split_off = std::ranges::count(split_off, member.id) != 0});
+    if (member.node && member.node->goaktd) evidence.back().store = member.node->goaktd->store;
   }
-  return users;
+  const std::vector<MemberHealth> health = assess_members(evidence);
+  for (std::size_t i = 0; i < members.size(); ++i) members[i].health = health[i];
 }
 
 class Membership::Impl {
@@ -202,7 +200,6 @@ class Membership::Impl {
   void check_first_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
 
-  // Returns the id of the oldest member that is present.
   std::string find_leader() const GOAKT_REQUIRES(mutex_);
   // Returns the metadata of the other members that are present.
   std::vector<NodeMeta> find_peers() const GOAKT_REQUIRES(mutex_);
@@ -472,14 +469,19 @@ void Membership::Impl::publish(const MembershipEvent& event) const {
 }
 
 std::string Membership::Impl::find_leader() const {
-  std::string oldest;
-  std::int64_t oldest_birthdate = 0;
-  for (const auto& [name, present] : present_) {
-    if (!present || (!oldest.empty() && present->record.birthdate >= oldest_birthdate)) continue;
-    oldest = name;
-    oldest_birthdate = present->record.birthdate;
-  }
-  return oldest;
+  std::vector<MemberInfo> members;
+  for (const auto& [name, present] : present_)
+    if (present)
+      members.push_back({.id = name,
+                         .since = {},
+                         .node = present->node,
+                         .birthdate = WallTime(std::chrono::nanoseconds(present->record.birthdate)),
+                         .self = name == id_});
+  std::ranges::stable_sort(members, {}, &MemberInfo::birthdate);
+  // The resolver has no say, because the map and GoAkt (Go) members must find the same leader.
+  set_health(members);
+  const auto oldest = std::ranges::find(members, MemberHealth::working, &MemberInfo::health);
+  return oldest == members.end() ? std::string() : oldest->id;
 }
 
 std::vector<NodeMeta> Membership::Impl::find_peers() const {
@@ -645,6 +647,8 @@ std::vector<MemberInfo> Membership::Impl::members() const {
   std::stable_sort(members.begin(), members.end(), [](const MemberInfo& a, const MemberInfo& b) {
     return a.birthdate < b.birthdate;
   });
+  set_health(members,
+             options_.resolver ? options_.resolver->status().inactive : std::vector<std::string>());
   return members;
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/gossip/config.h"
 #include "goakt/gossip/io/gossip_stats.h"
@@ -50,7 +51,7 @@ struct MembershipEvent {
 struct MembershipOptions {
   // What other nodes learn about this one. Gossip listens on its host and discovery port.
   NodeMeta node;
-  // When this process has started. The oldest member is the leader.
+  // When this process has started. It decides which member is the oldest.
   WallTime birthdate = SystemClock::instance().wall();
   // The kind of store that the members share, such as "etcd". Members with another kind are
   // rejected. Go nodes join if it is empty.
@@ -102,6 +103,7 @@ struct MemberInfo {
   // Is this node.
   bool self = false;
   bool leader = false;
+  MemberHealth health = MemberHealth::working;
 
   // Returns true if gossip has not declared the member dead, and it has not left.
   bool is_present() const {
@@ -112,17 +114,10 @@ struct MemberInfo {
   bool is_other_goaktd() const { return !self && is_present() && node && node->goaktd; }
 };
 
-// The other members that are present, by the store in which they register the names of their actors
-// (NodeMeta::Mark::store). All lists are empty while this node has registered in none.
-struct StoreUsers {
-  std::vector<std::string> same = {};
-  // Names can exist twice.
-  std::vector<std::string> another = {};
-  // They cannot run actors with names now.
-  std::vector<std::string> none = {};
-};
-
-GOAKT_API StoreUsers find_store_users(const std::vector<MemberInfo>& members);
+// Sets the health of the members, which begin with the oldest. For `split_off`, see
+// SplitBrainStatus::inactive.
+GOAKT_API void set_health(std::vector<MemberInfo>& members,
+                          const std::vector<std::string>& split_off = {});
 
 // What placement needs to know about the members. In a TestCluster, it does not come from gossip.
 class GOAKT_API MemberList {
@@ -134,8 +129,8 @@ class GOAKT_API MemberList {
   virtual bool has_quorum() const = 0;
 };
 
-// This node's membership of the cluster. The leader is the oldest member that is present; each
-// member computes it on its own.
+// This node's membership of the cluster. The leader is the oldest member that is present and, if
+// the store is a server, has a session in it; each member computes it on its own.
 //
 // For as long as it runs, it contacts the seeds at which no member is present, and members that
 // have failed (JoinPolicy). Thread-safe.

@@ -204,7 +204,7 @@ class GrainPlacer::Protocol {
     // Members that are out of service refuse in any case, but their errors tell whether the kind
     // exists.
     for (const KnownMember& member : members)
-      if (!placed && lacks_kind(placed.error()) && member.is_present && !member.host.is_active())
+      if (!placed && lacks_kind(placed.error()) && member.is_present() && !member.host.is_active())
         placed = co_await try_member(id, go_record, member, attempts);
     if (placed) co_return attempts->owner;
     if (lacks_kind(placed.error()) && attempts->refusal)

@@ -7,7 +7,6 @@
 #include "goakt/remoting/peer.h"
 #include "goakt/remoting/placement_requests.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace goakt::cluster {
@@ -93,20 +92,16 @@ std::vector<Host> RemotePeers::survey(std::vector<KnownMember> members, Duration
 }
 
 std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states) {
-  const std::vector<MemberInfo> members = membership.members();
-  const StoreUsers users = find_store_users(members);
   std::vector<KnownMember> known;
-  for (const MemberInfo& member : members) {
+  for (const MemberInfo& member : membership.members()) {
     if (!member.node) continue;
     const MemberStatus unreported{.id = member.id, .remoting = member.node->remoting_address()};
     known.push_back({.host = {.status = states != nullptr ? states->of(member) : unreported,
                               .roles = member.node->roles,
                               .is_goaktd = member.node->goaktd.has_value()},
                      .birthdate = member.birthdate,
-                     .is_present = member.is_present(),
+                     .health = member.health,
                      .is_self = member.self});
-    if (std::ranges::count(users.another, member.id) != 0) known.back().store = StoreUse::another;
-    if (std::ranges::count(users.none, member.id) != 0) known.back().store = StoreUse::none;
   }
   return known;
 }
