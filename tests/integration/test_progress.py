@@ -7,8 +7,10 @@ import pytest
 from support.actors import actors_of
 from support.cluster import start_node, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE, Etcd
-from support.findings import check_says
-from support.waiting import eventually
+from support.findings import check_says, check_says_healthy
+from support.waiting import eventually, until_it_passes
+
+HAS_LOST = "this side of the split has lost; actors stop"
 
 pytestmark = pytest.mark.slow
 
@@ -51,3 +53,32 @@ def test_actors_are_relocated_while_the_oldest_member_has_lost_only_etcd(folder,
         store.heal()
         eventually("the oldest member leads again", lambda: [leader_of(node) for node in (oldest, second)] == [id_of(hosts[0])] * 2)
         eventually("it has stopped its instance of the singleton", lambda: actors_of(oldest) == [])
+
+
+def test_the_majority_keeps_its_actors_when_a_firewall_stops_rejecting_one_node(folder, network):
+    *hosts, _ = network.hosts
+    with three_members(folder, hosts) as nodes:
+        *majority, lone = nodes
+        for number, node in enumerate(nodes):
+            spawn(node, f"free-{number}")
+        for number, node in enumerate(majority):
+            spawn(node, f"bound-{number}", "--no-relocatable")
+            node.ctl("ask", f"bound-{number}", "--int", "7")
+        hosts[2].reject(*hosts[:2])
+        for host in hosts[:2]:
+            host.reject(hosts[2])
+        eventually("each side has taken the other one for crashed",
+                   lambda: "free-0" in actors_of(lone) and any("free-2" in actors_of(node) for node in majority))
+
+        for host in hosts:
+            host.heal()
+        lone.said(HAS_LOST)
+        lone.said("the split is resolved; this node continues")
+        assert not any(node.lines(HAS_LOST) for node in majority), "the majority has stopped its actors"
+        for number, node in enumerate(majority):
+            assert node.ctl("ask", f"bound-{number}", "--int", "0").strip() == '"7"', "the state of the actor"
+
+        def assert_each_runs_once():
+            assert sorted(name for node in nodes for name in actors_of(node)) == ["bound-0", "bound-1", "free-0", "free-1", "free-2"]
+        until_it_passes(assert_each_runs_once)
+        check_says_healthy(*nodes)

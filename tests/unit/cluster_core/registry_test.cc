@@ -1071,6 +1071,17 @@ TEST_CASE("an actor that is stopping for an offer is no longer resolved to its n
   CHECK(a.resolve("stays") == "actor_not_found");
 }
 
+TEST_CASE("in the map, an offered duplicate does not start while the actor runs") {
+  MapCluster map;
+  REQUIRE(map.source.claim("x", true) == "ok");
+  // The other side of a split has started the actor too, and its record has won the merge.
+  const StoreEntry entry = map.world.entry("actors::x");
+  ActorRecord offered = *ActorRecord::decode(entry.value);
+  offered.owner = {"10.0.0.3:1", 1, NodeSession::kNone};
+  map.world.store.replace(entry.key, offered.encode(), entry.version, [](const auto&) {});
+  CHECK(map.target.claim("x", true) == "actor_already_exists");
+}
+
 TEST_CASE("an offer whose response was lost is repeated") {
   World world;
   Node a(world, "10.0.0.1:1");

@@ -45,8 +45,8 @@ class Members {
     const auto send = [this, id](const std::string& address, const std::string& bytes,
                                  const std::function<void()>& on_refused) {
       const std::size_t to = std::stoul(address);
-      if (is_cut(id, to)) return;
-      if (killed.contains(to)) return in_flight_.push_back(on_refused);
+      if (is_cut(id, to) && !cuts_refuse) return;
+      if (is_cut(id, to) || killed.contains(to)) return in_flight_.push_back(on_refused);
       if (go_.contains(to)) return;
       in_flight_.push_back([this, to, bytes] { resolvers_[to].on_message(bytes); });
     };
@@ -129,11 +129,15 @@ class Members {
     return result;
   }
 
+  TimePoint now() const { return clock_.now(); }
+
   SplitBrainResolver& operator[](std::size_t id) { return resolvers_[id]; }
 
   std::set<std::pair<std::size_t, std::size_t>> cuts;
   std::set<std::size_t> killed;
   bool drops_packets = false;
+  // The cuts are firewalls that reject.
+  bool cuts_refuse = false;
 
  private:
   bool is_cut(std::size_t a, std::size_t b) const {
@@ -227,6 +231,62 @@ TEST_CASE("a leave and the end of a process are no split") {
     CHECK(members[2].is_settled());
     CHECK(members.run_for(10s) == "lla");
   }
+}
+
+TEST_CASE("when a firewall stops rejecting, only a side that would have lost stops its actors") {
+  // Returns how often each member has stopped its actors.
+  const auto downs = [](Kind kind, const Ids& one, const Ids& other) {
+    const std::size_t size = one.size() + other.size();
+    Members members(size, kind);
+    members.cuts_refuse = true;
+    members.split(one, other);
+    CHECK(members.run_for(15s) == std::string(size, 'a'));
+    members.heal(one, other);
+    CHECK(members.run_for(15s) == std::string(size, 'a'));
+    std::string counts;
+    for (std::size_t id = 0; id < size; ++id) counts += std::to_string(members[id].status().downs);
+    return counts;
+  };
+  for (const Kind kind : kStrategies) {
+    CHECK(downs(kind, {0, 1}, {2}) == "001");
+    CHECK(downs(kind, {0}, {1, 2}) == "100");
+  }
+  CHECK(downs(Kind::keep_majority, {0}, {1}) == "01");
+  CHECK(downs(Kind::keep_majority, {0, 1}, {2, 3, 4}) == "11000");
+  CHECK(downs(Kind::keep_oldest, {0, 1}, {2, 3, 4}) == "00111");
+  CHECK(downs(Kind::static_quorum, {0, 3}, {1, 2}) == "1111");
+}
+
+TEST_CASE("a rejected link stops no actors if gossip has lost no member") {
+  Members members(3);
+  members.cuts_refuse = true;
+  members.cut({0}, {2});
+  CHECK(members.run_for(3s) == "aaa");
+  members.cuts.clear();
+  CHECK(members.run_for(3s) == "aaa");
+  // They count each other again, so the one that is cut off does not continue.
+  members.cuts_refuse = false;
+  members.split({0, 1}, {2});
+  CHECK(members.run_for(5s) == "aap");
+  CHECK(members[0].status().downs + members[2].status().downs == 0);
+}
+
+TEST_CASE("a late response of a process that has ended stops no actors") {
+  Members members(2);
+  members[0].close();
+  members.killed = {0};
+  members.report({0}, {1}, Presence::failed);
+  const TimePoint before_crash = members.now() - 200ms;
+  members.run_for(1s);
+  members[1].on_message(Heartbeat{.is_response = true,
+                                  .sender = Members::process(0),
+                                  .receiver = Members::process(1).key(),
+                                  .sent = before_crash,
+                                  .state = ResolverState::active,
+                                  .request_sent = before_crash}
+                            .encode());
+  CHECK(members.run_for(10s) == "la");
+  CHECK(members[1].is_settled());
 }
 
 TEST_CASE("new members do not make a minority win") {

@@ -160,10 +160,13 @@ void SplitBrainResolver::on_message(std::string_view bytes) {
   const bool is_new = voter->latest.sent == Voter::kNever;
   if (message->sent >= voter->latest.sent) take_state(*voter, *message);
   if (message->is_response) {
+    // Only the response to a later request proves that the process has outlived the refusal.
+    if (voter->is_refused() && voter->has_resolver && message->request_sent > voter->refusal.time)
+      retract_refusal(*voter);
     on_response(*voter, *message);
   } else {
     on_request(*voter, *message);
-    if (is_new) request(*voter, message->is_reliable);
+    if (is_new || voter->is_refused()) request(*voter, message->is_reliable);
   }
   decide();
 }
@@ -181,9 +184,20 @@ void SplitBrainResolver::on_connected(ProcessKey process, TimePoint sent) {
 void SplitBrainResolver::on_refused(ProcessKey process) {
   const StateChange change(mutex_, calls_);
   Voter* const voter = begin_input() ? voters_.find(process) : nullptr;
-  if (voter == nullptr) return;
-  voter->standing = Voter::Standing::gone;
+  if (voter == nullptr || voter->is_refused()) return;
+  voter->standing = voter->is_member() ? Voter::Standing::refused : Voter::Standing::gone;
+  voter->refusal = {.time = now_};
   decide();
+}
+
+void SplitBrainResolver::retract_refusal(Voter& voter) {
+  if (voter.refusal.has_freed_names) give_way();
+  readmit(voter, now_);
+}
+
+void SplitBrainResolver::give_way() {
+  merging_until_ = now_ + kMergeTimeouts * options_.timeout;
+  if (state_ != ResolverState::joining) set_state(ResolverState::down);
 }
 
 std::vector<std::string> SplitBrainResolver::down_unreachable() {
@@ -251,7 +265,7 @@ void SplitBrainResolver::decide() {
   const bool is_active = state_ == ResolverState::active;
   if (is_active) has_operator_fence_ = false;
   if (is_active && voters_.view(responded_within(options_.timeout)) == view && has_common_view())
-    voters_.agree();
+    voters_.agree(options_.strategy);
   is_settled_ = is_active && now_ >= merging_until_ && voters_.all_members([](const Voter& voter) {
     return voter.is_present() || voter.presence() == Presence::unknown;
   });
@@ -287,6 +301,7 @@ bool SplitBrainResolver::is_silent(ProcessKey process) {
 
 void SplitBrainResolver::fence_absent_members() {
   for (Voter& absent : voters_) {
+    if (absent.is_refused() && !absent.is_present()) absent.refusal.has_freed_names = true;
     if (!absent.is_member() || absent.is_present()) continue;
     // Gossip can mistake the leave of the previous process at an address for that of this one.
     if (absent.presence() == Presence::left &&
@@ -378,7 +393,8 @@ Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
                     .view = view_,
                     .options = digest_};
   for (const Voter& other : voters_)
-    if (other.standing == Voter::Standing::fenced || (&other == &voter && !other.is_member()))
+    if (other.standing == Voter::Standing::fenced ||
+        (&other == &voter && other.standing == Voter::Standing::gone))
       message.fences.push_back({other.key, other.latest.term});
   return message;
 }
@@ -442,8 +458,7 @@ void SplitBrainResolver::take_state(Voter& voter, const Heartbeat& message) {
   for (const Heartbeat::Fence& fence : message.fences) {
     if (fence.process == voters_.self_key() && fence.term >= voters_.term()) {
       voters_.set_term(fence.term + 1);
-      merging_until_ = now_ + kMergeTimeouts * options_.timeout;
-      if (state_ != ResolverState::joining) set_state(ResolverState::down);
+      give_way();
     } else if (voter.is_member() && message.state == ResolverState::active) {
       Voter* const other = voters_.find(fence.process);
       if (other != nullptr && other->is_member() && fence.term >= other->latest.term &&
@@ -454,13 +469,14 @@ void SplitBrainResolver::take_state(Voter& voter, const Heartbeat& message) {
 }
 
 void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
-  if (voter.is_member()) voter.answered = now_;
+  // The response to any other member has a fence, and does not count there.
+  if (voter.is_member() || voter.is_refused()) voter.answered = now_;
   Heartbeat response = heartbeat_for(voter);
   response.is_response = true;
   response.is_reliable = message.is_reliable;
   response.request_sent = message.sent;
   // A member that was fenced counts votes among members that may have been replaced since.
-  response.is_vote = !voter.is_returning;
+  response.is_vote = voter.is_member() && !voter.is_returning;
   response.has_lease = has_lease_;
   for (const ProcessKey process : message.silent)
     if (process != voters_.self_key() && is_silent(process)) response.silent.push_back(process);

@@ -62,6 +62,9 @@ struct SplitBrainStatus {
 // then, and stops its actors when it learns of the fence. Only then are its names free. A member
 // that has left, or whose machine refuses connections, needs no fence.
 //
+// A firewall can refuse connections too, and both sides continue then. When they meet again, only a
+// side that would have won the split tells the other one to stop. The other side stops by itself.
+//
 // Apart from its mutexes, the class is a state machine without threads and timers. It calls the
 // functions that it was given on any thread; they must not block. Thread-safe.
 class GOAKT_API SplitBrainResolver {
@@ -178,6 +181,10 @@ class GOAKT_API SplitBrainResolver {
   void on_response(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
   void on_connected(ProcessKey process, TimePoint sent);
   void on_refused(ProcessKey process);
+  // The member has responded after its machine had refused connections.
+  void retract_refusal(Voter& voter) GOAKT_REQUIRES(mutex_);
+  // Stops the actors, because they may also run on other members.
+  void give_way() GOAKT_REQUIRES(mutex_);
 
   void continue_admissions() GOAKT_REQUIRES(mutex_);
   // Asks the members that have not confirmed the name. Returns true if there are none.

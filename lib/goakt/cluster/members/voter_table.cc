@@ -6,6 +6,18 @@
 
 namespace goakt::cluster {
 
+namespace {
+
+bool is_older(const MemberProcess& a, const MemberProcess& b) {
+  return std::tie(a.birthdate, a.id) < std::tie(b.birthdate, b.id);
+}
+
+bool awaits_verdict(const Voter& voter) {
+  return voter.is_refused() && !voter.refusal.is_outvoted;
+}
+
+}  // namespace
+
 VoterTable::VoterTable(MemberProcess self) : self_{.process = std::move(self)} {
   self_.key = self_.process.key();
   agreed_ = {self_.key};
@@ -57,9 +69,7 @@ std::vector<ProcessKey> VoterTable::current() const {
   for (const Voter& voter : voters_) {
     if (!voter.counts()) continue;
     keys.push_back(voter.key);
-    if (std::tie(voter.process.birthdate, voter.process.id) >
-        std::tie(oldest->birthdate, oldest->id))
-      continue;
+    if (is_older(*oldest, voter.process)) continue;
     oldest = &voter.process;
     std::swap(keys.front(), keys.back());
   }
@@ -90,13 +100,30 @@ bool VoterTable::wins(const SplitBrainStrategy& strategy, bool has_lease,
   return wins_among(agreed_) && wins_among(current());
 }
 
-void VoterTable::agree() {
+bool VoterTable::wins_against_refused(const SplitBrainStrategy& strategy) const {
+  Side side{.members = 1, .total = 1};
+  const Voter* oldest = &self_;
+  for (const Voter& voter : voters_) {
+    if (!voter.counts() && !awaits_verdict(voter)) continue;
+    ++side.total;
+    if (voter.counts()) ++side.members;
+    if (is_older(voter.process, oldest->process)) oldest = &voter;
+  }
+  side.has_oldest = !oldest->is_refused();
+  // No member requests the lease after a refusal, so the majority decides instead.
+  return (strategy.kind == SplitBrainStrategy::Kind::lease ? SplitBrainStrategy() : strategy)
+      .wins(side);
+}
+
+void VoterTable::agree(const SplitBrainStrategy& strategy) {
   agreed_ = current();
+  const bool has_won = wins_against_refused(strategy);
   std::size_t gone = 0;
   for (Voter& voter : voters_) {
     if (voter.counts()) voter.is_returning = false;
     if (voter.is_member()) continue;
-    voter.standing = Voter::Standing::gone;
+    if (awaits_verdict(voter) && !has_won) voter.refusal.is_outvoted = true;
+    if (!voter.is_refused() || !voter.refusal.is_outvoted) voter.standing = Voter::Standing::gone;
     ++gone;
   }
   for (; gone > kMaxGone; --gone)

@@ -23,8 +23,18 @@ struct Voter {
     member,
     // Its actors have paused and will not continue. Other members may not have learned that yet.
     fenced,
+    // Its machine has refused connections. Its process has ended, unless a firewall has done that.
+    refused,
     // Its process has ended, or all members have fenced it.
     gone
+  };
+
+  struct Refusal {
+    TimePoint time{};
+    // Gossip has lost the member too, so this node may have taken over its names.
+    bool has_freed_names = false;
+    // The remaining members would have lost a split against those that have refused.
+    bool is_outvoted = false;
   };
 
   static constexpr TimePoint kNever = TimePoint::min();
@@ -37,6 +47,8 @@ struct Voter {
   bool has_resolver = true;
   // It was fenced, and the members have not agreed on a view with it since.
   bool is_returning = false;
+  // Valid while the standing is `refused`.
+  Refusal refusal = {};
 
   // The last report of gossip about this id, which may concern another process.
   Presence reported = Presence::unknown;
@@ -51,6 +63,8 @@ struct Voter {
   TimePoint answered{};
 
   bool is_member() const { return standing == Standing::member; }
+
+  bool is_refused() const { return standing == Standing::refused; }
 
   // A member counts from its first response, so that a node that joins changes no majority before.
   bool counts() const { return is_member() && contact != kNever; }
@@ -97,19 +111,22 @@ class GOAKT_API VoterTable {
   static void replace(Voter& voter, const MemberProcess& process, TimePoint now);
   Voter* find(ProcessKey key);
 
-  // Returns true if the condition holds for all that are neither fenced nor gone.
+  // Returns true if the condition holds for all whose standing is `member`.
   bool all_members(const Filter& condition) const;
   // Returns a digest of this node and those members that count and are included. It covers their
   // terms, so that a view from before a fence does not pass for one after the member's return.
   std::uint64_t view(const Filter& is_included) const;
   // Returns true if this node wins together with the members that are on its side and vote for it.
   bool wins(const SplitBrainStrategy& strategy, bool has_lease, const Filter& is_on_side) const;
-  // All members that count have the same view. Invalidates pointers to entries.
-  void agree();
+  // All members that count have the same view. Those that have refused connections are gone if
+  // these members win against them. Invalidates pointers to entries.
+  void agree(const SplitBrainStrategy& strategy);
 
  private:
   // Returns this node and the members that count, the oldest first.
   std::vector<ProcessKey> current() const;
+  // Returns true if they win a split against the members that have refused since they last agreed.
+  bool wins_against_refused(const SplitBrainStrategy& strategy) const;
 
   Voter self_;
   std::vector<Voter> voters_;

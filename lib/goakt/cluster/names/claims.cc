@@ -137,6 +137,9 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
     if (record->crashes.is_quarantined())
       co_return unexpected(mode == Mode::spawn ? quarantine_error(name)
                                                : errors::actor_already_exists(name));
+    // The losing side of a split may offer its duplicate of an actor that still runs.
+    if (is_store_lossy() && record->owner.number == NodeSession::kNone)
+      GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));
     claim.value = continuing(*record, claim.value);
     if (mode == Mode::spawn) claim.fallback = ownerless(value);
     // The end of a session has invalidated its names in all caches, but an offer has not.
