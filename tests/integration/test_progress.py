@@ -1,10 +1,14 @@
 """The healthy members of a cluster keep their actors and take over those of others while one member has a fault."""
+import concurrent.futures
 import contextlib
 import json
+import signal
+import threading
 
 import pytest
 
 from support.actors import actors_of
+from support.admin import request
 from support.cluster import start_node, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
@@ -82,3 +86,46 @@ def test_the_majority_keeps_its_actors_when_a_firewall_stops_rejecting_one_node(
             assert sorted(name for node in nodes for name in actors_of(node)) == ["bound-0", "bound-1", "free-0", "free-1", "free-2"]
         until_it_passes(assert_each_runs_once)
         check_says_healthy(*nodes)
+
+
+def ask(node, name, timeout_ms):
+    """Returns the status."""
+    return request(node, "POST", f"/v1/actors/{name}/ask",
+                   {"type": "google.protobuf.Int64Value", "message": "0", "timeoutMs": timeout_ms})[0]
+
+
+@contextlib.contextmanager
+def callers(calls):
+    """Repeats each call, which is a node and a name."""
+    has_ended = threading.Event()
+
+    def repeat(node, name):
+        while not has_ended.wait(0.1):
+            ask(node, name, 200)
+    with concurrent.futures.ThreadPoolExecutor(len(calls)) as pool:
+        threads = [pool.submit(repeat, *call) for call in calls]
+        try:
+            yield
+        finally:
+            has_ended.set()
+    for thread in threads:
+        thread.result()
+
+
+@pytest.mark.parametrize("fault", ["freeze", "unplug"])
+def test_no_call_goes_to_a_silent_node_after_its_actors_are_relocated(folder, network, fault):
+    *hosts, _ = network.hosts
+    names = [f"n{number}" for number in range(3)]
+    # The fence then comes seconds after gossip has reported the failure, and lookups find the failed owner in between.
+    with three_members(folder, hosts, "--cluster.split-brain.timeout=10s") as (*survivors, victim):
+        for name in names:
+            spawn(victim, name)
+        calls = [(node, name) for node in survivors for name in names]
+        assert {ask(*call, 20_000) for call in calls} == {200}
+        with callers(calls):
+            victim.send(signal.SIGSTOP) if fault == "freeze" else hosts[2].unplug()
+            survivors[0].said("relocation finished")
+            for call in calls:
+                # With 503, the call was not sent, because the map is too slow on a busy machine.
+                assert eventually("the call is sent", lambda call=call: (status := ask(*call, 20_000)) != 503 and status) == 200
+        victim.kill()

@@ -141,6 +141,7 @@ class Node {
     options.ttl = 10s;
     options.admit = std::move(admit);
     options.members = [members = std::move(members)] { return members; };
+    options.has_departed = [this](const NodeAddress& node) { return node == departed; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
     options.on_lost = [this](const std::string& name) { events.push_back("lost " + name); };
@@ -194,6 +195,8 @@ class Node {
   std::string started = "(starting)";
   std::vector<std::string> events;
   bool reports_singleton = false;
+  // A node that gossip has declared dead.
+  NodeAddress departed;
   std::shared_ptr<Registry> registry;
 
  private:
@@ -300,6 +303,20 @@ TEST_CASE("without a watch, resolved names expire") {
   CHECK(b.resolve("x") == "10.0.0.1:1");
   pass(world, 5s, {&a, &b});
   CHECK(b.resolve("x") == "actor_not_found");
+}
+
+TEST_CASE("the names of a node that has departed are not cached again while its session lasts") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1", false);
+  a.claim("x", true);
+  CHECK(b.resolve("x") == "10.0.0.1:1");
+  b.departed = "10.0.0.1:1";
+  b.registry->forget_node(b.departed);
+  CHECK(b.resolve("x") == "relocation_in_progress");
+  CHECK_FALSE(b.registry->cached("x").has_value());
+  b.departed = {};
+  CHECK(b.resolve("x") == "10.0.0.1:1");
 }
 
 TEST_CASE("the names of a node that has failed become free when its lease has expired") {

@@ -24,11 +24,15 @@ namespace goakt::cluster {
 // Concurrent lookups of a name share their requests.
 //
 // A cached name is dropped when the store reports the removal of its record or the end of its
-// owner's session. If the store has no watch, it expires after kCacheTime.
+// owner's session. If the store has no watch, it expires after kCacheTime, and the names of a node
+// that has departed are not resolved while its session is being ended.
 class Lookup {
  public:
+  // See RegistryOptions::has_departed. It is called outside the strand.
+  using HasDeparted = std::function<bool(const NodeAddress&)>;
+
   Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
-         std::size_t cache_size);
+         std::size_t cache_size, HasDeparted has_departed);
 
   // See Registry::resolve().
   coro::Task<Result<Address>> resolve(std::string name);
@@ -64,6 +68,7 @@ class Lookup {
   // Returns nothing if the store has no record of a running actor or of one that will be relocated.
   coro::Task<Result<std::optional<NameCache::Entry>>> read(const std::string& name,
                                                            Request& request);
+  coro::Task<Result<bool>> has_departed(NodeAddress node);
   bool is_fresh(TimePoint read_at) const;
   void outdate_requests();
   Shard& shard_of(const std::string& name);
@@ -73,6 +78,7 @@ class Lookup {
   StoreClient& store_;
   Session& session_;
   const Claims& claims_;
+  const HasDeparted has_departed_;
 
   std::unordered_map<std::string, Request> requests_;
   // Sessions, as text, and when they were last seen to last.

@@ -30,6 +30,9 @@ struct RegistryOptions {
   std::size_t cache_size = 100'000;
   // Returns the other members that are present. Must not block.
   std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
+  // Returns true if that node is not a member. Set it if this ends the session of a node, as
+  // RelocatorOptions::trusts_gossip does. Must not block.
+  std::function<bool(const NodeAddress&)> has_departed = {};
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, Version, bool asks_all, Store::Callback<void>)>

@@ -229,9 +229,14 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
     ++count;
     stop_duplicate(system, events, log, name);
   };
-  if (shared.map)
+  if (shared.map) {
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, std::move(singletons));
+    options.has_departed = [membership](const cluster::NodeAddress& node) {
+      return std::ranges::count(membership->peers(), node, &cluster::NodeMeta::remoting_address) ==
+             0;
+    };
+  }
   names->registry_ = Registry::create(*names->store_, runtime.clock(), std::move(options));
   if (shared.resolver) {
     shared.resolver->start({.on_state = obey_resolver(system, names->pause_, events, log),
