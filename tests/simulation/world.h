@@ -104,6 +104,7 @@ class World {
   bool cuts_refuse = false;
   void cut(MachineId from, MachineId to, Cut how);
   void heal();
+  Cut cut_between(MachineId from, MachineId to) const;
 
   // Called by machines to send data.
   void send(MachineId from, MachineId to, std::string packet);
@@ -216,7 +217,6 @@ class World {
   static TimePoint local(const Host& host, TimePoint time);
   static TimePoint global(const Host& host, TimePoint local_time);
   Duration delay();
-  Cut cut_between(MachineId from, MachineId to) const;
 
   End end(MachineId machine, StreamId stream) const {
     return {machine, machines_[machine].generation, stream};

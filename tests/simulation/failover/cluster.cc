@@ -21,6 +21,9 @@ const std::string kActors[] = {"singleton-a", "singleton-b", "singleton-with-rol
                                "actor-a",     "actor-b",     "actor-with-role"};
 // Gossip alone can need a minute to report a failure or to merge.
 constexpr Duration kRecoveryTime = 180s;
+// With etcd, for a lease, the relocator's idle interval and grace period, a request that is lost,
+// and an announcement that only a full exchange of gossip delivers.
+constexpr Duration kTakeOverTime = 90s;
 // In this time, the map copies its entries and the nodes check their records.
 constexpr Duration kRestTime = 10s;
 
@@ -93,6 +96,8 @@ void Cluster::run() {
       end_one_node();
     else if (dice < 6 && !options_.uses_etcd)
       split();
+    else if (dice < 5)
+      lose_store();
     else if (dice < 7)
       lose_majority();
     else
@@ -160,7 +165,7 @@ void Cluster::split() {
     std::swap(winners, losers);
   if (!has_lease && !should_win(winners, losers))
     for (const MachineId id : std::exchange(winners, {})) losers.push_back(id);
-  wait_until("split", kRecoveryTime, [this, &won = winners, &lost = losers] {
+  wait_until("progress", kRecoveryTime, [this, &won = winners, &lost = losers] {
     for (const MachineId id : lost) {
       if (node(id).is_working()) throw Violation("split", std::to_string(id) + " continues");
       if (!node(id).actors().empty()) return std::to_string(id) + " has actors";
@@ -171,6 +176,28 @@ void Cluster::split() {
     return check_working(won) + check_actors(won);
   });
   run_for(world.up_to(15s));
+}
+
+// A node that still gossips loses etcd, and another one may be killed before or after it pauses.
+void Cluster::lose_store() {
+  auto& random = world.random();
+  Ids healthy = running();
+  const MachineId id = random.chance(0.7) ? healthy.front() : any(healthy);
+  std::erase(healthy, id);
+  begin_moves();
+  separate({id}, {kEtcd});
+  run_for(world.up_to(2 * kEtcdLease));
+  if (healthy.size() > 1 && random.chance(0.7)) {
+    const MachineId killed = any(healthy);
+    std::erase(healthy, killed);
+    kill(killed);
+  }
+  wait_until("progress", kTakeOverTime, [&] {
+    for (const MachineId other : healthy)
+      if (!node(other).is_working())
+        throw Violation("progress", std::to_string(other) + " has paused");
+    return node(id).is_working() ? std::to_string(id) + " continues" : check_actors(healthy);
+  });
 }
 
 // Machines are lost for good. If those that are left do not win, an operator intervenes.
@@ -228,6 +255,9 @@ void Cluster::disturb() {
     }
     run_for(world.up_to(random.chance(0.5) ? 6s : 20s));
   }
+  // In the other rounds, the heal interrupts the failover.
+  if (options_.uses_etcd && random.chance(0.5))
+    wait_for_progress(find_healthy_majority(), kRecoveryTime);
 }
 
 void Cluster::recover() {
@@ -391,6 +421,46 @@ void Cluster::wait_until(const std::string& invariant, Duration most, const Chec
     if (world.now() >= end) throw Violation(invariant, problem);
     run_for(500ms);
   }
+}
+
+void Cluster::wait_for_progress(const Ids& healthy, Duration most) {
+  if (healthy.empty()) return;
+  log(text_of(healthy) + " must make progress");
+  const auto works = [this](MachineId id) {
+    return !frozen_.contains(id) && node(id).is_working();
+  };
+  wait_until("progress", most, [&] {
+    std::string problems;
+    for (const MachineId id : healthy)
+      if (!works(id)) problems += std::to_string(id) + " does not work. ";
+    for (const std::string& name : kActors)
+      if (!able_to_run(name, healthy).empty() &&
+          std::ranges::none_of(hosts_of(name, running()), works))
+        problems += name + " handles no messages. ";
+    return problems;
+  });
+}
+
+Cluster::Ids Cluster::find_healthy_majority() {
+  const Ids all = running();
+  for (const MachineId first : all) {
+    Ids healthy;
+    bool is_clear = true;
+    for (const MachineId id : all)
+      if (are_linked(id, kEtcd, Cut::none) && are_linked(id, first, Cut::none))
+        healthy.push_back(id);
+    for (const MachineId id : all) {
+      if (!are_linked(id, kEtcd, Cut::none)) continue;
+      const Cut expected = std::ranges::count(healthy, id) != 0 ? Cut::none : Cut::all;
+      for (const MachineId other : healthy) is_clear = is_clear && are_linked(id, other, expected);
+    }
+    if (is_clear && 2 * healthy.size() > all.size()) return healthy;
+  }
+  return {};
+}
+
+bool Cluster::are_linked(MachineId a, MachineId b, Cut how) const {
+  return world.cut_between(a, b) == how && world.cut_between(b, a) == how;
 }
 
 std::string Cluster::check_working(const Ids& ids) {

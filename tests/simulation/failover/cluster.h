@@ -28,6 +28,10 @@ namespace sim::failover {
 //   early: a member refuses actors while it has none.
 // - spawn: each spawn ends, and that of a singleton does not fail because the singleton exists.
 // - split: the side that the strategy names continues, and all others stop their actors.
+// - progress: while a fault lasts, the healthy members keep working, and every actor that they can
+//   run soon handles messages somewhere. With the map, they are the side that the strategy names
+//   in a single split. With etcd, they are a majority that reaches etcd and each other, or all that
+//   are left when one node loses only etcd and another one is killed.
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find
 //   each actor on the one node that runs it. Only a forwarder may have to correct a cached name.
 //
@@ -43,6 +47,9 @@ namespace sim::failover {
 //   record in that round (RecordCopies). With etcd, none has to. Nor has a singleton when
 //   machines are lost for good, even if it is moving, unless its start can fail or the last report
 //   of such a machine (KnownSingletons) has not arrived.
+// - With the map, successive splits may leave no side that continues, because a node that has
+//   paused needs all members. With etcd, a node that has a session and reaches only some of the
+//   healthy members may be on duty and unable to start an actor.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
 class Cluster {
  public:
@@ -62,6 +69,7 @@ class Cluster {
   // -- rounds
   void end_one_node();
   void split();
+  void lose_store();
   void lose_majority();
   void disturb();
   void recover();
@@ -85,6 +93,12 @@ class Cluster {
   void watch_records();
   void check_once(MachineId id);
   void wait_until(const std::string& invariant, Duration most, const Check& check);
+  // Waits until each actor that these nodes can run handles messages on some node.
+  void wait_for_progress(const Ids& healthy, Duration most);
+  // With etcd: returns the majority from which the current faults allow to demand progress, if any.
+  Ids find_healthy_majority();
+  // Returns true if both directions are in that state.
+  bool are_linked(MachineId a, MachineId b, Cut how) const;
   std::string check_working(const Ids& ids);
   // Checks that each actor that these nodes can run does so on exactly one of them.
   std::string check_actors(const Ids& ids);
