@@ -174,6 +174,10 @@ bool RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from
   return internal::deliver_if_room_or_dead_letter(system_, to, message);
 }
 
+void RemoteAccess::flush_tells() const {
+  system_.dispatcher.normal().drain_lanes();
+}
+
 void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
                                const Error& error) const {
   message.get()->origin = internal::origin_of_actor(from);

@@ -153,6 +153,9 @@ class GOAKT_API RemoteAccess {
   // As ReceiveContext::tell of the actor `from`, for threads that must not block. Returns false if
   // the target has a full mailbox that blocks its senders; the message is then unchanged.
   [[nodiscard]] bool tell_if_room(const Pid& to, Message& message, const Pid& from) const;
+  // Puts the tells that threads outside the runtime have sent into their mailboxes, so that later
+  // tells of another thread follow them.
+  void flush_tells() const;
   // Makes a dead letter of a tell of the actor `from` to the address `to`.
   void reject_tell(std::string to, Message message, const Pid& from, const Error& error) const;
 

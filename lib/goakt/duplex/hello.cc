@@ -39,6 +39,8 @@ void append_hello(wire::Buffer& out, FrameType type, const Hello& hello) {
   body.set_initial_credits(hello.window);
   body.set_max_concurrent_large_transfers(hello.max_chunk_groups);
   body.set_is_goaktd(hello.is_goaktd);
+  body.set_stream(hello.stream);
+  body.set_attempt(hello.attempt);
   append_frame(out, {.type = type, .lane = hello.lane}, body.SerializeAsString());
 }
 
@@ -51,7 +53,11 @@ tl::expected<Hello, wire::RemoteError> parse_hello(const Frame& frame, FrameType
   if (lane_of(body) != frame.lane) return refuse(invalid_argument, "invalid HELLO lane");
   if (body.revision() == 0) return refuse(invalid_argument, "capability revision below baseline");
 
-  Hello hello{.revision = body.revision(), .lane = frame.lane, .is_goaktd = body.is_goaktd()};
+  Hello hello{.revision = body.revision(),
+              .lane = frame.lane,
+              .is_goaktd = body.is_goaktd(),
+              .stream = body.stream(),
+              .attempt = body.attempt()};
   if (body.compression() <= static_cast<std::uint32_t>(net::Compression::brotli))
     hello.compression = static_cast<net::Compression>(body.compression());
   hello.max_frame_size = std::max(body.max_frame_size(), wire::kSmallestMaxFrameSize);

@@ -35,6 +35,10 @@ struct Hello {
   std::uint32_t max_chunk_groups = 4;                           // that are incomplete at one time
   // Our addition. It enables acknowledged tells and complete errors.
   bool is_goaktd = false;
+  // Also ours, in the HELLO of a connection of tells. The connections that a sender opens one after
+  // the other have the same random `stream`, which is not 0, and ascending values of `attempt`.
+  std::uint64_t stream = 0;
+  std::uint64_t attempt = 0;
 
   friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -21,6 +21,8 @@ class MessageLite;
 
 namespace goakt::remoting {
 
+struct TellSource;
+
 // A request of a peer. Its views are valid until the handler returns.
 struct Request {
   std::string_view body;
@@ -29,6 +31,8 @@ struct Request {
   net::Endpoint peer = {};            // the other end of the connection
   // The peer has identified itself as a goaktd, so the response need not be GoAkt's.
   bool is_from_goaktd = false;
+  // Null unless the request has arrived on a goaktd's connection of tells.
+  const TellSource* source = nullptr;
 };
 
 // Writes the response of one request to its connection. Call write() or abort(), once.

@@ -38,7 +38,9 @@ void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& 
   if (identity == PeerIdentity::node) handlers = handlers_;
   if (options.protocols.protocol != Protocol::legacy)
     return Acceptor::start(node_->runtime, std::move(handlers), std::move(transport),
-                           {options.protocols, {options.max_frame_size, peer}});
+                           {options.protocols,
+                            {options.max_frame_size, peer},
+                            identity == PeerIdentity::node ? &node_->tell_streams : nullptr});
   Transport& started = *transport;
   started.start_compression(started.compression());
   started.start(std::make_shared<Session>(std::move(handlers), std::move(transport),

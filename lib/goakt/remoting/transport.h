@@ -43,6 +43,10 @@ class Transport {
   virtual void pause() = 0;
   virtual void resume() = 0;
   virtual void close() = 0;
+
+  // Closes the stream, and discards the bytes that have not reached the peer.
+  virtual void reset() { close(); }
+
   // Runs the task on the transport's thread. Returns false if that thread has ended. Thread-safe.
   virtual bool post(net::Function<void()> task) = 0;
 };

@@ -463,6 +463,44 @@ TEST_CASE("a peer that is not a goaktd gets the duplex protocol only if that is 
   }
 }
 
+TEST_CASE("tells on an older connection of a sender are discarded after a newer one") {
+  std::atomic<int> next = 0;
+  const SocketNode far;
+  REQUIRE(far.system->spawn<Sequence>("sequence", SpawnOptions(), &next));
+  const auto hello = [](std::uint64_t stream, std::uint64_t attempt) {
+    return duplex::Hello{.lane = 1, .is_goaktd = true, .stream = stream, .attempt = attempt};
+  };
+  const auto is_accepted = [&](RawPeer& peer, const std::string& text) {
+    const std::string frame =
+        request_of<internalpb::RemoteTellRequest>(far.path("sequence"), {text});
+    peer.send({.correlation = 1,
+               .type = wire::kTellType,
+               .payload = wire::parse_frame(frame, wire::FrameKind::request)->body});
+    const auto reply = peer.receive();
+    return reply && reply->type == "internalpb.RemoteTellResponse";
+  };
+  const RawSocket first(far.endpoint()), second(far.endpoint()), third(far.endpoint()),
+      fourth(far.endpoint());
+  RawPeer older(first, duplex::Role::dialer, hello(7, 1));
+  RawPeer delayed(second, duplex::Role::dialer, hello(7, 2));
+  RawPeer newer(third, duplex::Role::dialer, hello(7, 3));
+  RawPeer other(fourth, duplex::Role::dialer, hello(8, 1));
+  REQUIRE(older.dial());
+  CHECK(is_accepted(older, "0"));
+  REQUIRE(newer.dial());
+  CHECK(is_accepted(newer, "1"));
+  CHECK(!is_accepted(older, "2"));
+  REQUIRE(delayed.dial());
+  CHECK(!is_accepted(delayed, "2"));
+  REQUIRE(other.dial());
+  CHECK(is_accepted(other, "x"));
+  CHECK(is_accepted(newer, "x"));
+  const SocketNode near;
+  const auto total =
+      near.pid(far.endpoint().port(), "sequence").ask<Int32Value>(Int32Value(), kTimeout);
+  CHECK(total.value_or(Int32Value()).value() == 2);
+}
+
 TEST_CASE("GoAkt's three forms of a tell arrive in order, and its errors are replies") {
   std::atomic<int> next = 0;
   const SocketNode far({}, {.protocols = kWithGoakt});

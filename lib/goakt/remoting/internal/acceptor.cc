@@ -57,8 +57,10 @@ std::size_t Acceptor::open_duplex(std::string_view bytes) {
   if (!theirs->is_goaktd && !options_.protocols.allow_duplex_with_goakt) return close(bytes);
   const duplex::Hello agreed = duplex::negotiate(own_hello(transport_, theirs->lane), *theirs);
   if (!send_hello(transport_, duplex::FrameType::hello_ack, agreed)) return close(bytes);
-  session_ =
-      DuplexSession::start(runtime_, handlers_, std::move(unopened_), agreed, options_.session);
+  DuplexSession::Options session = options_.session;
+  if (agreed.is_goaktd && theirs->stream != 0 && options_.streams != nullptr)
+    session.source = options_.streams->open(theirs->stream, theirs->attempt);
+  session_ = DuplexSession::start(runtime_, handlers_, std::move(unopened_), agreed, session);
   const std::size_t hello = (*frame)->size();
   return hello + begin(agreed.compression, bytes.substr(hello));
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/remoting/internal/duplex_session.h"
+#include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/remoting/protocol.h"
 #include "goakt/remoting/request.h"
 #include "goakt/remoting/transport.h"
@@ -25,6 +26,8 @@ class Acceptor final : public net::ConnectionHandler,
   struct Options {
     ProtocolOptions protocols;
     DuplexSession::Options session;
+    // Null for a peer that is not a node. The handlers keep it alive.
+    TellStreams* streams = nullptr;
   };
 
   static void start(const RemoteAccess& runtime, std::shared_ptr<const Handlers> handlers,

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/connector.h"
 
+#include "goakt/base/random.h"
 #include "goakt/remoting/internal/legacy_connection.h"
 
 #include <chrono>
@@ -23,6 +24,7 @@ Connector::Connector(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer
       max_silence_(options.tell_timeout),
       host_(std::move(host)),
       port_(port),
+      stream_(Rng::local()() | 1),
       protocol_(protocols_.protocol) {}
 
 void Connector::connect_duplex(Traffic traffic, Done done) {
@@ -36,14 +38,17 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
     }
     done(std::move(made));
   };
+  DuplexConnection::Options options{traffic, protocols_.allow_duplex_with_goakt, max_silence_};
+  if (traffic == Traffic::tells) {
+    options.stream = stream_;
+    options.attempt = ++attempts_;
+  }
   dialer_->dial(host_, port_,
-                [self, traffic,
+                [self, options,
                  opened = std::move(opened)](Result<std::unique_ptr<Transport>> dialed) mutable {
                   if (!dialed) return opened(unexpected(std::move(dialed).error()));
-                  DuplexConnection::start(
-                      self->runtime_, *std::move(dialed),
-                      {traffic, self->protocols_.allow_duplex_with_goakt, self->max_silence_},
-                      std::move(opened));
+                  DuplexConnection::start(self->runtime_, *std::move(dialed), options,
+                                          std::move(opened));
                 });
 }
 

@@ -6,6 +6,7 @@
 #include "goakt/remoting/transport.h"
 
 #include <atomic>
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -42,6 +43,9 @@ class Connector final : public std::enable_shared_from_this<Connector> {
   const Duration max_silence_;
   const std::string host_;
   const std::uint16_t port_;
+  // See duplex::Hello.
+  const std::uint64_t stream_;
+  std::atomic<std::uint64_t> attempts_{0};
   std::atomic<Protocol> protocol_;  // `automatic` while it is unknown
   std::atomic<TimePoint> next_probe_{TimePoint::max()};
 };

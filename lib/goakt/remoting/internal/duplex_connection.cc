@@ -56,9 +56,11 @@ void DuplexConnection::start(const RemoteAccess& runtime, std::unique_ptr<Transp
       std::make_shared<DuplexConnection>(runtime, std::move(transport), options, std::move(opened));
   started.start(connection);
   connection->wake_at(connection->silent_since_ + options.max_silence);
+  duplex::Hello hello = own_hello(started, static_cast<std::uint8_t>(options.traffic));
+  hello.stream = options.stream;
+  hello.attempt = options.attempt;
   // If this fails, the transport reports its end.
-  static_cast<void>(send_hello(started, duplex::FrameType::hello,
-                               own_hello(started, static_cast<std::uint8_t>(options.traffic))));
+  static_cast<void>(send_hello(started, duplex::FrameType::hello, hello));
 }
 
 DuplexConnection::DuplexConnection(const RemoteAccess& runtime,
@@ -234,7 +236,13 @@ void DuplexConnection::fall_back() {
 void DuplexConnection::end(const Error& why) {
   if (std::exchange(state_, State::closed) == State::closed) return;
   const auto self = shared_from_this();
-  transport_->close();
+  // A request that is reported as failed must not be sent later by the kernel.
+  const bool is_silent =
+      is_answer_due_ && runtime_.clock().now() >= silent_since_ + options_.max_silence;
+  if (in_flight_.empty() && !is_silent)
+    transport_->close();
+  else
+    transport_->reset();
   if (auto opened = std::exchange(opened_, {})) opened(unexpected(why.clone()));
   report_closed();
   for (auto& [correlation, request] : std::exchange(in_flight_, {}))

@@ -19,13 +19,16 @@ enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
 //
 // A request that times out affects no other one. Tells have no deadline, because a peer whose
 // mailbox is full acknowledges them late. Instead, the peer must answer pings while anything is in
-// flight. If it does not, a connection of tells is closed; others take no further requests.
+// flight. If it does not, a connection of tells is reset; others take no further requests.
 class DuplexConnection final : public ClientConnection, private duplex::Receiver {
  public:
   struct Options {
     Traffic traffic;
     bool allow_goakt;
     Duration max_silence;  // also of the handshake
+    // See duplex::Hello.
+    std::uint64_t stream = 0;
+    std::uint64_t attempt = 0;
   };
 
   // Gets the connection after the handshake, or null if the peer does not speak duplex.

@@ -181,7 +181,8 @@ void DuplexSession::handle(std::string_view type, std::string_view metadata, std
                   .metadata = *std::move(parsed),
                   .deadline = {},
                   .peer = options_.peer,
-                  .is_from_goaktd = channel_.agreed().is_goaktd};
+                  .is_from_goaktd = channel_.agreed().is_goaktd,
+                  .source = options_.source.stream ? &options_.source : nullptr};
   if (request.metadata.remaining)
     request.deadline = time_after(runtime_.clock().now(), *request.metadata.remaining);
   (*handler)(request, Responder(std::make_shared<Writer>(shared_from_this(), origin)));

@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/net/connection.h"
+#include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/remoting/request.h"
 #include "goakt/remoting/transport.h"
 
@@ -27,6 +28,7 @@ class DuplexSession final : public net::ConnectionHandler,
   struct Options {
     std::uint32_t max_request_size;
     net::Endpoint peer;
+    TellSource source = {};
   };
 
   // The transport must have been started, with a handler that passes its events to the result.

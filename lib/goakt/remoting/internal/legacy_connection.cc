@@ -45,7 +45,6 @@ void LegacyConnection::check_deadline() {
   timer_at_ = TimePoint::max();
   if (!is_open_ || in_flight_.empty()) return;
   if (in_flight_.front().deadline > runtime_.clock().now()) return schedule_timeout();
-  transport_->close();
   end(Error(ErrorCode::request_timeout));
 }
 
@@ -55,7 +54,6 @@ std::size_t LegacyConnection::on_data(std::string_view bytes) {
   while (is_open_ && consumed < bytes.size()) {
     const auto frame = wire::next_frame(bytes.substr(consumed));
     if (!frame || in_flight_.empty()) {
-      transport_->close();
       end(Error(ErrorCode::invalid_response));
       break;
     }
@@ -74,13 +72,14 @@ void LegacyConnection::on_close(Status why) {
 
 void LegacyConnection::close() {
   on_closed({});
-  if (is_open_) transport_->close();
   end(Error(ErrorCode::connection_lost));
 }
 
 void LegacyConnection::end(const Error& why) {
   const auto self = shared_from_this();
-  is_open_ = false;
+  // A request that is reported as failed must not be sent later by the kernel.
+  if (std::exchange(is_open_, false))
+    in_flight_.empty() ? transport_->close() : transport_->reset();
   report_closed();
   for (InFlightRequest& request : std::exchange(in_flight_, {}))
     request.on_response(unexpected(why.clone()));

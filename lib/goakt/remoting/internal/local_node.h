@@ -6,6 +6,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remoting/client.h"
+#include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/remoting/request.h"
 #include "goakt/remoting/service.h"
 #include "goakt/wire/remote_error.h"
@@ -43,6 +44,7 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   ActorSystem& system;
   const RemoteAccess runtime;
   const ServiceOptions options;
+  TellStreams tell_streams{runtime};
 
   // Returns goakt://SYSTEM@HOST:PORT/NAME.
   std::string address_of(std::string_view name) const { return prefix_ + std::string(name); }

@@ -1,10 +1,12 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
+#include "goakt/base/mutex.h"
 #include "goakt/message/context.h"
 #include "goakt/remoting/internal/ask_batch.h"
 #include "goakt/remoting/internal/async_request.h"
 #include "goakt/remoting/internal/local_node.h"
 #include "goakt/remoting/internal/payloads.h"
+#include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/wire/batch.h"
 #include "goakt/wire/durations.h"
 
@@ -138,12 +140,31 @@ class TellBatchDelivery {
   Pid sender_;
 };
 
+// Calls `deliver` and returns true, unless the sender has replaced the connection.
+template <class Deliver>
+bool if_current(const TellSource* source, const Deliver& deliver) {
+  if (source == nullptr || !source->stream) {
+    deliver();
+    return true;
+  }
+  TellStream& stream = *source->stream;
+  MutexLock lock(stream.mutex);
+  if (stream.attempt != source->attempt) return false;
+  deliver();
+  return true;
+}
+
+wire::RemoteError replaced_connection() {
+  return {RemoteCode::unavailable, "the sender has replaced this connection"};
+}
+
 // A request that waits for space in a mailbox with the overflow policy `block`. It is acknowledged
 // when all its messages have been delivered; until then, its connection handles no other request.
 struct PendingTells {
   std::string body;  // `batch` has views into it
   wire::Batch batch;
   bool is_from_goaktd = false;
+  TellSource source;
   ContextRef context;
   std::size_t next = 0;
   std::vector<std::string> missing;
@@ -154,13 +175,17 @@ void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
   constexpr auto kRetryInterval = std::chrono::milliseconds(1);
   const TimePoint then = node.runtime.clock().now() + kRetryInterval;
   node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
-    // Otherwise, these tells could arrive after later ones that take a new connection.
+    // The sender has recorded these tells as dead letters.
     if (pending->responder.is_abandoned()) return;
     if (auto enabled = node.check_enabled(); !enabled)
       return pending->responder.fail(enabled.error());
-    pending->next =
-        TellBatchDelivery(node, pending->is_from_goaktd, pending->context, pending->missing)
-            .deliver(pending->batch, pending->next);
+    const auto deliver = [&] {
+      pending->next =
+          TellBatchDelivery(node, pending->is_from_goaktd, pending->context, pending->missing)
+              .deliver(pending->batch, pending->next);
+    };
+    if (!if_current(&pending->source, deliver))
+      return pending->responder.fail(replaced_connection());
     if (pending->next == pending->batch.messages.size())
       return acknowledge_tells(pending->responder, pending->missing);
     deliver_later(node, pending);
@@ -175,17 +200,21 @@ void tell(LocalNode& node, const Request& request, Responder responder) {
   auto context = node.context_of(request.metadata.headers, request.is_from_goaktd);
   if (!context) return responder.fail(context.error());
   std::vector<std::string> missing;
-  const std::size_t next =
-      TellBatchDelivery(node, request.is_from_goaktd, *context, missing).deliver(batch, 0);
+  std::size_t next = 0;
+  const auto deliver = [&] {
+    next = TellBatchDelivery(node, request.is_from_goaktd, *context, missing).deliver(batch, 0);
+  };
+  if (!if_current(request.source, deliver)) return responder.fail(replaced_connection());
   if (next == batch.messages.size()) return acknowledge_tells(responder, missing);
-  auto pending =
-      std::make_shared<PendingTells>(PendingTells{.body = std::string(request.body),
-                                                  .batch = {},
-                                                  .is_from_goaktd = request.is_from_goaktd,
-                                                  .context = *std::move(context),
-                                                  .next = next,
-                                                  .missing = std::move(missing),
-                                                  .responder = std::move(responder)});
+  auto pending = std::make_shared<PendingTells>(
+      PendingTells{.body = std::string(request.body),
+                   .batch = {},
+                   .is_from_goaktd = request.is_from_goaktd,
+                   .source = request.source != nullptr ? *request.source : TellSource(),
+                   .context = *std::move(context),
+                   .next = next,
+                   .missing = std::move(missing),
+                   .responder = std::move(responder)});
   // Cannot fail, because the same bytes have been parsed above.
   static_cast<void>(wire::parse_tell(pending->body, pending->batch));
   deliver_later(node, std::move(pending));

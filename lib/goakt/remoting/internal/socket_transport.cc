@@ -29,6 +29,8 @@ class SocketTransport final : public Transport {
 
   void close() override { connection_.close(); }
 
+  void reset() override { connection_.reset(); }
+
   bool post(net::Function<void()> task) override { return connection_.post(std::move(task)); }
 
  private:

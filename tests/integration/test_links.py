@@ -1,0 +1,82 @@
+"""Tests tells and death watch between two nodes whose connections fail or are congested."""
+import contextlib
+import itertools
+import pathlib
+import time
+
+import pytest
+
+from support import build
+from support.admin import create_actor, metric, post
+from support.cluster import NO_DRAIN, PATIENT_MAP, rows, start_node
+from support.network import PORTS
+from support.waiting import DEADLINE, eventually
+
+FLAGS = (f"--plugin={build.plugin('behaviours_plugin')}", "--system.relocation=false", NO_DRAIN, *PATIENT_MAP)
+
+
+def ask(node, actor, message_type, message):
+    status, document = post(node, f"/v1/actors/{actor}/ask", {"type": message_type, "message": message, "timeoutMs": 1000 * DEADLINE // 2})
+    assert status == 200, document
+    return document["message"]
+
+
+def call(node, caller, verb, target="", action=""):
+    """Lets an actor make a call, and returns the codes of its error."""
+    return ask(node, caller, "behaviours.Call", {"verb": verb, "target": target, "message": {"action": action}}).get("codes", [])
+
+
+def journal(node, actor):
+    return ask(node, actor, "behaviours.Do", {"action": "journal"}).get("text", "").split()
+
+
+def connect(near, caller, far, target, kind="behaviours.player"):
+    """Spawns two actors, of which the caller holds a handle to the target."""
+    create_actor(far, {"name": target, "kind": kind, "placement": "local"})
+    create_actor(near, {"name": caller, "kind": "behaviours.player", "placement": "local"})
+    eventually("the target is found", lambda: call(near, caller, "hold", target) == [])
+
+
+def wait_for_both(near, far):
+    for node in (near, far):
+        eventually("both are members", lambda node=node: len(rows(node.ready(), "members")[0]) == 2)
+
+
+@contextlib.contextmanager
+def two_nodes(folder, hosts):
+    with start_node(folder, hosts, 0, flags=FLAGS) as near, start_node(folder, hosts, 1, flags=FLAGS) as far:
+        wait_for_both(near, far)
+        yield near, far
+
+
+def is_sending_after_close(host):
+    """Returns true if the kernel of the host still sends the bytes of a closed connection to a remoting port."""
+    fin_wait_1 = "04"
+    sockets = [line.split() for line in pathlib.Path(f"/proc/{host.holder.pid}/net/tcp").read_text(encoding="ascii").splitlines()]
+    return any(socket[2].endswith(f":{PORTS['remoting']:04X}") and socket[3] == fin_wait_1 for socket in sockets)
+
+
+@pytest.mark.slow
+def test_tells_keep_their_order_when_packets_are_dropped(folder, network):
+    hosts = network.hosts[:2]
+    with two_nodes(folder, hosts) as (near, far):
+        connect(near, "sender", far, "receiver")
+        numbers = itertools.count()
+
+        def tell_until(what, condition):
+            def step():
+                call(near, "sender", "try-tell", action=str(next(numbers)))
+                return condition()
+            eventually(what, step)
+
+        tell_until("tells arrive", lambda: journal(far, "receiver"))
+        hosts[1].drop(hosts[0], port=PORTS["remoting"])
+        # The next retransmission on the old connection is then several seconds away.
+        end = time.monotonic() + 7
+        tell_until("the connection is given up", lambda: time.monotonic() > end and metric(near, "goakt_remoting_tells_failed_total") > 0)
+        hosts[1].heal()
+        first_after = next(numbers)
+        tell_until("tells arrive again", lambda: max(map(int, journal(far, "receiver"))) > first_after)
+        eventually("the old connection has ended", lambda: not is_sending_after_close(hosts[0]))
+        arrived = [int(number) for number in journal(far, "receiver")]
+        assert arrived == sorted(set(arrived))
