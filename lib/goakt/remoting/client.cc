@@ -6,6 +6,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/first_result.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/remoting/internal/endpoints.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/metadata.h"
@@ -42,7 +43,9 @@ class CallbackCall : FirstResult<std::string> {
 }  // namespace
 
 Client::Client(ActorSystem& system, std::shared_ptr<Dialer> dialer, ClientOptions options)
-    : runtime_(system), dialer_(std::move(dialer)), options_(complete(std::move(options))) {}
+    : runtime_(system),
+      options_(complete(std::move(options))),
+      endpoints_(std::make_shared<Endpoints>(runtime_, std::move(dialer), options_)) {}
 
 Client::~Client() {
   close(Duration::zero());
@@ -59,17 +62,13 @@ Result<Pid> Client::pid_of(const Address& address) {
 Result<RemoteActor> Client::remote_actor(const Address& address) {
   if (address.port() <= 0 || address.port() > std::numeric_limits<std::uint16_t>::max())
     return fail(ErrorCode::invalid_argument, address.text() + " has no valid port");
-  return RemoteActor{address, endpoint_of(std::string(address.host()),
-                                          static_cast<std::uint16_t>(address.port()))};
-}
-
-std::shared_ptr<RemoteEndpoint> Client::endpoint_of(const std::string& host, std::uint16_t port) {
-  MutexLock lock(mutex_);
-  auto& found = endpoints_[host + ':' + std::to_string(port)];
-  if (found) return found;
-  found = std::make_shared<RemoteEndpoint>(runtime_, dialer_, options_, host, port);
-  if (is_closed_) found->close(runtime_.clock().now());
-  return found;
+  auto endpoint = endpoints_->find_or_add(
+      std::string(address.host()), static_cast<std::uint16_t>(address.port()), kMaxEndpoints);
+  if (!endpoint)
+    return fail(ErrorCode::invalid_argument, "cannot address " + address.text() +
+                                                 ": this node has handles to the actors of " +
+                                                 std::to_string(kMaxEndpoints) + " nodes already");
+  return RemoteActor{address, std::move(endpoint)};
 }
 
 std::future<Result<std::string>> Client::send(const std::string& host, std::uint16_t port,
@@ -88,7 +87,7 @@ void Client::send(const std::string& host, std::uint16_t port,
   wire::Buffer bytes;
   Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);
   if (!written) return done(unexpected(std::move(written).error()));
-  endpoint_of(host, port)
+  endpoints_->find_or_add(host, port)
       ->call(net::Bytes::own(std::move(bytes)), time_after(runtime_.clock().now(), timeout),
              [pending = std::make_shared<CallbackCall>(std::move(done))](
                  Result<std::string_view> result) { pending->set(std::move(result)); });
@@ -109,7 +108,7 @@ void Client::send(const std::string& host, std::uint16_t port,
   runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
     if (const auto late = weak.lock()) late->set(fail(ErrorCode::request_timeout));
   });
-  const auto endpoint = endpoint_of(host, port);
+  const auto endpoint = endpoints_->find_or_add(host, port);
   auto on_response = [pending](Result<std::string_view> result) {
     pending->set(std::move(result));
   };
@@ -146,29 +145,15 @@ Result<Pid> Client::lookup(const std::string& host, std::uint16_t port, const st
 }
 
 std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t port) {
-  return endpoint_of(host, port)->lost_connections();
+  return endpoints_->find_or_add(host, port)->lost_connections();
 }
 
 ClientStats Client::stats() {
-  std::map<std::string, std::shared_ptr<RemoteEndpoint>> all;
-  {
-    MutexLock lock(mutex_);
-    all = endpoints_;
-  }
-  ClientStats sums;
-  for (const auto& [name, endpoint] : all) endpoint->add_stats(sums);
-  return sums;
+  return endpoints_->stats();
 }
 
 void Client::close(Duration timeout) {
-  std::map<std::string, std::shared_ptr<RemoteEndpoint>> all;
-  {
-    MutexLock lock(mutex_);
-    if (std::exchange(is_closed_, true)) return;
-    all = endpoints_;
-  }
-  const TimePoint limit = time_after(runtime_.clock().now(), timeout);
-  for (const auto& [name, endpoint] : all) endpoint->close(limit);
+  endpoints_->close(timeout);
 }
 
 }  // namespace goakt::remoting

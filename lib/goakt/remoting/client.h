@@ -6,7 +6,6 @@
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/net/function.h"
 #include "goakt/remoting/protocol.h"
@@ -20,7 +19,6 @@
 #include <cstdint>
 #include <functional>
 #include <future>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -31,7 +29,7 @@ class MessageLite;
 
 namespace goakt::remoting {
 
-class RemoteEndpoint;
+class Endpoints;
 
 // The defaults are GoAkt's where GoAkt has the option.
 struct ClientOptions {
@@ -44,6 +42,8 @@ struct ClientOptions {
   Duration call_timeout = std::chrono::seconds(5);  // of lookup()
   std::size_t max_idle_connections = 32;            // per node
   Duration idle_timeout = std::chrono::seconds(1200);
+  // A connection is closed when it has not been used for between one and two of these intervals.
+  Duration sweep_interval = std::chrono::minutes(5);
   ProtocolOptions protocols = {};
 };
 
@@ -55,6 +55,7 @@ struct ClientStats {
   std::uint64_t requests = 0;          // asks and others that wait for a response
   std::uint64_t failed_requests = 0;   // without a response
   std::uint64_t lost_connections = 0;  // of tells
+  std::uint64_t endpoints = 0;         // the nodes for which it has state now
 };
 
 // Sends messages and requests to other nodes. Creates the handles (Pids) of remote actors, whose
@@ -66,6 +67,8 @@ class GOAKT_API Client {
  public:
   // Beyond this number, unused handles are evicted (HandleTable).
   static constexpr std::size_t kKeptHandles = 262'144;
+  // Beyond this number of nodes, there are no handles for the actors of further ones.
+  static constexpr std::size_t kMaxEndpoints = 65'536;
 
   // The connection that a request takes.
   enum class Connection : std::uint8_t {
@@ -82,7 +85,7 @@ class GOAKT_API Client {
 
   // Returns the handle for an address, without checking that a remote actor exists. Does not block.
   // Errors: actor_not_found if the address belongs to this node and no such actor exists;
-  // invalid_argument if the address has no valid port.
+  // invalid_argument if the address has no valid port, and beyond kMaxEndpoints.
   [[nodiscard]] Result<Pid> pid_of(const Address& address);
   // The same without a handle, for an address of another node.
   [[nodiscard]] Result<RemoteActor> remote_actor(const Address& address);
@@ -136,15 +139,9 @@ class GOAKT_API Client {
   void close(Duration timeout);
 
  private:
-  std::shared_ptr<RemoteEndpoint> endpoint_of(const std::string& host, std::uint16_t port);
-
   const RemoteAccess runtime_;
-  const std::shared_ptr<Dialer> dialer_;
   const ClientOptions options_;
-  Mutex mutex_;
-  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
-  // By host:port.
-  std::map<std::string, std::shared_ptr<RemoteEndpoint>> endpoints_ GOAKT_GUARDED_BY(mutex_);
+  const std::shared_ptr<Endpoints> endpoints_;
   // By address.
   HandleTable handles_{runtime_, kKeptHandles};
 };

@@ -291,6 +291,9 @@ void remoting_traffic(Exposition& out, node::Node& node) {
               static_cast<double>(sent.failed_requests));
   out.counter("goakt_remoting_connections_lost_total", "Connections for tells that have ended.",
               static_cast<double>(sent.lost_connections));
+  out.gauge("goakt_remoting_endpoints",
+            "Other nodes that are in use, or to whose actors handles exist.",
+            static_cast<double>(sent.endpoints));
   out.gauge("goakt_remoting_inbound_connections", "Open connections from other nodes.",
             static_cast<double>(node.remoting()->inbound_connections()));
 }

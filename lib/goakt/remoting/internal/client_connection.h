@@ -24,16 +24,29 @@ class ClientConnection : public net::ConnectionHandler,
   // Always calls `on_response`, on an error possibly before it returns.
   virtual void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) = 0;
 
+  // Like send(), but the request may wait for the next flush(), to be written together with others.
+  virtual void enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) {
+    send(std::move(frame), deadline, std::move(on_response));
+  }
+
+  virtual void flush() {}
+
   // Sets a function that is called when the connection takes no further requests, before the
   // handlers of requests in flight get an error. It is not called after close().
   void on_closed(net::Function<void()> callback) { on_closed_ = std::move(callback); }
 
+  // Returns true while the connection takes requests.
+  virtual bool is_open() const = 0;
   virtual bool is_duplex() const = 0;
 
   // Runs the task on the transport's thread. Returns false if that thread has ended.
   virtual bool post(net::Function<void()> task) = 0;
 
+  // Requests in flight fail, and the connection is then reset.
   virtual void close() = 0;
+
+  // Closes the connection. One of asks or other requests first waits for those in flight.
+  virtual void retire() { close(); }
 
  protected:
   struct InFlightRequest {

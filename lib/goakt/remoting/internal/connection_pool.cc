@@ -133,10 +133,17 @@ void ConnectionPool::add_stats(ClientStats& sums) {
 }
 
 void ConnectionPool::close() {
-  std::vector<IdleConnection> closing;
   {
     MutexLock lock(mutex_);
     is_closed_ = true;
+  }
+  close_idle();
+}
+
+void ConnectionPool::close_idle() {
+  std::vector<IdleConnection> closing;
+  {
+    MutexLock lock(mutex_);
     closing = std::exchange(idle_, {});
   }
   for (const IdleConnection& idle : closing)

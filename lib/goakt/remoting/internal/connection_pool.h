@@ -28,6 +28,8 @@ class ConnectionPool final : public std::enable_shared_from_this<ConnectionPool>
 
   void add_stats(ClientStats& sums);
 
+  // Closes the connections that have no request.
+  void close_idle();
   // Rejects further requests and closes idle connections at once, the others after their response.
   void close();
 

@@ -212,6 +212,8 @@ void DuplexConnection::tick() {
 }
 
 void DuplexConnection::retire() {
+  // Tells have no deadline, so the wait for them might not end.
+  if (options_.traffic == Traffic::tells) return close();
   if (state_ == State::open) state_ = State::retired;
   flush();
 }

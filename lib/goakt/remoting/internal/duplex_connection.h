@@ -43,17 +43,17 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
 
   void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
 
+  bool is_open() const override { return state_ == State::open; }
+
   bool is_duplex() const override { return true; }
 
   bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
 
   void close() override;
 
-  // Like send(), but the request is written by the next flush(), together with others.
-  void enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response);
-  void flush();
-  // Closes the connection when the requests in flight have ended.
-  void retire();
+  void enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
+  void flush() override;
+  void retire() override;
 
   std::size_t on_data(std::string_view bytes) override;
 

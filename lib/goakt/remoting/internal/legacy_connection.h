@@ -27,7 +27,7 @@ class LegacyConnection final : public ClientConnection {
   // If there is no response by `deadline`, the connection is closed.
   void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
 
-  bool is_open() const noexcept { return is_open_; }
+  bool is_open() const override { return is_open_; }
 
   bool is_duplex() const override { return false; }
 

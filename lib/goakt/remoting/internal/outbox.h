@@ -48,6 +48,8 @@ class Outbox {
   // Reuses the memory of an acknowledged frame for a later one.
   void recycle(std::shared_ptr<TellFrame> frame);
 
+  void free_spare_frames() { spare_frames_.clear(); }
+
   bool is_empty() const noexcept { return messages_ == 0; }
 
   // The number of frames that no message can be added to any more.

@@ -4,7 +4,6 @@
 #include "goakt/base/clock.h"
 #include "goakt/net/function.h"
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -30,9 +29,17 @@ class TellOrder {
     return std::hash<std::string_view>()(receiver.name()) % kSlots;
   }
 
-  void add_tell(std::size_t slot) { last_tell_[slot] = ++tells_; }
+  void add_tell(std::size_t slot) {
+    if (last_tell_.empty()) last_tell_.resize(kSlots);
+    last_tell_[slot] = ++tells_;
+  }
 
-  bool has_pending_tell(std::size_t slot) const { return last_tell_[slot] > finished_; }
+  // Requires that no tell is pending.
+  void free_slots() { last_tell_ = std::vector<std::uint64_t>(); }
+
+  bool has_pending_tell(std::size_t slot) const {
+    return tells_ != finished_ && last_tell_[slot] > finished_;
+  }
 
   // Keeps the request until the tells of the slot have finished, or until it expires.
   void hold(std::size_t slot, Request request) {
@@ -77,7 +84,7 @@ class TellOrder {
 
   std::uint64_t tells_ = 0;
   std::uint64_t finished_ = 0;
-  std::array<std::uint64_t, kSlots> last_tell_ = {};
+  std::vector<std::uint64_t> last_tell_;  // by slot; empty while the peer is idle
   Requests held_;
   std::size_t held_bytes_ = 0;
 };

@@ -1,0 +1,283 @@
+#include "goakt/remoting/internal/tell_sender.h"
+
+#include "goakt/actor/directory.h"
+#include "goakt/base/errors.h"
+#include "goakt/remoting/internal/response.h"
+#include "goakt/wire/batch.h"
+
+#include <algorithm>
+#include <chrono>
+#include <internal/remoting.pb.h>
+#include <thread>
+#include <utility>
+
+namespace goakt::remoting {
+
+namespace {
+
+// How often the requests that wait for tells are checked for their deadlines.
+constexpr auto kExpiryInterval = std::chrono::milliseconds(250);
+
+// Bytes of a frame that the sender keeps while they are sent; see net::Bytes::own.
+struct SharedFrame {
+  std::shared_ptr<const TellFrame> frame;
+
+  const char* data() const { return frame->bytes.data(); }
+
+  std::size_t size() const { return frame->bytes.size(); }
+};
+
+Outbox::Limits limits_of(const ClientOptions& options) {
+  Outbox::Limits limits;
+  limits.max_frame_size = options.max_frame_size;
+  limits.messages_per_frame = options.messages_per_frame;
+  return limits;
+}
+
+// The result has views into the frame.
+wire::Batch messages_of(const TellFrame& frame) {
+  wire::Batch batch;
+  // Cannot fail, because this node has written the frame.
+  if (const auto parsed = wire::parse_frame(frame.bytes.view(), wire::FrameKind::request))
+    static_cast<void>(wire::parse_tell(parsed->body, batch));
+  return batch;
+}
+
+// Also drops the receivers that the peer does not have from the cache of names.
+Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> response) {
+  GOAKT_TRY(const std::string_view bytes, std::move(response));
+  GOAKT_TRY(const wire::Frame frame, parse_response(bytes, "internalpb.RemoteTellResponse"));
+  if (frame.body.empty()) return {};
+  internalpb::RemoteTellResponse parsed;
+  if (!parsed.ParseFromArray(frame.body.data(), static_cast<int>(frame.body.size())))
+    return fail(ErrorCode::invalid_response);
+  if (const auto& directory = runtime.ports().directory)
+    for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
+  return {};
+}
+
+// Locks a mutex that is rarely held for more than a microsecond. Yields a few times before it
+// blocks, because waking a blocked thread takes a hundred times as long.
+void lock_with_yield(Mutex& mutex) GOAKT_ACQUIRE(mutex) {
+  for (int i = 0; i < 20; ++i) {
+    if (mutex.try_lock()) return;
+    std::this_thread::yield();
+  }
+  mutex.lock();
+}
+
+}  // namespace
+
+TellSender::TellSender(const RemoteAccess& runtime, const ClientOptions& options,
+                       std::shared_ptr<Connector> connector, std::shared_ptr<Link> link)
+    : runtime_(runtime),
+      limits_(limits_of(options)),
+      max_frames_in_flight_(options.max_frames_in_flight),
+      timeout_(options.tell_timeout),
+      connector_(std::move(connector)),
+      link_(std::move(link)),
+      outbox_(limits_) {}
+
+Status TellSender::tell(const Address& to, const Pid& sender, const wire::OutgoingPayload& payload,
+                        std::span<const wire::Header> headers, bool is_limited) {
+  const std::size_t slot = TellOrder::slot_of(to);
+  {
+    lock_with_yield(mutex_);
+    const MutexLock lock(mutex_, std::adopt_lock);
+    if (is_draining_) return fail(ErrorCode::remoting_disabled);
+    if (sender != last_sender_) {
+      last_sender_ = sender;
+      last_sender_path_ = sender.path();
+    }
+    GOAKT_CHECK(outbox_.add(last_sender_path_, to.text(), payload, headers, is_limited));
+    order_.add_tell(slot);
+    if (!claim_flush()) return {};
+  }
+  request_flush();
+  return {};
+}
+
+// While other frames are in flight, a frame that is not full waits for more messages: the peer
+// would not handle it earlier, and fewer frames cost both sides less.
+bool TellSender::claim_flush() {
+  if (is_flushing_) return false;
+  is_flushing_ = frames_in_flight_ == 0
+                     ? !outbox_.is_empty()
+                     : frames_in_flight_ < max_frames_in_flight_ && outbox_.full_frames() != 0;
+  return is_flushing_;
+}
+
+bool TellSender::is_in_flight() const {
+  return frames_in_flight_ != 0;
+}
+
+void TellSender::request_flush() {
+  link_->run([self = shared_from_this()](Result<ClientConnection*> connection) {
+    if (connection) return self->flush(**connection);
+    {
+      MutexLock lock(self->mutex_);
+      self->is_flushing_ = false;
+    }
+    self->dead_letter_queued(connection.error());
+  });
+}
+
+void TellSender::flush(ClientConnection& connection) {
+  for (;;) {
+    FramePtr frame;
+    {
+      MutexLock lock(mutex_);
+      is_flushing_ = false;
+      // The peer may have been found to speak duplex since the connection was opened.
+      const bool is_usable =
+          connection.is_open() && (connection.is_duplex() || !connector_->is_duplex());
+      // Tells keep their order because they change the connection only when none is in flight. The
+      // last response continues.
+      if (is_in_flight() && (!is_usable || &connection != connection_)) return;
+      if (!claim_flush()) return;
+      if (!is_usable) {
+        lock.unlock();
+        link_->drop(connection);
+        return request_flush();
+      }
+      connection_ = &connection;
+      frame = outbox_.take();
+      ++frames_in_flight_;
+    }
+    if (!connection.is_duplex()) connector_->on_legacy_use();
+    // The connection calls its handlers, so it exists then.
+    auto on_response = [self = shared_from_this(), &connection,
+                        frame](Result<std::string_view> response) mutable {
+      self->on_acknowledged(connection, std::move(frame), std::move(response));
+    };
+    connection.send(net::Bytes::own(SharedFrame{std::move(frame)}),
+                    runtime_.clock().now() + timeout_, std::move(on_response));
+  }
+}
+
+void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
+                                 Result<std::string_view> response) {
+  const Status accepted = read_tell_response(runtime_, std::move(response));
+  if (!accepted) dead_letter(*frame, accepted.error());
+  finish_tells(frame->messages);
+  {
+    MutexLock lock(mutex_);
+    outbox_.recycle(std::move(frame));
+    --frames_in_flight_;
+  }
+  continue_sending(connection);
+}
+
+void TellSender::continue_sending(ClientConnection& connection) {
+  frames_done_.notify_all();
+  {
+    MutexLock lock(mutex_);
+    if (!claim_flush()) return;
+  }
+  flush(connection);
+}
+
+// -- requests behind tells
+
+bool TellSender::has_pending_tells(const Address& receiver) {
+  const std::size_t slot = TellOrder::slot_of(receiver);
+  MutexLock lock(mutex_);
+  return order_.has_pending_tell(slot);
+}
+
+bool TellSender::holds_too_many_requests() {
+  MutexLock lock(mutex_);
+  return order_.is_full();
+}
+
+void TellSender::after_tells(const Address& receiver, TellOrder::Request request) {
+  const std::size_t slot = TellOrder::slot_of(receiver);
+  {
+    MutexLock lock(mutex_);
+    if (order_.has_pending_tell(slot)) {
+      order_.hold(slot, std::move(request));
+      return schedule_expiry();
+    }
+  }
+  request.resume();
+}
+
+void TellSender::finish_tells(std::size_t count) {
+  Requests due;
+  {
+    MutexLock lock(mutex_);
+    due = order_.finish(count);
+  }
+  for (TellOrder::Request& request : due) request.resume();
+}
+
+void TellSender::schedule_expiry() {
+  if (!order_.holds_requests() || std::exchange(is_expiry_scheduled_, true)) return;
+  runtime_.at(runtime_.clock().now() + kExpiryInterval, [weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (!self) return;
+    MutexLock lock(self->mutex_);
+    auto expired = self->order_.take_expired(self->runtime_.clock().now());
+    self->is_expiry_scheduled_ = false;
+    self->schedule_expiry();
+    lock.unlock();
+    for (TellOrder::Request& request : expired) request.resume();
+  });
+}
+
+// -- failures and the end
+
+void TellSender::dead_letter_queued(const Error& why) {
+  std::vector<FramePtr> lost;
+  {
+    MutexLock lock(mutex_);
+    while (auto frame = outbox_.take()) lost.push_back(std::move(frame));
+  }
+  for (const FramePtr& frame : lost) {
+    dead_letter(*frame, why);
+    finish_tells(frame->messages);
+  }
+  frames_done_.notify_all();
+}
+
+void TellSender::dead_letter(const TellFrame& frame, const Error& why) {
+  failed_tells_ += frame.messages;
+  const std::string reason = errors::remote_send_failure(why.clone()).message();
+  const wire::Batch batch = messages_of(frame);
+  for (const wire::RemoteMessage& message : batch.messages)
+    if (const auto named = wire::read_named(message.payload))  // skips messages of the runtime
+      runtime_.record_dead_letter(message.sender, message.receiver, named->type_name, reason);
+}
+
+bool TellSender::release_if_idle() {
+  MutexLock lock(mutex_);
+  if (is_flushing_ || is_in_flight() || order_.pending_tells() != 0) return false;
+  outbox_.free_spare_frames();
+  order_.free_slots();
+  return true;
+}
+
+void TellSender::add_stats(ClientStats& sums) {
+  sums.failed_tells += failed_tells_;
+  sums.lost_connections += link_->lost_connections();
+  MutexLock lock(mutex_);
+  sums.tells += order_.tells();
+  sums.pending_tells += order_.pending_tells();
+}
+
+void TellSender::drain(TimePoint deadline) {
+  link_->end_backoff();
+  MutexLock lock(mutex_);
+  is_draining_ = true;
+  const auto left = std::max(deadline - runtime_.clock().now(), Duration::zero());
+  frames_done_.wait_for(lock, left, [this]() GOAKT_REQUIRES(mutex_) {
+    return outbox_.is_empty() && !is_in_flight();
+  });
+}
+
+void TellSender::close() {
+  dead_letter_queued(Error(ErrorCode::system_shutting_down));
+  link_->close();
+}
+
+}  // namespace goakt::remoting

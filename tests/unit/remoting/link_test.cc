@@ -1,0 +1,104 @@
+// What a node does with the links to its peers over time.
+
+#include "goakt/remoting/peer.h"
+#include "tests/unit/remoting/sockets.h"
+
+#include <atomic>
+#include <chrono>
+#include <future>
+#include <memory>
+#include <utility>
+
+namespace link_test {
+
+using namespace goakt;
+using namespace goakt::remoting;
+using namespace std::chrono_literals;
+
+namespace {
+
+struct Echo final : Actor {
+  StringValue echo(const StringValue& message) { return message; }
+
+  static constexpr auto handles = handlers(&Echo::echo);
+};
+
+// Refuses all connections until it is opened.
+class Firewall final : public Dialer {
+ public:
+  explicit Firewall(net::Loops& loops) : loops_(loops), sockets_(loops, {}) {}
+
+  void dial(const std::string& host, std::uint16_t port,
+            net::Function<void(Result<std::unique_ptr<Transport>>)> done) override {
+    ++dials;
+    if (is_open) return sockets_.dial(host, port, std::move(done));
+    loops_.next().post([done = std::move(done)]() mutable { done(fail(ErrorCode::unreachable)); });
+  }
+
+  std::atomic<bool> is_open = false;
+  std::atomic<int> dials = 0;
+
+ private:
+  net::Loops& loops_;
+  SocketDialer sockets_;
+};
+
+}  // namespace
+
+TEST_CASE(
+    "a peer that refuses is dialed less often, and the first call after its return succeeds") {
+  const SocketNode far;
+  const auto clock = std::make_shared<FakeClock>();
+  SocketNode near({}, {}, {.clock = clock, .seed = 1});
+  const auto firewall = std::make_shared<Firewall>(near.loops);
+  Client client(*near.system, firewall);
+  const auto call = [&] {
+    return client.send("127.0.0.1", far.endpoint().port(), internalpb::RemoteLookupRequest(),
+                       kNever);
+  };
+  const auto advance = [&](Duration duration) {
+    clock->advance(duration);
+    near.system->run_until_idle();
+  };
+  CHECK(!call().get());
+  advance(10s);
+  CHECK(!call().get());
+  auto waiting = call();
+  std::promise<void> settled;
+  near.loops[0].post([&] { settled.set_value(); });
+  settled.get_future().wait();
+  CHECK(firewall->dials == 2);
+
+  firewall->is_open = true;
+  advance(25ms);
+  REQUIRE(waiting.wait_for(kTimeout) == std::future_status::ready);
+  CHECK(waiting.get());
+  client.close(Duration::zero());
+  near.loops.stop();
+}
+
+TEST_CASE("idle connections are closed, and an endpoint is removed unless a handle refers to it") {
+  for (const Protocol protocol : {Protocol::duplex, Protocol::legacy}) {
+    const SocketNode near(
+        {}, {.tell_timeout = kTimeout, .sweep_interval = 10ms, .protocols = {protocol}});
+    const SocketNode far;
+    REQUIRE(far.system->spawn<Echo>("echo"));
+    const std::uint16_t port = far.endpoint().port();
+    CHECK(Peer(*near.client, "127.0.0.1", port, kTimeout).find("echo"));
+    CHECK(eventually([&] { return near.client->stats().endpoints == 0; }));
+    CHECK(near.client->stats().requests == 1);
+
+    const Pid echo = near.pid(port, "echo");
+    for (int i = 0; i < 3; ++i) {
+      CHECK(echo.tell(words("x")));
+      CHECK(echo.ask<StringValue>(words("y"), kTimeout));
+      CHECK(eventually([&] { return far.server->connections() == 0; }));
+    }
+    const ClientStats stats = near.client->stats();
+    CHECK(stats.endpoints == 1);
+    CHECK(stats.failed_tells == 0);
+    CHECK(stats.lost_connections == 0);
+  }
+}
+
+}  // namespace link_test
