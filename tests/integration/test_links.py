@@ -8,7 +8,8 @@ import pytest
 
 from support import build
 from support.admin import create_actor, metric, post
-from support.cluster import NO_DRAIN, PATIENT_MAP, rows, start_node
+from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows, start_node
+from support.findings import check_says, check_says_healthy
 from support.network import PORTS
 from support.waiting import DEADLINE, eventually
 
@@ -80,3 +81,27 @@ def test_tells_keep_their_order_when_packets_are_dropped(folder, network):
         eventually("the old connection has ended", lambda: not is_sending_after_close(hosts[0]))
         arrived = [int(number) for number in journal(far, "receiver")]
         assert arrived == sorted(set(arrived))
+
+
+def test_a_flooded_mailbox_delays_no_other_actor(folder):
+    cluster = Cluster(folder, 2, *FLAGS)
+    with cluster.start(0) as near, cluster.start(1) as far:
+        wait_for_both(near, far)
+        connect(near, "producer", far, "slow", kind="behaviours.blocking")
+        connect(near, "bystander", far, "idle")
+        assert call(near, "producer", "try-tell", action="hang") == []
+        refusals = (call(near, "producer", "try-tell", action="x" * 200_000) for _ in range(1000))
+        assert next(codes for codes in refusals if codes) == ["remote_send_backpressure"]
+
+        eventually("the flood has left the common queue",
+                   lambda: metric(near, "goakt_remoting_tells_pending") == metric(near, "goakt_remoting_tells_backlogged") > 0)
+        numbers = [str(number) for number in range(50)]
+        for number in numbers:
+            assert call(near, "bystander", "try-tell", action=number) == []
+        eventually("the idle actor gets all tells", lambda: journal(far, "idle") == numbers)
+        assert 0 < metric(far, "goakt_remoting_tells_parked") <= 2
+        check_says(far, {"congested": "/slow"})
+
+        far.ctl("kill", "slow", "-y")
+        eventually("the backlog is empty", lambda: metric(near, "goakt_remoting_tells_pending") == 0)
+        check_says_healthy(near)

@@ -246,6 +246,10 @@ std::size_t Remoting::inbound_connections() const {
   return parts_->server->connections();
 }
 
+std::size_t Remoting::parked_tells() const {
+  return parts_->service->parked_tells();
+}
+
 bool Remoting::is_secured() const {
   return parts_->tls.server != nullptr;
 }

@@ -79,6 +79,8 @@ class GOAKT_API Remoting {
                    std::function<void(Status)> done);
   // Returns the number of connections that other nodes have open to this one.
   std::size_t inbound_connections() const;
+  // See remoting::Service::parked_tells.
+  std::size_t parked_tells() const;
   // Returns true if connections between nodes use TLS.
   bool is_secured() const;
   const PeerTls& tls() const;

@@ -152,6 +152,13 @@ ClientStats Client::stats() {
   return endpoints_->stats();
 }
 
+std::vector<std::string> Client::congested_actors(Duration wait) {
+  const TimePoint since = runtime_.clock().now() - wait;
+  std::vector<std::string> actors;
+  for (const auto& endpoint : endpoints_->all()) endpoint->add_congested(since, actors);
+  return actors;
+}
+
 void Client::close(Duration timeout) {
   endpoints_->close(timeout);
 }

@@ -22,6 +22,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace google::protobuf {
 class MessageLite;
@@ -52,6 +53,7 @@ struct ClientStats {
   std::uint64_t tells = 0;
   std::uint64_t failed_tells = 0;      // not acknowledged, and therefore dead letters
   std::uint64_t pending_tells = 0;     // queued or in flight now
+  std::uint64_t backlogged_tells = 0;  // those of them that wait for a full mailbox
   std::uint64_t requests = 0;          // asks and others that wait for a response
   std::uint64_t failed_requests = 0;   // without a response
   std::uint64_t lost_connections = 0;  // of tells
@@ -132,6 +134,9 @@ class GOAKT_API Client {
 
   // Returns the sums for all nodes.
   ClientStats stats();
+  // Returns the addresses of the actors for whose full mailboxes tells have waited at least so
+  // long.
+  std::vector<std::string> congested_actors(Duration wait);
 
   // Rejects further messages, waits at most `timeout` until queued messages have been sent and
   // acknowledged, and closes all connections. Messages that remain become dead letters. Only the

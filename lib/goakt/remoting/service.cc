@@ -53,6 +53,10 @@ std::shared_ptr<Session> Service::open(std::unique_ptr<Transport> transport,
                                    node_->options.max_frame_size, peer);
 }
 
+std::size_t Service::parked_tells() const {
+  return node_->parked_tells;
+}
+
 void Service::close() {
   node_->close();
 }

@@ -13,6 +13,7 @@
 #include "goakt/wire/metadata.h"
 #include "goakt/wire/serializers.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -97,6 +98,8 @@ class GOAKT_API Service {
   // Creates the session of a legacy connection, without starting the transport.
   std::shared_ptr<Session> open(std::unique_ptr<Transport> transport,
                                 const net::Endpoint& peer = {});
+  // Returns the number of tells in the requests that wait for room in a mailbox.
+  std::size_t parked_tells() const;
   // Rejects all further requests, and pending asks, with remoting_disabled.
   void close();
 

@@ -1,4 +1,4 @@
-// The actors of tests/integration/test_behaviours.py.
+// The actors of tests/integration/test_behaviours.py and test_links.py.
 #include "behaviours.pb.h"
 
 #include <goakt/goakt.h>
@@ -178,4 +178,6 @@ GOAKT_PLUGIN("behaviours", plugin) {
   plugin.actor<Player>("behaviours.player");
   plugin.actor<Narrow>("behaviours.narrow",
                        {.mailbox = goakt::Mailbox::bounded(1, goakt::Overflow::fail)});
+  plugin.actor<Narrow>("behaviours.blocking",
+                       {.mailbox = goakt::Mailbox::bounded(16, goakt::Overflow::block)});
 }

@@ -311,6 +311,72 @@ TEST_CASE("a blocked mailbox causes back-pressure and no loss, while other calls
   CHECK(near.client->stats().failed_tells == 0);
 }
 
+TEST_CASE("tells for a full mailbox delay no other actor, and arrive in order before an ask") {
+  constexpr int kTells = 10'000;
+  std::atomic<int> slow_next = 0;
+  std::atomic<int> idle_next = 0;
+  std::promise<void> gate;
+  const SocketNode near = node_with(Protocol::duplex);
+  const SocketNode far({}, {}, {.workers = 2});
+  SpawnOptions narrow;
+  narrow.mailbox = Mailbox::bounded(64, Overflow::block);
+  const auto count = [&slow_next,
+                      opened = gate.get_future().share()](ReceiveContext& ctx) -> Status {
+    const auto* text = ctx.message<StringValue>();
+    if (text == nullptr) return {};
+    opened.wait();
+    if (text->value() == std::to_string(slow_next)) ++slow_next;
+    if (ctx.is_ask()) ctx.response(words(std::to_string(slow_next)));
+    return {};
+  };
+  REQUIRE(far.system->spawn_function("slow", count, narrow));
+  REQUIRE(far.system->spawn<Sequence>("idle", SpawnOptions(), &idle_next));
+  const Pid slow = near.pid(far.endpoint().port(), "slow");
+  const Pid idle = near.pid(far.endpoint().port(), "idle");
+  for (int i = 0; i < kTells; ++i) {
+    CHECK(slow.tell(words(std::to_string(i))));
+    CHECK(idle.tell(words(std::to_string(i))));
+  }
+  CHECK(idle.ask<Int32Value>(Int32Value(), kTimeout).value_or(Int32Value()).value() == kTells);
+  CHECK(near.client->stats().backlogged_tells > kTells - 200);
+  CHECK(near.client->congested_actors(0s) == std::vector{far.path("slow")});
+  // It would be refused if it did not wait, because the mailbox is full.
+  const auto early = slow.ask<StringValue>(words("ask"), 50ms);
+  CHECK((!early && early.error().is(ErrorCode::request_timeout)));
+
+  gate.set_value();
+  // These meet the backlog at each stage of its end.
+  for (int i = kTells; i < 2 * kTells; ++i) CHECK(slow.tell(words(std::to_string(i))));
+  Result<StringValue> total = slow.ask<StringValue>(words("ask"), kTimeout);
+  CHECK(near.client->stats().backlogged_tells == 0);
+  if (total)
+    CHECK(total->value() == std::to_string(2 * kTells));
+  else
+    CHECK(total.error().is(ErrorCode::mailbox_full));
+  CHECK(eventually([&] { return slow_next == 2 * kTells; }));
+  CHECK(near.client->stats().failed_tells == 0);
+}
+
+TEST_CASE("the backlog of a full mailbox becomes dead letters with its connection") {
+  std::atomic<int> entered = 0;
+  std::promise<void> gate;
+  const SocketNode near = node_with(Protocol::duplex);
+  SocketNode far({}, {}, {.workers = 2});
+  SpawnOptions narrow;
+  narrow.mailbox = Mailbox::bounded(1, Overflow::block);
+  REQUIRE(far.system->spawn<Gated>("gated", narrow, &entered, gate.get_future().share()));
+  const Pid gated = near.pid(far.endpoint().port(), "gated");
+  for (int i = 0; i < 5000; ++i) CHECK(gated.tell(words("x")));
+  CHECK(eventually([&] {
+    const ClientStats stats = near.client->stats();
+    return stats.backlogged_tells == stats.pending_tells;
+  }));
+  far.loops.stop();
+  CHECK(eventually([&] { return near.client->stats().pending_tells == 0; }));
+  CHECK(near.system->dead_letters_count(gated.path()) >= 4998);
+  gate.set_value();
+}
+
 TEST_CASE("requests that wait for tells are limited by their size, and expire") {
   TellOrder order;
   const TimePoint now = {};

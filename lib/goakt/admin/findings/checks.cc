@@ -18,6 +18,7 @@
 #include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
+#include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 #include "goakt/state/client.h"
 
@@ -202,6 +203,15 @@ void inspect_durable_state(Inspection& in) {
            "a durable message or a reminder has been due for more than a minute");
 }
 
+void inspect_congestion(Inspection& in) {
+  constexpr auto kToleratedWait = std::chrono::seconds(5);
+  std::vector<std::string> actors = in.node.remoting()->client().congested_actors(kToleratedWait);
+  actors.resize(std::min(actors.size(), kNamedActors));
+  for (const std::string& actor : actors)
+    in.add(FindingKind::congested, actor,
+           "tells from other nodes wait for more than 5 seconds for the full mailbox of " + actor);
+}
+
 // Returns for example "a, b: REASON; c: REASON".
 std::string names_by_reason(const std::vector<cluster::Peers::Failure>& actors) {
   std::string text;
@@ -285,9 +295,10 @@ void inspect_datacenters(Inspection& in) {
 
 Findings run_checks(node::Node& node) {
   Inspection inspection(node);
-  for (const auto check : {inspect_readiness, inspect_members, inspect_ports, inspect_resolver,
-                           inspect_store, inspect_durable_state, inspect_relocation,
-                           inspect_singletons, inspect_discovery, inspect_datacenters})
+  for (const auto check :
+       {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
+        inspect_durable_state, inspect_congestion, inspect_relocation, inspect_singletons,
+        inspect_discovery, inspect_datacenters})
     check(inspection);
   return std::move(inspection).finish();
 }

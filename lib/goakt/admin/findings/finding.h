@@ -38,6 +38,7 @@ namespace goakt::admin {
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(messages_delayed, "messages-delayed",                                                          \
     "goaktctl state messages shows the receivers; spawn those that do not run")                    \
+  X(congested, "congested", "make that actor faster, or its senders slower")                       \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \
   X(waiting, "waiting",                                                                            \
     "remove the reason, for example by adding a node with the kind and role; the leader retries")  \

@@ -285,6 +285,12 @@ void remoting_traffic(Exposition& out, node::Node& node) {
               static_cast<double>(sent.failed_tells));
   out.gauge("goakt_remoting_tells_pending", "Tells that are queued or not yet acknowledged.",
             static_cast<double>(sent.pending_tells));
+  out.gauge("goakt_remoting_tells_backlogged",
+            "Pending tells that wait for a full mailbox on another node.",
+            static_cast<double>(sent.backlogged_tells));
+  out.gauge("goakt_remoting_tells_parked",
+            "Tells of other nodes that wait for a full mailbox on this one.",
+            static_cast<double>(node.remoting()->parked_tells()));
   out.counter("goakt_remoting_requests_total", "Asks and other requests to other nodes.",
               static_cast<double>(sent.requests));
   out.counter("goakt_remoting_requests_failed_total", "Requests that have got no response.",

@@ -39,6 +39,9 @@ class ClientConnection : public net::ConnectionHandler,
   virtual bool is_open() const = 0;
   virtual bool is_duplex() const = 0;
 
+  // Returns true if the peer has identified itself as a goaktd.
+  virtual bool is_goaktd() const { return false; }
+
   // Runs the task on the transport's thread. Returns false if that thread has ended.
   virtual bool post(net::Function<void()> task) = 0;
 

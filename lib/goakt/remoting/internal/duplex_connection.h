@@ -47,6 +47,8 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
 
   bool is_duplex() const override { return true; }
 
+  bool is_goaktd() const override { return channel_ && channel_->agreed().is_goaktd; }
+
   bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
 
   void close() override;

@@ -18,7 +18,8 @@ namespace goakt::remoting {
 
 // The server side of a duplex connection after the handshake. It passes each message to the handler
 // of the equivalent legacy request. Requests run concurrently; tells are delivered in order, and
-// one that waits for a mailbox keeps its credit and that of the following ones.
+// one that waits for a mailbox keeps its credit and that of the following ones. A goaktd gets such
+// a tell back instead (TellStream).
 //
 // Runs on its transport's thread; post() is thread-safe.
 class DuplexSession final : public net::ConnectionHandler,

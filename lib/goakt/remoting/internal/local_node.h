@@ -45,6 +45,8 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   const RemoteAccess runtime;
   const ServiceOptions options;
   TellStreams tell_streams{runtime};
+  // The tells of the requests that wait for room in a mailbox.
+  std::atomic<std::size_t> parked_tells{0};
 
   // Returns goakt://SYSTEM@HOST:PORT/NAME.
   std::string address_of(std::string_view name) const { return prefix_ + std::string(name); }

@@ -4,13 +4,16 @@
 #include "goakt/message/context.h"
 #include "goakt/remoting/internal/ask_batch.h"
 #include "goakt/remoting/internal/async_request.h"
+#include "goakt/remoting/internal/backlog.h"
 #include "goakt/remoting/internal/local_node.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/wire/batch.h"
 #include "goakt/wire/durations.h"
 
+#include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <internal/remoting.pb.h>
 #include <memory>
 #include <span>
@@ -24,11 +27,17 @@ namespace goakt::remoting {
 
 namespace {
 
-// The sending node drops `missing` from its cache of names.
-void acknowledge_tells(Responder& responder, const std::vector<std::string>& missing) {
-  if (missing.empty()) return responder.send(net::Bytes::constant(wire::kEmptyTellResponse));
+// The most receivers for which the tells of one stream are returned at a time.
+constexpr std::size_t kMaxCongestedReceivers = 65'536;
+
+// The sending node drops `missing` from its cache of names, and sends `returned` again.
+void acknowledge_tells(Responder& responder, const std::vector<std::string>& missing,
+                       const std::vector<std::uint32_t>& returned = {}) {
+  if (missing.empty() && returned.empty())
+    return responder.send(net::Bytes::constant(wire::kEmptyTellResponse));
   internalpb::RemoteTellResponse response;
   for (const std::string& name : missing) response.add_missing_actors(name);
+  for (const std::uint32_t index : returned) response.add_returned(index);
   responder.send(response);
 }
 
@@ -48,6 +57,27 @@ class TellBatchDelivery {
     while (next < messages.size() && deliver(messages[next], batch.headers_of(messages[next])))
       ++next;
     return next;
+  }
+
+  // Delivers all messages that need not wait, and returns the indexes of the others.
+  std::vector<std::uint32_t> deliver_or_return(const wire::Batch& batch, TellStream& stream)
+      GOAKT_REQUIRES(stream.mutex) {
+    std::vector<std::uint32_t> returned;
+    for (std::uint32_t i = 0; i < batch.messages.size(); ++i) {
+      const wire::RemoteMessage& message = batch.messages[i];
+      auto congested = stream.returned.find(message.receiver);
+      if (congested == stream.returned.end()) {
+        if (deliver(message, batch.headers_of(message))) continue;
+        if (stream.returned.size() >= kMaxCongestedReceivers) {
+          record_dead_letter(message, error_text(ErrorCode::mailbox_full));
+          continue;
+        }
+        congested = stream.returned.try_emplace(std::string(message.receiver)).first;
+      }
+      ++congested->second;
+      returned.push_back(i);
+    }
+    return returned;
   }
 
  private:
@@ -122,11 +152,14 @@ class TellBatchDelivery {
     node_.runtime.options().logger.warn(
         "cannot decode a message from another node",
         {{"receiver", remote.receiver}, {"sender", remote.sender}, {"reason", why.message()}});
+    record_dead_letter(remote, "invalid message: this node cannot decode it");
+    return true;
+  }
+
+  void record_dead_letter(const wire::RemoteMessage& remote, std::string_view reason) {
     if (const auto named = wire::read_named(remote.payload);
         named && Address::parse(remote.receiver))
-      node_.runtime.record_dead_letter(remote.sender, remote.receiver, named->type_name,
-                                       "invalid message: this node cannot decode it");
-    return true;
+      node_.runtime.record_dead_letter(remote.sender, remote.receiver, named->type_name, reason);
   }
 
   LocalNode& node_;
@@ -140,59 +173,93 @@ class TellBatchDelivery {
   Pid sender_;
 };
 
-// Calls `deliver` and returns true, unless the sender has replaced the connection.
-template <class Deliver>
-bool if_current(const TellSource* source, const Deliver& deliver) {
-  if (source == nullptr || !source->stream) {
-    deliver();
-    return true;
-  }
-  TellStream& stream = *source->stream;
-  MutexLock lock(stream.mutex);
-  if (stream.attempt != source->attempt) return false;
-  deliver();
-  return true;
-}
-
 wire::RemoteError replaced_connection() {
   return {RemoteCode::unavailable, "the sender has replaced this connection"};
 }
 
-// A request that waits for space in a mailbox with the overflow policy `block`. It is acknowledged
-// when all its messages have been delivered; until then, its connection handles no other request.
-struct PendingTells {
-  std::string body;  // `batch` has views into it
-  wire::Batch batch;
-  bool is_from_goaktd = false;
-  TellSource source;
-  ContextRef context;
-  std::size_t next = 0;
-  std::vector<std::string> missing;
-  Responder responder;
+// A request that waits for room in a mailbox with the overflow policy `block`, and is acknowledged
+// when all its messages have been delivered. The tells that a goaktd has sent again delay nothing
+// else; those of other peers delay the later tells of their connection.
+class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
+ public:
+  // The body must be a valid batch, of which the messages before `next` have been delivered.
+  ParkedTells(LocalNode& node, const Request& request, ContextRef context, std::size_t next,
+              std::vector<std::string> missing, Responder responder)
+      : node_(node.shared_from_this()),
+        body_(request.body),
+        is_from_goaktd_(request.is_from_goaktd),
+        source_(request.source != nullptr ? *request.source : TellSource()),
+        context_(std::move(context)),
+        next_(next),
+        missing_(std::move(missing)),
+        responder_(std::move(responder)),
+        last_progress_(node.runtime.clock().now()) {
+    static_cast<void>(wire::parse_tell(body_, batch_));
+    node_->parked_tells += batch_.messages.size();
+  }
+
+  ~ParkedTells() { node_->parked_tells -= batch_.messages.size(); }
+
+  ParkedTells(const ParkedTells&) = delete;
+  ParkedTells& operator=(const ParkedTells&) = delete;
+
+  // Delivers the messages for which there is room, and then responds or tries again later.
+  void attempt() {
+    // The sender has recorded these tells as dead letters.
+    if (responder_.is_abandoned()) return;
+    if (auto enabled = node_->check_enabled(); !enabled) return responder_.fail(enabled.error());
+    const std::size_t before = next_;
+    if (!source_.stream)
+      deliver();
+    else if (!deliver_resent(*source_.stream))
+      return responder_.fail(replaced_connection());
+    if (next_ == batch_.messages.size()) return acknowledge_tells(responder_, missing_);
+    const TimePoint now = node_->runtime.clock().now();
+    if (next_ != before) last_progress_ = now;
+    // Many stalled mailboxes must not keep the timer thread busy.
+    const Duration pause = std::clamp<Duration>((now - last_progress_) / 2, kMinPause, kMaxPause);
+    node_->runtime.at(now + pause, [self = shared_from_this()] { self->attempt(); });
+  }
+
+ private:
+  static constexpr std::chrono::milliseconds kMinPause{1};
+  static constexpr std::chrono::milliseconds kMaxPause{16};
+
+  void deliver() {
+    next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_).deliver(batch_, next_);
+  }
+
+  // Returns false if the sender has replaced the connection.
+  bool deliver_resent(TellStream& stream) {
+    MutexLock lock(stream.mutex);
+    if (stream.attempt != source_.attempt) return false;
+    const std::size_t first = next_;
+    deliver();
+    for (std::size_t i = first; i < next_; ++i) {
+      const auto congested = stream.returned.find(batch_.messages[i].receiver);
+      if (congested != stream.returned.end() && --congested->second == 0)
+        stream.returned.erase(congested);
+    }
+    // Another thread delivers the next tells.
+    if (next_ == batch_.messages.size()) node_->runtime.flush_tells();
+    return true;
+  }
+
+  const std::shared_ptr<LocalNode> node_;
+  const std::string body_;
+  wire::Batch batch_;  // has views into body_
+  const bool is_from_goaktd_;
+  const TellSource source_;
+  const ContextRef context_;
+  std::size_t next_;
+  std::vector<std::string> missing_;
+  Responder responder_;
+  TimePoint last_progress_;
 };
 
-void deliver_later(LocalNode& node, std::shared_ptr<PendingTells> pending) {
-  constexpr auto kRetryInterval = std::chrono::milliseconds(1);
-  const TimePoint then = node.runtime.clock().now() + kRetryInterval;
-  node.runtime.at(then, [owner = node.shared_from_this(), &node, pending = std::move(pending)] {
-    // The sender has recorded these tells as dead letters.
-    if (pending->responder.is_abandoned()) return;
-    if (auto enabled = node.check_enabled(); !enabled)
-      return pending->responder.fail(enabled.error());
-    const auto deliver = [&] {
-      pending->next =
-          TellBatchDelivery(node, pending->is_from_goaktd, pending->context, pending->missing)
-              .deliver(pending->batch, pending->next);
-    };
-    if (!if_current(&pending->source, deliver))
-      return pending->responder.fail(replaced_connection());
-    if (pending->next == pending->batch.messages.size())
-      return acknowledge_tells(pending->responder, pending->missing);
-    deliver_later(node, pending);
-  });
-}
+enum class Tells : std::uint8_t { first_sent, resent };
 
-void tell(LocalNode& node, const Request& request, Responder responder) {
+void tell(LocalNode& node, Tells tells, const Request& request, Responder responder) {
   // Reused by all requests of the thread, to avoid allocations.
   static thread_local wire::Batch batch;
   if (!wire::parse_tell(request.body, batch)) return responder.abort();
@@ -200,24 +267,22 @@ void tell(LocalNode& node, const Request& request, Responder responder) {
   auto context = node.context_of(request.metadata.headers, request.is_from_goaktd);
   if (!context) return responder.fail(context.error());
   std::vector<std::string> missing;
+  TellBatchDelivery delivery(node, request.is_from_goaktd, *context, missing);
   std::size_t next = 0;
-  const auto deliver = [&] {
-    next = TellBatchDelivery(node, request.is_from_goaktd, *context, missing).deliver(batch, 0);
-  };
-  if (!if_current(request.source, deliver)) return responder.fail(replaced_connection());
-  if (next == batch.messages.size()) return acknowledge_tells(responder, missing);
-  auto pending = std::make_shared<PendingTells>(
-      PendingTells{.body = std::string(request.body),
-                   .batch = {},
-                   .is_from_goaktd = request.is_from_goaktd,
-                   .source = request.source != nullptr ? *request.source : TellSource(),
-                   .context = *std::move(context),
-                   .next = next,
-                   .missing = std::move(missing),
-                   .responder = std::move(responder)});
-  // Cannot fail, because the same bytes have been parsed above.
-  static_cast<void>(wire::parse_tell(pending->body, pending->batch));
-  deliver_later(node, std::move(pending));
+  if (request.source == nullptr) {
+    if (tells == Tells::resent) return responder.abort();
+    next = delivery.deliver(batch, 0);
+    if (next == batch.messages.size()) return acknowledge_tells(responder, missing);
+  } else if (tells == Tells::first_sent) {
+    TellStream& stream = *request.source->stream;
+    MutexLock lock(stream.mutex);
+    if (stream.attempt != request.source->attempt) return responder.fail(replaced_connection());
+    const std::vector<std::uint32_t> returned = delivery.deliver_or_return(batch, stream);
+    return acknowledge_tells(responder, missing, returned);
+  }
+  std::make_shared<ParkedTells>(node, request, *std::move(context), next, std::move(missing),
+                                std::move(responder))
+      ->attempt();
 }
 
 void ask(LocalNode& node, const Request& request, Responder responder) {
@@ -240,7 +305,10 @@ void ask(LocalNode& node, const Request& request, Responder responder) {
 
 void add_message_requests(Handlers& handlers, LocalNode& node) {
   handlers.set(std::string(wire::kTellType), [&node](const Request& request, Responder responder) {
-    tell(node, request, std::move(responder));
+    tell(node, Tells::first_sent, request, std::move(responder));
+  });
+  handlers.set(std::string(kResentTellType), [&node](const Request& request, Responder responder) {
+    tell(node, Tells::resent, request, std::move(responder));
   });
   handlers.set(std::string(wire::kAskType), [&node](const Request& request, Responder responder) {
     ask(node, request, std::move(responder));

@@ -9,11 +9,10 @@ namespace goakt::remoting {
 Status Outbox::add(std::string_view sender, std::string_view receiver,
                    const wire::OutgoingPayload& payload, std::span<const wire::Header> headers,
                    bool is_limited) {
-  if (is_limited && (messages_ >= limits_.messages || full_bytes_ + payload.size() > limits_.bytes))
-    return fail(ErrorCode::remote_send_backpressure);
+  if (is_limited && !has_room(payload.size())) return fail(ErrorCode::remote_send_backpressure);
   for (;;) {
     const bool is_new = !partial_;
-    if (is_new) partial_.emplace(empty_frame(), limits_.max_frame_size);
+    if (is_new) partial_.emplace(empty_frame(), type_, limits_.max_frame_size);
     auto fits = partial_->writer.add(sender, receiver, payload, headers);
     if (!fits) {
       if (is_new) partial_.reset();

@@ -34,7 +34,14 @@ class Outbox {
     std::size_t bytes = 32 * 1024 * 1024;
   };
 
-  explicit Outbox(const Limits& limits) : limits_(limits) {}
+  // `type` is the name in the frames, and must outlive the outbox.
+  explicit Outbox(const Limits& limits, std::string_view type = wire::kTellType)
+      : limits_(limits), type_(type) {}
+
+  // Returns true if the limits admit a further message with a payload of that size.
+  bool has_room(std::size_t bytes) const noexcept {
+    return messages_ < limits_.messages && full_bytes_ + bytes <= limits_.bytes;
+  }
 
   // Errors: remote_send_backpressure if the outbox is full and `is_limited`, and those of
   // wire::BatchWriter::add.
@@ -57,10 +64,15 @@ class Outbox {
 
   std::size_t messages() const noexcept { return messages_; }
 
+  std::size_t bytes() const noexcept {
+    return full_bytes_ + (partial_ ? partial_->frame->bytes.size() : 0);
+  }
+
  private:
   struct PartialFrame {
-    PartialFrame(std::shared_ptr<TellFrame> empty, std::uint32_t max_frame_size)
-        : frame(std::move(empty)), writer(frame->bytes, wire::kTellType, max_frame_size) {}
+    PartialFrame(std::shared_ptr<TellFrame> empty, std::string_view type,
+                 std::uint32_t max_frame_size)
+        : frame(std::move(empty)), writer(frame->bytes, type, max_frame_size) {}
 
     std::shared_ptr<TellFrame> frame;
     wire::BatchWriter writer;
@@ -72,6 +84,7 @@ class Outbox {
   void finish_frame();
 
   const Limits limits_;
+  const std::string_view type_;
   std::optional<PartialFrame> partial_;
   std::deque<std::shared_ptr<TellFrame>> full_;
   std::vector<std::shared_ptr<TellFrame>> spare_frames_;

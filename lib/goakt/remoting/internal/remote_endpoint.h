@@ -16,6 +16,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace google::protobuf {
 class MessageLite;
@@ -57,6 +58,11 @@ class RemoteEndpoint final : public RemoteRoute {
   bool is_used() const;
 
   void add_stats(ClientStats& sums);
+
+  // See TellSender::add_congested.
+  void add_congested(TimePoint since, std::vector<std::string>& actors) {
+    tells_->add_congested(since, actors);
+  }
 
   // Rejects further messages and waits until `deadline` for queued ones to be acknowledged. The
   // remaining messages become dead letters.

@@ -17,6 +17,9 @@ namespace {
 
 // How often the requests that wait for tells are checked for their deadlines.
 constexpr auto kExpiryInterval = std::chrono::milliseconds(250);
+// If all backlogs together have that many bytes, their receivers get no further tells. At twice as
+// many, no receiver does.
+constexpr std::size_t kMaxBacklogBytes = 128 * 1024 * 1024;
 
 // Bytes of a frame that the sender keeps while they are sent; see net::Bytes::own.
 struct SharedFrame {
@@ -44,7 +47,8 @@ wire::Batch messages_of(const TellFrame& frame) {
 }
 
 // Also drops the receivers that the peer does not have from the cache of names.
-Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> response) {
+Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> response,
+                          std::vector<std::uint32_t>* returned = nullptr) {
   GOAKT_TRY(const std::string_view bytes, std::move(response));
   GOAKT_TRY(const wire::Frame frame, parse_response(bytes, "internalpb.RemoteTellResponse"));
   if (frame.body.empty()) return {};
@@ -53,6 +57,7 @@ Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> 
     return fail(ErrorCode::invalid_response);
   if (const auto& directory = runtime.ports().directory)
     for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
+  if (returned != nullptr) returned->assign(parsed.returned().begin(), parsed.returned().end());
   return {};
 }
 
@@ -85,6 +90,8 @@ Status TellSender::tell(const Address& to, const Pid& sender, const wire::Outgoi
     lock_with_yield(mutex_);
     const MutexLock lock(mutex_, std::adopt_lock);
     if (is_draining_) return fail(ErrorCode::remoting_disabled);
+    if (!backlogs_.empty() && is_limited && !admits(to.text(), payload.size()))
+      return fail(ErrorCode::remote_send_backpressure);
     if (sender != last_sender_) {
       last_sender_ = sender;
       last_sender_path_ = sender.path();
@@ -108,7 +115,7 @@ bool TellSender::claim_flush() {
 }
 
 bool TellSender::is_in_flight() const {
-  return frames_in_flight_ != 0;
+  return frames_in_flight_ != 0 || !backlogs_.empty();
 }
 
 void TellSender::request_flush() {
@@ -157,14 +164,20 @@ void TellSender::flush(ClientConnection& connection) {
 
 void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
                                  Result<std::string_view> response) {
-  const Status accepted = read_tell_response(runtime_, std::move(response));
+  std::vector<std::uint32_t> returned;
+  const Status accepted = read_tell_response(runtime_, std::move(response),
+                                             connection.is_goaktd() ? &returned : nullptr);
   if (!accepted) dead_letter(*frame, accepted.error());
+  if (!returned.empty()) take_back(*frame, returned);
   finish_tells(frame->messages);
+  std::vector<std::string> resends;
   {
     MutexLock lock(mutex_);
     outbox_.recycle(std::move(frame));
     --frames_in_flight_;
+    resends.swap(resends_);
   }
+  for (const std::string& receiver : resends) resend(connection, receiver);
   continue_sending(connection);
 }
 
@@ -177,12 +190,114 @@ void TellSender::continue_sending(ClientConnection& connection) {
   flush(connection);
 }
 
+// -- backlogs
+
+bool TellSender::admits(std::string_view receiver, std::size_t bytes) const {
+  const auto backlog = backlogs_.find(receiver);
+  if (backlog == backlogs_.end()) return backlog_bytes_ < 2 * kMaxBacklogBytes;
+  return backlog_bytes_ < kMaxBacklogBytes && backlog->second.has_room(bytes);
+}
+
+void TellSender::take_back(const TellFrame& frame, const std::vector<std::uint32_t>& returned) {
+  const wire::Batch batch = messages_of(frame);
+  const TimePoint now = runtime_.clock().now();
+  MutexLock lock(mutex_);
+  for (std::size_t next = 0; const std::uint32_t index : returned) {
+    if (index < next || index >= batch.messages.size()) continue;
+    next = std::size_t{index} + 1;
+    const wire::RemoteMessage& message = batch.messages[index];
+    auto entry = backlogs_.find(message.receiver);
+    if (entry == backlogs_.end()) {
+      entry =
+          backlogs_.try_emplace(std::string(message.receiver), ++last_backlog_, limits_, now).first;
+      resends_.push_back(entry->first);
+    }
+    Backlog& backlog = entry->second;
+    backlog_bytes_ -= backlog.bytes();
+    backlog.add(message, batch.headers_of(message));
+    backlog_bytes_ += backlog.bytes();
+  }
+}
+
+void TellSender::resend(ClientConnection& connection, const std::string& receiver) {
+  FramePtr frame;
+  {
+    MutexLock lock(mutex_);
+    Backlog& backlog = backlogs_.at(receiver);
+    backlog_bytes_ -= backlog.bytes();
+    frame = backlog.take();
+    backlog_bytes_ += backlog.bytes();
+  }
+  auto on_response = [self = shared_from_this(), &connection, receiver,
+                      frame](Result<std::string_view> response) {
+    self->on_resent(connection, receiver, *frame, std::move(response));
+  };
+  connection.send(net::Bytes::own(SharedFrame{std::move(frame)}), TimePoint::max(),
+                  std::move(on_response));
+}
+
+void TellSender::on_resent(ClientConnection& connection, const std::string& receiver,
+                           const TellFrame& frame, Result<std::string_view> response) {
+  const Status accepted = read_tell_response(runtime_, std::move(response));
+  if (!accepted) {
+    dead_letter(frame, accepted.error());
+    // The others must not arrive behind tells that take the next connection.
+    std::vector<FramePtr> lost;
+    {
+      MutexLock lock(mutex_);
+      Backlog& backlog = backlogs_.at(receiver);
+      backlog_bytes_ -= backlog.bytes();
+      while (auto next = backlog.take()) lost.push_back(std::move(next));
+    }
+    for (const FramePtr& next : lost) dead_letter(*next, accepted.error());
+  }
+  Requests due;
+  {
+    MutexLock lock(mutex_);
+    Backlog& backlog = backlogs_.at(receiver);
+    backlog.finish_taken(runtime_.clock().now());
+    due = order_.finish_backlog(backlog.id(), backlog.finished());
+  }
+  // While the backlog exists, drain() waits, so these requests are sent before the links close.
+  for (TellOrder::Request& request : due) request.resume();
+  bool is_next_due = false;
+  {
+    MutexLock lock(mutex_);
+    if (backlogs_.at(receiver).pending() == 0)
+      backlogs_.erase(receiver);
+    else if (frames_in_flight_ == 0)
+      is_next_due = true;
+    else
+      // The next frame then includes the tells that are about to be returned. If it finds room, the
+      // peer has nothing left to wait for, and stops returning tells.
+      resends_.push_back(receiver);
+  }
+  if (is_next_due) resend(connection, receiver);
+  continue_sending(connection);
+}
+
+bool TellSender::hold_behind_backlog(TellOrder::Request& request) {
+  const auto entry = backlogs_.find(request.receiver);
+  if (entry == backlogs_.end()) return false;
+  const Backlog& backlog = entry->second;
+  const std::uint64_t last = backlog.last_tell(request.sender);
+  if (last <= backlog.finished()) return false;
+  order_.hold_behind_backlog(backlog.id(), last, std::move(request));
+  return true;
+}
+
+void TellSender::add_congested(TimePoint since, std::vector<std::string>& receivers) {
+  MutexLock lock(mutex_);
+  for (const auto& [receiver, backlog] : backlogs_)
+    if (backlog.waiting_since() <= since) receivers.push_back(receiver);
+}
+
 // -- requests behind tells
 
 bool TellSender::has_pending_tells(const Address& receiver) {
   const std::size_t slot = TellOrder::slot_of(receiver);
   MutexLock lock(mutex_);
-  return order_.has_pending_tell(slot);
+  return order_.has_pending_tell(slot) || backlogs_.contains(receiver.text());
 }
 
 bool TellSender::holds_too_many_requests() {
@@ -192,12 +307,14 @@ bool TellSender::holds_too_many_requests() {
 
 void TellSender::after_tells(const Address& receiver, TellOrder::Request request) {
   const std::size_t slot = TellOrder::slot_of(receiver);
+  request.receiver = receiver.text();
   {
     MutexLock lock(mutex_);
     if (order_.has_pending_tell(slot)) {
       order_.hold(slot, std::move(request));
       return schedule_expiry();
     }
+    if (hold_behind_backlog(request)) return schedule_expiry();
   }
   request.resume();
 }
@@ -206,7 +323,8 @@ void TellSender::finish_tells(std::size_t count) {
   Requests due;
   {
     MutexLock lock(mutex_);
-    due = order_.finish(count);
+    for (TellOrder::Request& request : order_.finish(count))
+      if (!hold_behind_backlog(request)) due.push_back(std::move(request));
   }
   for (TellOrder::Request& request : due) request.resume();
 }
@@ -263,6 +381,10 @@ void TellSender::add_stats(ClientStats& sums) {
   MutexLock lock(mutex_);
   sums.tells += order_.tells();
   sums.pending_tells += order_.pending_tells();
+  for (const auto& [receiver, backlog] : backlogs_) {
+    sums.pending_tells += backlog.pending();
+    sums.backlogged_tells += backlog.pending();
+  }
 }
 
 void TellSender::drain(TimePoint deadline) {

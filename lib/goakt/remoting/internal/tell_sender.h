@@ -4,6 +4,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remoting/client.h"
+#include "goakt/remoting/internal/backlog.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/internal/connector.h"
 #include "goakt/remoting/internal/link.h"
@@ -15,6 +16,8 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -26,6 +29,9 @@ namespace goakt::remoting {
 // Sends the tells for one peer over one link, in their order. Up to
 // ClientOptions::max_frames_in_flight frames are in flight. A frame that is not acknowledged is not
 // sent again, because the peer may have delivered it; its messages become dead letters.
+//
+// A goaktd returns the tells that find a full mailbox, and the following ones for that receiver.
+// They continue in the receiver's Backlog, so that they delay no other receiver.
 //
 // Thread-safe.
 class TellSender final : public std::enable_shared_from_this<TellSender> {
@@ -50,6 +56,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   bool release_if_idle();
 
   void add_stats(ClientStats& sums);
+  // Appends the receivers for which a tell has waited since that time, or longer.
+  void add_congested(TimePoint since, std::vector<std::string>& receivers);
 
   // Rejects further tells, and waits until `deadline` for the others to be acknowledged.
   void drain(TimePoint deadline);
@@ -71,6 +79,15 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   void on_acknowledged(ClientConnection& connection, FramePtr frame,
                        Result<std::string_view> response);
   void continue_sending(ClientConnection& connection);
+  void take_back(const TellFrame& frame, const std::vector<std::uint32_t>& returned);
+  void resend(ClientConnection& connection, const std::string& receiver);
+  void on_resent(ClientConnection& connection, const std::string& receiver, const TellFrame& frame,
+                 Result<std::string_view> response);
+
+  // Returns true if the backlogs leave room for a tell to that receiver.
+  bool admits(std::string_view receiver, std::size_t bytes) const GOAKT_REQUIRES(mutex_);
+  // Takes the request and returns true if the backlog of its receiver has tells that precede it.
+  bool hold_behind_backlog(TellOrder::Request& request) GOAKT_REQUIRES(mutex_);
 
   // Notes that tells of the outbox have ended, and resumes the requests that have waited for them.
   void finish_tells(std::size_t count);
@@ -96,6 +113,12 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   const ClientConnection* connection_ GOAKT_GUARDED_BY(mutex_) = nullptr;
   std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;  // of the outbox
   TellOrder order_ GOAKT_GUARDED_BY(mutex_);
+  // By the address of the receiver. Each has one frame in flight or is in `resends_`, which is
+  // empty unless a frame of the outbox is in flight.
+  std::map<std::string, Backlog, std::less<>> backlogs_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<std::string> resends_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t backlog_bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::uint64_t last_backlog_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool is_expiry_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
   // flush() is running or has been requested.
   bool is_flushing_ GOAKT_GUARDED_BY(mutex_) = false;

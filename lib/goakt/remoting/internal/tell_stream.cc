@@ -9,6 +9,7 @@ TellSource TellStreams::open(std::uint64_t id, std::uint64_t attempt) {
   if (attempt > stream.attempt) {
     runtime_.flush_tells();  // those of the previous connection
     stream.attempt = attempt;
+    stream.returned.clear();
   }
   return {shared, attempt};
 }

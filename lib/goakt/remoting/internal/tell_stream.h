@@ -5,7 +5,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
+#include <string>
 #include <unordered_map>
 
 namespace goakt::remoting {
@@ -17,6 +20,9 @@ struct TellStream {
   // The newest connection. The sender has given up the older ones, and has recorded their tells as
   // dead letters, so these must not arrive behind later ones.
   std::uint64_t attempt GOAKT_GUARDED_BY(mutex) = 0;
+  // By receiver, the number of tells that have been returned on that connection and not delivered
+  // since. Later tells for these receivers are returned, too, which keeps their order.
+  std::map<std::string, std::size_t, std::less<>> returned GOAKT_GUARDED_BY(mutex);
 };
 
 // One connection of a stream.
