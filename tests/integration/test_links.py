@@ -7,7 +7,7 @@ import time
 import pytest
 
 from support import build
-from support.admin import create_actor, metric, post
+from support.admin import create_actor, metric, post, request
 from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows, start_node
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS
@@ -105,3 +105,27 @@ def test_a_flooded_mailbox_delays_no_other_actor(folder):
         far.ctl("kill", "slow", "-y")
         eventually("the backlog is empty", lambda: metric(near, "goakt_remoting_tells_pending") == 0)
         check_says_healthy(near)
+
+
+def test_terminated_arrives_after_the_port_of_the_watcher_was_refused(folder, network):
+    hosts = network.hosts[:2]
+    with two_nodes(folder, hosts) as (near, far):
+        connect(near, "watcher", far, "watched")
+        connect(near, "witness", far, "marker")
+        # Watches arrive in order, so the second one shows that the first has begun.
+        call(near, "watcher", "watch")
+        far.ctl("kill", "marker", "-y")
+        call(near, "witness", "watch")
+        eventually("the watches have arrived", lambda: journal(near, "witness") == ["terminated:marker"])
+
+        def failures():
+            return metric(far, "goakt_remoting_requests_failed_total") + metric(far, "goakt_remoting_tells_failed_total")
+
+        before = failures()
+        hosts[0].reject(hosts[1], port=PORTS["remoting"])
+        assert request(far, "DELETE", "/v1/actors/watched")[0] == 204
+        eventually("the notification is refused", lambda: failures() >= before + 3 or metric(far, "goakt_remoting_tells_failed_total"))
+        hosts[0].heal()
+        eventually("the watcher is notified", lambda: journal(near, "watcher"), 20)
+        eventually("the notification is acknowledged", lambda: metric(far, "goakt_remoting_system_messages_pending") == 0)
+        assert journal(near, "watcher") == ["terminated:watched"]

@@ -85,7 +85,7 @@ def test_a_tell_that_finds_no_actor_corrects_the_address_for_the_next_one(folder
 
 
 def test_a_watch_that_cannot_begin_ends_with_terminated(folder):
-    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}")
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}", "--system.remote-watch-timeout=1s")
     with cluster.start(0) as node, cluster.start(1) as other:
         spawn(node.ready(), "watcher", "interop.watcher")
         other.ready()

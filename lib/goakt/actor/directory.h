@@ -60,6 +60,9 @@ class Directory {
     return fail(ErrorCode::actor_not_found);
   }
 
+  // Returns true if the node, HOST:PORT, is a member of the cluster now.
+  virtual bool is_member(std::string_view /*node*/) { return false; }
+
   // Forgets where the actors of a node were, HOST:PORT, because it has left the cluster.
   virtual void forget_node(std::string_view node) = 0;
 

@@ -11,6 +11,7 @@
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -31,6 +32,9 @@ struct SystemOptions;
 namespace internal {
 class System;
 }
+
+// For how long a node outside the cluster may be unreachable before its watches are given up.
+inline constexpr std::chrono::hours kDeathWatchLifetime{1};
 
 // Commands for an actor on another node.
 enum class RemoteCommand : std::uint8_t {

@@ -39,8 +39,9 @@ struct ClientOptions {
   std::size_t messages_per_frame = 256;
   std::size_t max_frames_in_flight = 8;             // of tells, per node
   Duration tell_timeout = std::chrono::seconds(5);  // for the acknowledgement of a frame
+  // A watch is given up after this time, unless the actor's node is a member of the cluster.
   Duration watch_timeout = std::chrono::seconds(5);
-  Duration call_timeout = std::chrono::seconds(5);  // of lookup()
+  Duration call_timeout = std::chrono::seconds(5);  // of lookup(), and of system messages
   std::size_t max_idle_connections = 32;            // per node
   Duration idle_timeout = std::chrono::seconds(1200);
   // A connection is closed when it has not been used for between one and two of these intervals.
@@ -57,7 +58,11 @@ struct ClientStats {
   std::uint64_t requests = 0;          // asks and others that wait for a response
   std::uint64_t failed_requests = 0;   // without a response
   std::uint64_t lost_connections = 0;  // of tells
-  std::uint64_t endpoints = 0;         // the nodes for which it has state now
+  // Watch, unwatch and Terminated: those that are not acknowledged yet, and those that were given
+  // up.
+  std::uint64_t pending_system_messages = 0;
+  std::uint64_t failed_system_messages = 0;
+  std::uint64_t endpoints = 0;  // the nodes for which it has state now
 };
 
 // Sends messages and requests to other nodes. Creates the handles (Pids) of remote actors, whose

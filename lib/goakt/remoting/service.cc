@@ -20,6 +20,7 @@ Service::Service(ActorSystem& system, ServiceOptions options)
   add_client_requests(*handlers_, *node_);
   add_member_requests(*handlers_, *node_);
   add_placement_requests(*handlers_, *node_);
+  add_system_requests(*handlers_, *node_);
   add_unsupported_requests(*handlers_, *node_);
 }
 

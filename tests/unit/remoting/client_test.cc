@@ -14,7 +14,9 @@
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
 
+#include <atomic>
 #include <future>
+#include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 
@@ -453,6 +455,94 @@ TEST_CASE("an actor can watch a remote actor") {
   CHECK(eventually([&] { return f.a.journal.read() == "end:" + far.path(); }));
 }
 
+TEST_CASE("a watch and its Terminated arrive although their first attempts fail") {
+  Fixture f({.watch_timeout = kTimeout});
+  const Pid far = f.a.pid(9002, "scribe");
+  const auto watcher = f.a.system->spawn_function("watcher", [&](ReceiveContext& ctx) -> Status {
+    if (ctx.message<Terminated>() != nullptr) f.a.journal.write("end");
+    if (ctx.message<StringValue>() != nullptr) ctx.watch(far);
+    return {};
+  });
+  REQUIRE(watcher);
+  f.cable->detach(9001);
+  f.cable->detach(9002);
+  REQUIRE(watcher->tell(words("watch")));
+  REQUIRE(eventually([&] { return f.a.client->stats().failed_requests >= 2; }));
+  f.cable->attach(9002, *f.b.service);
+  REQUIRE(eventually([&] { return is_watched(f.b.scribe); }));
+  REQUIRE(f.b.scribe.stop_blocking());
+  REQUIRE(eventually([&] { return f.b.client->stats().failed_requests >= 2; }));
+  CHECK(f.a.journal.count() == 0);
+  f.cable->attach(9001, *f.a.service);
+  CHECK(eventually([&] { return f.a.journal.read() == "end"; }));
+  CHECK(eventually([&] { return f.b.client->stats().pending_system_messages == 0; }));
+}
+
+TEST_CASE("a system message is handled once, and its repetition gets the same response") {
+  Fixture f;
+  const auto send = [&](std::uint64_t number, auto query, const std::string& name) {
+    query.set_host("127.0.0.1");
+    query.set_port(9002);
+    query.set_name(name);
+    query.set_watcher_address(f.a.scribe.path());
+    goaktd::v1::SystemMessagesRequest request;
+    request.set_sender(7);
+    goaktd::v1::SystemMessage& message = *request.add_messages();
+    message.set_number(number);
+    message.set_frame(frame_of(query));
+    goaktd::v1::SystemMessagesResponse response;
+    REQUIRE(f.a.client->call("127.0.0.1", 9002, request, response, kTimeout));
+    REQUIRE(response.frames_size() == 1);
+    return std::string(response.frames(0));
+  };
+  const std::string confirmed = frame_of(internalpb::RemoteWatchResponse());
+  send(1, internalpb::RemoteUnWatchRequest(), "scribe");
+  CHECK(send(2, internalpb::RemoteWatchRequest(), "scribe") == confirmed);
+  send(1, internalpb::RemoteUnWatchRequest(), "scribe");
+  CHECK(is_watched(f.b.scribe));
+  CHECK(send(2, internalpb::RemoteWatchRequest(), "scribe") == confirmed);
+
+  const std::string missing = send(3, internalpb::RemoteWatchRequest(), "late");
+  CHECK(missing != confirmed);
+  REQUIRE(f.b.system->spawn<Ancestor>("late"));
+  CHECK(send(3, internalpb::RemoteWatchRequest(), "late") == missing);
+}
+
+TEST_CASE("a Terminated for an earlier process at the same address is discarded") {
+  Fixture f;
+  const Pid far = f.a.pid(9002, "scribe");
+  f.cable->detach(9001);
+  f.a.client->runtime().watch(far, f.a.scribe);
+  REQUIRE(eventually([&] { return is_watched(f.b.scribe); }));
+  REQUIRE(f.b.scribe.stop_blocking());
+  // That takes about a second, which is more than the last attempt needs to arrive.
+  REQUIRE(eventually([&] { return f.b.client->stats().failed_requests >= 12; }));
+  std::atomic<int> tells = 0;
+  Service successor(*f.a.system, {.client = f.a.client});
+  successor.handlers().set(std::string(wire::kTellType),
+                           [&](const Request&, Responder) { ++tells; });
+  f.cable->attach(9001, successor);
+  CHECK(eventually([&] { return f.b.client->stats().pending_system_messages == 0; }));
+  CHECK(tells == 0);
+  f.cable->detach(9001);
+}
+
+TEST_CASE("with the legacy protocol, a watch and its Terminated are plain messages") {
+  Fixture f({.protocols = {Protocol::legacy}});
+  // The other node has yet to find out that this one has no duplex protocol.
+  Service legacy(*f.a.system, {.client = f.a.client, .protocols = {Protocol::legacy}});
+  f.cable->attach(9001, legacy);
+  f.a.client->runtime().watch(f.a.pid(9002, "scribe"), f.a.scribe);
+  REQUIRE(eventually([&] { return is_watched(f.b.scribe); }));
+  REQUIRE(f.b.scribe.stop_blocking());
+  CHECK(eventually([&] {
+    const ClientStats stats = f.b.client->stats();
+    return stats.tells == 1 && stats.pending_tells == 0;
+  }));
+  CHECK(f.b.client->stats().failed_tells == 0);
+  f.cable->detach(9001);
+}
+
 TEST_CASE("an actor that watches an actor of a failed node is notified once") {
   Fixture f;
   const Pid far = f.a.pid(9002, "scribe");
@@ -478,6 +568,10 @@ TEST_CASE("an actor that watches an actor of a failed node is notified once") {
   REQUIRE(eventually([&] { return f.a.journal.read() == notified; }));
   // The node was only unreachable: its own report comes late, and before its next message.
   REQUIRE(f.b.scribe.stop_blocking());
+  REQUIRE(eventually([&] {
+    const ClientStats stats = f.b.client->stats();
+    return stats.requests == 1 && stats.pending_system_messages == 0;
+  }));
   REQUIRE(watcher.tell(words("last")));
   CHECK(eventually([&] { return f.a.journal.read() == notified + " last"; }));
 }

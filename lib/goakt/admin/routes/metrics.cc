@@ -297,6 +297,12 @@ void remoting_traffic(Exposition& out, node::Node& node) {
               static_cast<double>(sent.failed_requests));
   out.counter("goakt_remoting_connections_lost_total", "Connections for tells that have ended.",
               static_cast<double>(sent.lost_connections));
+  out.gauge("goakt_remoting_system_messages_pending",
+            "Messages of death watch that are not yet acknowledged.",
+            static_cast<double>(sent.pending_system_messages));
+  out.counter("goakt_remoting_system_messages_failed_total",
+              "Messages of death watch that were given up.",
+              static_cast<double>(sent.failed_system_messages));
   out.gauge("goakt_remoting_endpoints",
             "Other nodes that are in use, or to whose actors handles exist.",
             static_cast<double>(sent.endpoints));

@@ -27,10 +27,13 @@ Link::Link(const RemoteAccess& runtime, Traffic traffic, std::shared_ptr<Connect
       connector_(std::move(connector)),
       pool_(std::move(pool)) {}
 
-void Link::call(net::Bytes frame, TimePoint deadline,
-                ClientConnection::ResponseHandler on_response) {
+void Link::call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response,
+                Audience audience) {
   is_used_.store(true, std::memory_order_relaxed);
-  Work work{.frame = std::move(frame), .deadline = deadline, .on_response = std::move(on_response)};
+  Work work{.frame = std::move(frame),
+            .deadline = deadline,
+            .on_response = std::move(on_response),
+            .audience = audience};
   if (connector_->is_legacy()) return call_legacy(std::move(work));
   submit(std::move(work));
 }
@@ -59,6 +62,7 @@ void Link::submit(Work work) {
 
 void Link::call_legacy(Work work) {
   connector_->on_legacy_use();
+  if (work.audience == Audience::goaktd) return work.on_response(fail(kNotGoaktd));
   pool_->call(std::move(work.frame), work.deadline,
               [connector = connector_, on_response = std::move(work.on_response)](
                   Result<std::string_view> response) mutable {
@@ -194,6 +198,10 @@ void Link::flush(ClientConnection& connection) {
   for (Work& work : due) {
     if (work.task) {
       work.task(&connection);
+      continue;
+    }
+    if (work.audience == Audience::goaktd && !connection.is_goaktd()) {
+      work.on_response(fail(kNotGoaktd));
       continue;
     }
     ++requests_;

@@ -28,11 +28,16 @@ class Link final : public std::enable_shared_from_this<Link> {
   // Gets the connection, on its thread, or the reason why there is none, on any thread.
   using Task = net::Function<void(Result<ClientConnection*>)>;
 
+  // The peers that understand a request. Others do not get it; the error is kNotGoaktd.
+  enum class Audience : std::uint8_t { any, goaktd };
+  static constexpr ErrorCode kNotGoaktd = ErrorCode::method_call_not_allowed;
+
   Link(const RemoteAccess& runtime, Traffic traffic, std::shared_ptr<Connector> connector,
        std::shared_ptr<ConnectionPool> pool);
 
   // See ConnectionPool::call. Error: also remote_send_backpressure if too many calls wait.
-  void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response);
+  void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response,
+            Audience audience = Audience::any);
   // Calls the task once, possibly before it returns. Only for the link of tells.
   void run(Task task);
   // Closes the connection, so that further work gets a new one. Call it on its thread.
@@ -65,6 +70,7 @@ class Link final : public std::enable_shared_from_this<Link> {
     net::Bytes frame = {};
     TimePoint deadline = TimePoint::max();
     ClientConnection::ResponseHandler on_response = {};
+    Audience audience = Audience::any;
     Task task = {};
     std::uint64_t dials = 0;  // that had begun before it was queued
   };

@@ -109,6 +109,7 @@ void add_spawn_requests(Handlers& handlers, LocalNode& node);
 void add_client_requests(Handlers& handlers, LocalNode& node);
 void add_member_requests(Handlers& handlers, LocalNode& node);
 void add_placement_requests(Handlers& handlers, LocalNode& node);
+void add_system_requests(Handlers& handlers, LocalNode& node);
 
 // Returns true while other nodes must not start top-level actors here.
 bool is_cordoned(const LocalNode& node);

@@ -5,6 +5,7 @@
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/host_port.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
@@ -76,7 +77,9 @@ RemoteEndpoint::RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dial
       tell_link_(std::make_shared<Link>(runtime_, Traffic::tells, connector_, pool_)),
       asks_(std::make_shared<Link>(runtime_, Traffic::asks, connector_, pool_)),
       requests_(std::make_shared<Link>(runtime_, Traffic::requests, connector_, pool_)),
-      tells_(std::make_shared<TellSender>(runtime_, options_, connector_, tell_link_)) {}
+      tells_(std::make_shared<TellSender>(runtime_, options_, connector_, tell_link_)),
+      system_messages_(std::make_shared<SystemMessages>(
+          runtime_, options_, join_host_port(host_, port_), requests_, tells_)) {}
 
 Status RemoteEndpoint::deliver(const Address& to, Envelope* envelope) {
   Message message(envelope);
@@ -97,9 +100,36 @@ Status RemoteEndpoint::tell(const Address& to, const Message& message, bool is_l
   const Pid sender = runtime_.sender_of(envelope);
   std::vector<wire::Header> headers;
   if (envelope.context != nullptr) headers = wire::headers_of(envelope.context);
-  if (const auto* ended = message.as<Terminated>(); ended != nullptr && !ended->moved_to.empty())
-    headers.push_back({kMovedToHeader, ended->moved_to});
+  if (const auto* ended = message.as<Terminated>()) {
+    if (!ended->moved_to.empty()) headers.push_back({kMovedToHeader, ended->moved_to});
+    if (!connector_->is_legacy()) return send_terminated(to, ended->path, payload, headers);
+    is_limited = false;  // its sender cannot try again
+  }
   return tells_->tell(to, sender, payload, headers, is_limited);
+}
+
+Status RemoteEndpoint::send_terminated(const Address& watcher, const std::string& ended,
+                                       const wire::OutgoingPayload& payload,
+                                       std::span<const wire::Header> headers) {
+  wire::Buffer frame;
+  wire::BatchWriter writer(frame, wire::kTellType, options_.max_frame_size);
+  GOAKT_CHECK(writer.add(ended, watcher.text(), payload, headers));
+  GOAKT_CHECK(writer.finish());
+  auto log_failure = [logger = runtime_.options().logger, ended,
+                      path = watcher.text()](Result<std::string_view> response) {
+    if (!response)
+      logger.warn("cannot notify a remote watcher",
+                  {{"actor", ended}, {"watcher", path}, {"reason", response.error().message()}});
+  };
+  auto send = [messages = system_messages_, bytes = std::string(frame.view()),
+               log_failure = std::move(log_failure)]() mutable {
+    messages->send(std::move(bytes), kDeathWatchLifetime, std::move(log_failure));
+  };
+  tells_->after_tells(watcher, {.bytes = frame.size(),
+                                .expiry = TimePoint::max(),
+                                .resume = std::move(send),
+                                .sender = ended});
+  return {};
 }
 
 // -- requests
@@ -206,24 +236,31 @@ void RemoteEndpoint::request(const google::protobuf::MessageLite& request,
        });
 }
 
+void RemoteEndpoint::send_system(const google::protobuf::MessageLite& request, Duration lifetime,
+                                 ClientConnection::ResponseHandler on_response) {
+  wire::Buffer frame;
+  if (Status written = wire::append_frame(frame, request); !written)
+    return on_response(unexpected(std::move(written).error()));
+  system_messages_->send(std::string(frame.view()), lifetime, std::move(on_response));
+}
+
 void RemoteEndpoint::watch(const Address& actor, const Pid& watcher,
                            std::function<void(Status)> done) {
   auto query = request_about<internalpb::RemoteWatchRequest>(actor, host_, port_);
   query.set_watcher_address(watcher.path());
-  request(query, nullptr, runtime_.clock().now() + options_.watch_timeout,
-          "internalpb.RemoteWatchResponse",
-          [runtime = runtime_, actor, done = std::move(done)](Status watched) {
-            if (is_actor_missing(watched))
-              return done(unexpected(note_missing_actor(runtime, actor)));
-            done(std::move(watched));
-          });
+  send_system(
+      query, options_.watch_timeout,
+      [runtime = runtime_, actor, done = std::move(done)](Result<std::string_view> response) {
+        Status watched = check_response(std::move(response), "internalpb.RemoteWatchResponse");
+        if (is_actor_missing(watched)) return done(unexpected(note_missing_actor(runtime, actor)));
+        done(std::move(watched));
+      });
 }
 
 void RemoteEndpoint::unwatch(const Address& actor, const Pid& watcher) {
   auto query = request_about<internalpb::RemoteUnWatchRequest>(actor, host_, port_);
   query.set_watcher_address(watcher.path());
-  request(query, nullptr, runtime_.clock().now() + options_.watch_timeout,
-          "internalpb.RemoteUnWatchResponse", [](const Status&) {});
+  send_system(query, kDeathWatchLifetime, [](const Result<std::string_view>&) {});
 }
 
 void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Duration timeout,
@@ -278,12 +315,13 @@ void RemoteEndpoint::add_stats(ClientStats& sums) {
   asks_->add_stats(sums);
   requests_->add_stats(sums);
   tells_->add_stats(sums);
+  system_messages_->add_stats(sums);
 }
 
 bool RemoteEndpoint::release_if_idle() {
   const bool has_no_tells = tells_->release_if_idle() && tell_link_->release_if_idle();
   const bool has_no_asks = asks_->release_if_idle();
-  const bool has_no_requests = requests_->release_if_idle();
+  const bool has_no_requests = system_messages_->is_idle() && requests_->release_if_idle();
   if (has_no_asks && has_no_requests) pool_->close_idle();
   return has_no_tells && has_no_asks && has_no_requests;
 }
@@ -293,6 +331,9 @@ bool RemoteEndpoint::is_used() const {
 }
 
 void RemoteEndpoint::close(TimePoint deadline) {
+  tells_->drain(deadline);
+  system_messages_->close(deadline);
+  // For a peer that is not a goaktd, system messages have become tells.
   tells_->drain(deadline);
   tells_->close();
   // Last, because requests may have waited for those tells.

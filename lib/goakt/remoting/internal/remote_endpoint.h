@@ -6,14 +6,18 @@
 #include "goakt/remoting/internal/connection_pool.h"
 #include "goakt/remoting/internal/connector.h"
 #include "goakt/remoting/internal/link.h"
+#include "goakt/remoting/internal/system_messages.h"
 #include "goakt/remoting/internal/tell_sender.h"
 #include "goakt/remoting/transport.h"
 #include "goakt/wire/buffer.h"
+#include "goakt/wire/metadata.h"
+#include "goakt/wire/payload.h"
 #include "goakt/wire/serializers.h"
 
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,14 +26,11 @@ namespace google::protobuf {
 class MessageLite;
 }
 
-namespace goakt::wire {
-struct Metadata;
-}
-
 namespace goakt::remoting {
 
 // The outbound side of remoting for one peer. Tells, asks and other requests have a link each. An
-// ask waits until the earlier tells for its actor are in the mailbox. Thread-safe.
+// ask waits until the earlier tells for its actor are in the mailbox. The messages of death watch
+// take the link of requests. Thread-safe.
 class RemoteEndpoint final : public RemoteRoute {
  public:
   RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options,
@@ -70,6 +71,13 @@ class RemoteEndpoint final : public RemoteRoute {
 
  private:
   Status tell(const Address& to, const Message& message, bool is_limited);
+  // Sends a Terminated when the earlier tells of the actor `ended` to `watcher` have ended.
+  Status send_terminated(const Address& watcher, const std::string& ended,
+                         const wire::OutgoingPayload& payload,
+                         std::span<const wire::Header> headers);
+  // Sends a watch or an unwatch.
+  void send_system(const google::protobuf::MessageLite& request, Duration lifetime,
+                   ClientConnection::ResponseHandler on_response);
   // Sends a request whose response has no content. `metadata` may be null.
   void request(const google::protobuf::MessageLite& request, const wire::Metadata* metadata,
                TimePoint deadline, std::string_view response_type,
@@ -93,6 +101,7 @@ class RemoteEndpoint final : public RemoteRoute {
   const std::shared_ptr<Link> asks_;
   const std::shared_ptr<Link> requests_;
   const std::shared_ptr<TellSender> tells_;
+  const std::shared_ptr<SystemMessages> system_messages_;
 };
 
 }  // namespace goakt::remoting

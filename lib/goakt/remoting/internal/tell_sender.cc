@@ -104,6 +104,23 @@ Status TellSender::tell(const Address& to, const Pid& sender, const wire::Outgoi
   return {};
 }
 
+void TellSender::tell_accepted(std::string_view body) {
+  wire::Batch batch;
+  if (!wire::parse_tell(body, batch)) return;
+  {
+    MutexLock lock(mutex_);
+    for (const wire::RemoteMessage& message : batch.messages) {
+      const auto to = Address::parse(message.receiver);
+      const auto payload = wire::OutgoingPayload::raw_view(message.payload);
+      if (to &&
+          outbox_.add(message.sender, message.receiver, payload, batch.headers_of(message), false))
+        order_.add_tell(TellOrder::slot_of(*to));
+    }
+    if (!claim_flush()) return;
+  }
+  request_flush();
+}
+
 // While other frames are in flight, a frame that is not full waits for more messages: the peer
 // would not handle it earlier, and fewer frames cost both sides less.
 bool TellSender::claim_flush() {

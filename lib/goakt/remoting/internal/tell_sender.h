@@ -43,6 +43,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   [[nodiscard]] Status tell(const Address& to, const Pid& sender,
                             const wire::OutgoingPayload& payload,
                             std::span<const wire::Header> headers, bool is_limited);
+  // Sends the messages in the body of a RemoteTellRequest that this node has accepted earlier.
+  void tell_accepted(std::string_view body);
 
   // Returns false if a request for that actor cannot overtake a tell.
   bool has_pending_tells(const Address& receiver);

@@ -272,6 +272,11 @@ Status ActorDirectory::tell(std::string_view name, Message& message) {
   return route->send(message, false);
 }
 
+bool ActorDirectory::is_member(std::string_view node) {
+  const auto names = this->names();
+  return names && names->resolver().registry().is_member(NodeAddress(node));
+}
+
 void ActorDirectory::forget_node(std::string_view node) {
   if (const auto names = this->names()) names->resolver().registry().forget_node(NodeAddress(node));
 }
