@@ -353,6 +353,15 @@ void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
 void RemoteAccess::node_left(const std::string& node) const {
   if (const auto& directory = system_.ports.directory) directory->forget_node(node);
   system_.remote_watches.end(node, system_.clock.wall());
+  // Not at once: a node that is alive may not have noticed anything, and relies on its watches.
+  system_.timers.after(kDeathWatchLifetime, [&system = system_, node] {
+    const auto& directory = system.ports.directory;
+    if (!directory || !directory->is_member(node)) system.remote_watches.drop_watchers_of(node);
+  });
+}
+
+std::size_t RemoteAccess::remote_watchers() const {
+  return system_.remote_watches.remote_watchers();
 }
 
 void RemoteAccess::unwatch(const Pid& actor, const Pid& watcher) const {

@@ -217,7 +217,10 @@ class GOAKT_API RemoteAccess {
   void unwatch(const Pid& actor, const Pid& watcher) const;
   // Call it when a node has left the cluster, or has failed. Actors that watch an actor of that
   // node get Terminated, and its names are resolved again. `node` is HOST:PORT of its remoting.
+  // Its own watches end after kDeathWatchLifetime, unless it is a member again by then.
   void node_left(const std::string& node) const;
+  // Returns the number of watches that actors of other nodes have on actors of this one.
+  std::size_t remote_watchers() const;
 
   // Properties of a message that a RemoteRoute gets: its sender, which may be empty, whether it is
   // an ask, and the deadline of the ask, if it has one.

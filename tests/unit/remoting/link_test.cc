@@ -101,4 +101,26 @@ TEST_CASE("idle connections are closed, and an endpoint is removed unless a hand
   }
 }
 
+TEST_CASE("the watches of a node end an hour after it has left") {
+  const auto clock = std::make_shared<FakeClock>();
+  const SocketNode node({}, {}, {.clock = clock, .seed = 1});
+  const auto echo = node.system->spawn<Echo>("echo");
+  REQUIRE(echo);
+  const RemoteAccess& runtime = node.client->runtime();
+  const auto watchers_after = [&](Duration duration) {
+    clock->advance(duration);
+    node.system->run_until_idle();
+    return runtime.remote_watchers();
+  };
+  runtime.watch(*echo, node.pid(1, "watcher"));
+  runtime.watch(*echo, node.pid(1, "watcher"));
+  runtime.watch(*echo, node.pid(2, "watcher"));
+  CHECK(watchers_after(0s) == 2);
+  runtime.node_left("127.0.0.1:1");
+  CHECK(watchers_after(59min) == 2);
+  CHECK(watchers_after(2min) == 1);
+  runtime.unwatch(*echo, node.pid(2, "watcher"));
+  CHECK(watchers_after(0s) == 0);
+}
+
 }  // namespace link_test

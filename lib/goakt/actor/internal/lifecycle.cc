@@ -91,7 +91,7 @@ std::vector<Pid> take_watchers(Cell& cell) {
   if (x == nullptr) return tells_parent ? std::vector<Pid>{parent_pid} : std::vector<Pid>();
   if (tells_parent) x->watchers.insert(parent_pid);
   std::vector<Pid> watchers = x->watchers.take();
-  for (const Pid& watcher : watchers) uncount_watch(watcher);
+  for (const Pid& watcher : watchers) release_watcher(cell, watcher);
   return watchers;
 }
 
@@ -249,11 +249,19 @@ void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const
 }
 
 void add_watcher(Cell& cell, const Pid& watcher) {
+  System& system = *cell.system;
   if (cell.has(kMoved))
-    notify_terminated({watcher}, pid_of(cell), path_of(cell), cell.system->clock.wall(),
-                      new_address_of(cell));
-  else if (extension_of(cell).watchers.insert(watcher))
-    count_watch(watcher);
+    return notify_terminated({watcher}, pid_of(cell), path_of(cell), system.clock.wall(),
+                             new_address_of(cell));
+  PidSet& watchers = extension_of(cell).watchers;
+  if (watchers.contains(watcher)) return;
+  if (!watcher.is_local() && !system.remote_watches.add_remote_watcher(pid_of(cell))) {
+    system.options.logger.warn("refused a watch, because this node has too many remote watchers",
+                               {{"actor", path_of(cell)}, {"watcher", watcher.path()}});
+    return notify_terminated({watcher}, pid_of(cell), path_of(cell), system.clock.wall());
+  }
+  watchers.insert(watcher);
+  count_watch(watcher);
 }
 
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {

@@ -79,6 +79,51 @@ void RemoteWatches::end(const std::string& node, WallTime at) const {
   }
 }
 
+bool RemoteWatches::add_remote_watcher(const Pid& actor) {
+  MutexLock lock(mutex_);
+  if (remote_watchers_ == kMaxRemoteWatchers) return false;
+  ++remote_watchers_;
+  ++watched_[actor];
+  return true;
+}
+
+void RemoteWatches::remove_remote_watcher(const Pid& actor) {
+  MutexLock lock(mutex_);
+  const auto entry = watched_.find(actor);
+  if (entry == watched_.end()) return;
+  --remote_watchers_;
+  if (--entry->second == 0) watched_.erase(entry);
+}
+
+std::size_t RemoteWatches::remote_watchers() const {
+  MutexLock lock(mutex_);
+  return remote_watchers_;
+}
+
+void RemoteWatches::drop_watchers_of(const std::string& node) const {
+  std::vector<Pid> actors;
+  {
+    MutexLock lock(mutex_);
+    for (const auto& [actor, watchers] : watched_) actors.push_back(actor);
+  }
+  for (const Pid& actor : actors) {
+    post(actor, [node](Cell& cell) {
+      CellExtension* x = extension_or_null(cell);
+      if (x == nullptr) return;
+      for (const Pid& watcher : x->watchers.list()) {
+        const auto remote = remote_actor(watcher);
+        if (remote && remote->address.host_port() == node && x->watchers.erase(watcher))
+          release_watcher(cell, watcher);
+      }
+    });
+  }
+}
+
+void release_watcher(Cell& cell, const Pid& watcher) {
+  if (!watcher.is_local()) cell.system->remote_watches.remove_remote_watcher(pid_of(cell));
+  uncount_watch(watcher);
+}
+
 void send_watch(const Pid& actor, const Pid& watcher) {
   const auto remote = remote_actor(actor);
   if (!remote) {
@@ -95,7 +140,7 @@ void send_unwatch(const Pid& actor, const Pid& watcher) {
     return remote->route->unwatch(remote->address, watcher);
   post(actor, [watcher](Cell& cell) {
     CellExtension* x = extension_or_null(cell);
-    if (x != nullptr && x->watchers.erase(watcher)) uncount_watch(watcher);
+    if (x != nullptr && x->watchers.erase(watcher)) release_watcher(cell, watcher);
   });
 }
 

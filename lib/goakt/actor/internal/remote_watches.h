@@ -5,16 +5,22 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
+#include <cstddef>
 #include <string>
+#include <unordered_map>
 
 namespace goakt::internal {
 
 struct Cell;
 
-// The actors of this node that watch actors of other nodes. A node that fails cannot notify them.
+// The actors of this node that watch actors of other nodes, and those that are watched from other
+// nodes. A node that fails can neither notify the former nor end its watches of the latter.
 // Thread-safe.
 class RemoteWatches {
  public:
+  // The limit of remote_watchers().
+  static constexpr std::size_t kMaxRemoteWatchers = 1'000'000;
+
   void add(const Pid& watcher);
   // Call it when the watcher has ended.
   void remove(const Pid& watcher);
@@ -22,15 +28,28 @@ class RemoteWatches {
   // Notifies all watchers of actors at that node, HOST:PORT, that these have ended.
   void end(const std::string& node, WallTime at) const;
 
+  // Count a watcher on another node for an actor of this one. The first returns false at the limit.
+  [[nodiscard]] bool add_remote_watcher(const Pid& actor);
+  void remove_remote_watcher(const Pid& actor);
+  std::size_t remote_watchers() const;
+  // Ends the watches that the actors of that node have begun here, without a notification.
+  void drop_watchers_of(const std::string& node) const;
+
  private:
   mutable Mutex mutex_;
   PidSet watchers_ GOAKT_GUARDED_BY(mutex_);
+  // The number of remote watchers by actor, and their sum.
+  std::unordered_map<Pid, std::size_t> watched_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t remote_watchers_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 
 // Register and deregister `watcher` with an actor on any node. If the watch cannot begin, the
 // watcher gets Terminated.
 void send_watch(const Pid& actor, const Pid& watcher);
 void send_unwatch(const Pid& actor, const Pid& watcher);
+
+// Call it when `watcher` has been removed from the watchers of `cell`.
+void release_watcher(Cell& cell, const Pid& watcher);
 
 // Ends the watch of `cell` for an actor whose end was reported. Returns false if the actor belongs
 // to another node and is not watched (any longer), so that the report must be ignored.

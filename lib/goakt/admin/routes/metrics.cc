@@ -303,6 +303,9 @@ void remoting_traffic(Exposition& out, node::Node& node) {
   out.counter("goakt_remoting_system_messages_failed_total",
               "Messages of death watch that were given up.",
               static_cast<double>(sent.failed_system_messages));
+  out.gauge("goakt_remoting_watchers",
+            "Watches that actors of other nodes have on actors of this one.",
+            static_cast<double>(node.remoting()->client().runtime().remote_watchers()));
   out.gauge("goakt_remoting_endpoints",
             "Other nodes that are in use, or to whose actors handles exist.",
             static_cast<double>(sent.endpoints));
