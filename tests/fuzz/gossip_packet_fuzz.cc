@@ -18,14 +18,9 @@ int test_input(const std::uint8_t* data, std::size_t size) {
   config.name = "me";
   config.advertise = {std::string("\x7f\0\0\1", 4), 7946};
   if (data[0] & 1) config.wire.label = "L";
-  if (data[0] & 2) {
-    if (!config.wire.keyring.add(std::string(16, 'k'))) std::abort();
-    config.wire.verify_incoming = (data[0] & 4) == 0;
-  }
   if (data[0] & 8) config.versions.protocol = 1;
   Delegate delegate;
-  Memberlist memberlist(
-      std::move(config), delegate, [] { return Nonce{}; }, 1);
+  Memberlist memberlist(std::move(config), delegate, 1);
   TimePoint now(std::chrono::hours(1));
   memberlist.start(now);
   const std::string_view packet(reinterpret_cast<const char*>(data) + 1, size - 1);

@@ -19,10 +19,6 @@ namespace {
 WireOptions wire_options_of(std::uint8_t choice) {
   WireOptions wire;
   if (choice & 1) wire.label = "L";
-  if (choice & 2) {
-    if (!wire.keyring.add(std::string(16, 'k'))) std::abort();
-    wire.verify_incoming = (choice & 4) == 0;
-  }
   return wire;
 }
 
@@ -59,8 +55,7 @@ int test_input(const std::uint8_t* data, std::size_t size) {
   config.advertise = {std::string("\x7f\0\0\1", 4), 7946};
   config.wire = wire;
   Delegate delegate;
-  Memberlist memberlist(
-      std::move(config), delegate, [] { return Nonce{}; }, 1);
+  Memberlist memberlist(std::move(config), delegate, 1);
   TimePoint now(std::chrono::hours(1));
   memberlist.start(now);
   const auto stream = memberlist.stream_accepted(now, {std::string("\x7f\0\0\2", 4), 4444});

@@ -75,9 +75,7 @@ std::multiset<std::string> queued_messages(const BroadcastQueue& queue) {
 
 struct TestMembership {
   explicit TestMembership(const Json& vector)
-      : context(
-            configured(vector), delegate, [] { return Nonce{}; }, 1),
-        membership(context) {
+      : context(configured(vector), delegate, 1), membership(context) {
     context.now = TimePoint(24h);
     membership.start();
     reset_outputs();
@@ -161,17 +159,11 @@ TEST_CASE("memberlist: responses to packets equal the original's") {
     const auto& recorded = vector["config"];
     config.wire.label = recorded["Label"].get<std::string>();
     config.wire.compress = recorded["EnableCompression"].get<bool>();
-    config.wire.verify_incoming = recorded["GossipVerifyIncoming"].get<bool>();
-    config.wire.verify_outgoing = recorded["GossipVerifyOutgoing"].get<bool>();
     config.wire.skip_label_check = vector["skipInboundLabelCheck"].get<bool>();
     config.versions.protocol = recorded["ProtocolVersion"].get<std::uint8_t>();
-    if (recorded.contains("Keys"))
-      for (const auto& key : recorded["Keys"])
-        CHECK(config.wire.keyring.add(from_hex(key.get<std::string>())));
     const auto wire = config.wire;
     Delegate delegate;
-    Memberlist memberlist(
-        config, delegate, [] { return Nonce{}; }, 1);
+    Memberlist memberlist(config, delegate, 1);
     const TimePoint now(24h);
     memberlist.start(now);
     const auto from = endpoint_of(vector["from"].get<std::string>());
@@ -179,9 +171,8 @@ TEST_CASE("memberlist: responses to packets equal the original's") {
     // broadcasts after that.
     auto in = wire;
     if (in.skip_label_check) in.label.clear();
-    if (!in.skip_label_check || wire.keyring.empty())
-      for (int i = 0; i < 4; ++i)
-        memberlist.packet_received(now, from, encode_packet(in, encode(Ping{}), false, {}));
+    for (int i = 0; i < 4; ++i)
+      memberlist.packet_received(now, from, encode_packet(in, encode(Ping{}), false));
     REQUIRE(memberlist.membership().queue().empty());
     memberlist.take_outputs();
 
@@ -276,7 +267,8 @@ TEST_CASE("memberlist: the formulas give the same results") {
         CHECK(health.score() == step["score"].get<int>());
         CHECK(health.scale(1s).count() == step["scaled1s"].get<std::int64_t>());
       }
-    } else if (kind == "compound-split") {
+    } else {
+      REQUIRE(kind == "compound-split");
       const std::vector<std::string> messages(vector["messages"].get<std::size_t>(), "xx");
       const auto packets = make_compounds(messages);
       REQUIRE(packets.size() == vector["packets"].size());
@@ -284,14 +276,6 @@ TEST_CASE("memberlist: the formulas give the same results") {
         CHECK(packets[i].size() == vector["packets"][i]["bytes"].get<std::size_t>());
         CHECK(static_cast<std::uint8_t>(packets[i][1]) == vector["packets"][i]["count"].get<int>());
       }
-    } else {
-      REQUIRE(kind == "encrypted-length");
-      const CipherVersion version{vector["version"].get<std::uint8_t>()};
-      const std::string plain(vector["plain"].get<std::size_t>(), 'x');
-      const auto total = vector["total"].get<std::size_t>();
-      CHECK(sealed_size(version, plain.size()) == total);
-      CHECK(seal(version, std::string(16, 'k'), {}, plain, "").size() == total);
-      CHECK(cipher_overhead(version) == vector["maxOverhead"].get<std::size_t>());
     }
   });
 }

@@ -33,13 +33,6 @@ WireOptions wire_options_of(const Json& config) {
   WireOptions wire;
   wire.label = config.value("Label", std::string());
   wire.compress = config.value("EnableCompression", true);
-  wire.verify_outgoing = config.value("GossipVerifyOutgoing", true);
-  // To decode the unencrypted data of a member that does not verify outgoing data.
-  wire.verify_incoming = config.value("GossipVerifyIncoming", true) && wire.verify_outgoing;
-  wire.protocol = config.value("ProtocolVersion", std::uint8_t{2});
-  if (config.contains("Keys"))
-    for (const auto& key : config["Keys"])
-      CHECK(wire.keyring.add(from_hex(key.get<std::string>())));
   return wire;
 }
 
@@ -48,15 +41,6 @@ const Json* layer(const Json& layers, std::string_view name) {
     for (const auto& one : layers)
       if (one["layer"] == name) return &one;
   return nullptr;
-}
-
-Nonce nonce_of(const Json& layers) {
-  Nonce nonce{};
-  if (const auto* sealed = layer(layers, "encrypt")) {
-    const auto bytes = from_hex((*sealed)["nonce"].get<std::string>());
-    std::copy(bytes.begin(), bytes.end(), nonce.begin());
-  }
-  return nonce;
 }
 
 // Returns the messages of a packet in the notation of the vectors, without invalid parts.
@@ -99,9 +83,8 @@ void check_packet(const Json& vector, const WireOptions& wire) {
   INFO(vector["id"].get<std::string>() << " " << vector["desc"].get<std::string>());
   const auto hex = vector["hex"].get<std::string>();
   CHECK(messages_of(wire, from_hex(hex)) == without_type_names(vector["messages"]));
-  CHECK(
-      to_hex(encode_packet(wire, inner_of(wire, vector), layer(vector["layers"], "crc") != nullptr,
-                           nonce_of(vector["layers"]))) == hex);
+  CHECK(to_hex(encode_packet(wire, inner_of(wire, vector),
+                             layer(vector["layers"], "crc") != nullptr)) == hex);
 }
 
 // A stream message in the notation of the vectors, and its encoding.
@@ -157,9 +140,9 @@ void check_side(const Json& side, const WireOptions& wire, StreamReader::Side re
   auto expected = without_type_names(side["messages"])[0];
   expected.erase("trailing");
   CHECK(encoded.message == expected);
-  auto sealed = encode_stream(wire, encoded.bytes, nonce_of(side["layers"]));
-  if (reads == StreamReader::Side::acceptor) sealed.insert(0, label_header(wire.label));
-  CHECK(to_hex(sealed) == hex);
+  auto stream = encode_stream(wire, encoded.bytes);
+  if (reads == StreamReader::Side::acceptor) stream.insert(0, label_header(wire.label));
+  CHECK(to_hex(stream) == hex);
 }
 
 // An invalid stream must get the same error response as from the original, or none.

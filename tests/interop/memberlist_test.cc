@@ -19,11 +19,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-const std::string kFirstKey = "0123456789abcdef";
-const std::string kFirstKeyHex = "30313233343536373839616263646566";
-const std::string kSecondKey = "fedcba9876543210";
-const std::string kSecondKeyHex = "66656463626139383736353433323130";
-
 // Returns the maximum time until all members have declared a crashed member dead: a round of
 // probes, a push/pull, and the longest suspicion timeout. `table` includes the crashed members.
 Duration crash_detection_time(const Config& config, std::size_t survivors, std::size_t table) {
@@ -91,15 +86,14 @@ void test_mixed_cluster(const Config& config, const std::vector<std::string>& op
   CHECK(go.has_event("leave", "ours", {}, with_margin(crash_detection_time(config, 1, 4))));
 }
 
-Config encrypted_config() {
+Config labelled_config() {
   auto config = like_go();
   config.wire.label = "prefix-orders";
-  REQUIRE(config.wire.keyring.add(kFirstKey));
   return config;
 }
 
-std::vector<std::string> encrypted_options() {
-  return {"-label", "prefix-orders", "-encrypt-key", kFirstKeyHex};
+std::vector<std::string> labelled_options() {
+  return {"-label", "prefix-orders"};
 }
 
 }  // namespace
@@ -108,14 +102,14 @@ TEST_CASE("members of both kinds join, update, exchange messages, leave and dete
   test_mixed_cluster(like_go(), {});
 }
 
-TEST_CASE("mixed clusters work with a label, encryption and compression") {
-  test_mixed_cluster(encrypted_config(), encrypted_options());
+TEST_CASE("mixed clusters work with a label and compression") {
+  test_mixed_cluster(labelled_config(), labelled_options());
 }
 
 TEST_CASE("mixed clusters work with protocol version 1 and without compression") {
-  auto options = encrypted_options();
+  auto options = labelled_options();
   options.insert(options.end(), {"-protocol", "1", "-compress=false"});
-  test_mixed_cluster(encrypted_config(), options, Ports::same);
+  test_mixed_cluster(labelled_config(), options, Ports::same);
 }
 
 TEST_CASE("a leave of a Go member is not taken for a crash") {
@@ -133,44 +127,22 @@ TEST_CASE("a leave of a Go member is not taken for a crash") {
   if (left != stats.members.end()) CHECK(left->state == State::left);
 }
 
-TEST_CASE("members of both kinds reject members with another key or label") {
-  GoMember go("go", {"-label", "prefix-orders"});
+TEST_CASE("members of both kinds reject members with another label") {
+  GoMember go("go", labelled_options());
   TestMember without("without", like_go());
   CHECK(without.join(go.endpoint()).reached == 0);
-  TestMember encrypted("encrypted", encrypted_config());
-  const auto rejected = encrypted.join(go.endpoint());
-  CHECK(rejected.reached == 0);
-  CHECK(!rejected.error.empty());
-  for (auto* member : {&without, &encrypted}) {
-    CHECK(!go.run_command("join " + member->endpoint().to_string()));
-    CHECK(!member->knows("go"));
-  }
+  CHECK(!go.run_command("join " + without.endpoint().to_string()));
+  CHECK(!without.knows("go"));
 }
 
-TEST_CASE("keys can be rotated in a mixed cluster without interruption") {
-  GoMember go("go", encrypted_options());
-  TestMember ours("ours", encrypted_config());
-  CHECK(ours.join(go.endpoint()).error == "");
-  CHECK(go.has_event("join", "ours"));
-  CHECK(go.run_command("key add " + kSecondKeyHex));
-  CHECK(ours.service().change_keys([&](Keyring& keys) { return keys.add(kSecondKey); }));
-  // One member uses the new key while the other still uses the old one.
-  CHECK(go.run_command("key use " + kSecondKeyHex));
-  go.send_command("update with-the-new-key");
-  CHECK(ours.eventually(EventKind::update, "go", "with-the-new-key"));
-  CHECK(ours.update("with-the-old-key") == "");
-  CHECK(go.has_event("update", "ours", "with-the-old-key"));
-  CHECK(ours.service().change_keys([&](Keyring& keys) { return keys.use(kSecondKey); }));
-  CHECK(go.run_command("key remove " + kFirstKeyHex));
-  CHECK(ours.service().change_keys([&](Keyring& keys) { return keys.remove(kFirstKey); }));
-  CHECK(ours.update("rotated") == "");
-  CHECK(go.has_event("update", "ours", "rotated"));
-
-  TestMember late("late", encrypted_config());
-  CHECK(late.join(go.endpoint()).reached == 0);
-  CHECK(late.join(ours).reached == 0);
-  GoMember late_go("late-go", encrypted_options());
-  CHECK(!late_go.run_command("join " + ours.endpoint().to_string()));
+TEST_CASE("a Go member that encrypts its gossip cannot join, and the error says why") {
+  GoMember go("go", {"-encrypt-key", "30313233343536373839616263646566"});
+  TestMember ours("ours", like_go());
+  const auto rejected = ours.join(go.endpoint());
+  CHECK(rejected.reached == 0);
+  CHECK(rejected.error.find("encryption is not configured") != std::string::npos);
+  CHECK(!go.run_command("join " + ours.endpoint().to_string()));
+  CHECK(!ours.knows("go"));
 }
 
 TEST_CASE("a restarted member is known with its new metadata") {

@@ -3,7 +3,6 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/random.h"
 #include "goakt/gossip/awareness.h"
-#include "goakt/gossip/cipher.h"
 #include "goakt/gossip/config.h"
 #include "goakt/gossip/delegate.h"
 #include "goakt/gossip/outputs.h"
@@ -11,20 +10,15 @@
 
 #include <array>
 #include <cstdint>
-#include <functional>
 
 namespace goakt::gossip {
-
-// Returns a new nonce, which must never repeat for a key. It is separate from the random number
-// generator, so that encryption does not change the run that a seed gives.
-using NonceSource = std::function<Nonce()>;
 
 // Totals since the start.
 struct Counters {
   std::uint64_t packets_in = 0;
   std::uint64_t packets_out = 0;
   // Indexed by DropReason.
-  std::array<std::uint64_t, 11> drops{};
+  std::array<std::uint64_t, 10> drops{};
   std::uint64_t refused_streams = 0;
   std::uint64_t refused_relayed_pings = 0;
   std::uint64_t refused_members = 0;
@@ -38,26 +32,17 @@ struct Counters {
 
 // State that the parts of one Memberlist share.
 struct Context {
-  Context(Config c, Delegate& d, NonceSource n, std::uint64_t seed)
-      : config(std::move(c)),
-        delegate(d),
-        nonce(std::move(n)),
-        random(seed),
-        health(config.awareness_max_multiplier) {
-    config.wire.protocol = config.versions.protocol;
-  }
+  Context(Config c, Delegate& d, std::uint64_t seed)
+      : config(std::move(c)), delegate(d), random(seed), health(config.awareness_max_multiplier) {}
 
   std::uint64_t next_id() { return ++last_id; }
 
   std::uint32_t next_seq() { return ++last_seq; }
 
-  Nonce fresh_nonce() { return config.wire.encrypts() ? nonce() : Nonce{}; }
-
   void emit(Output output) { outputs.push_back(std::move(output)); }
 
   Config config;
   Delegate& delegate;
-  NonceSource nonce;
   Rng random;
   Awareness health;
   Timers timers;

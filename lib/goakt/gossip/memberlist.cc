@@ -5,8 +5,8 @@
 
 namespace goakt::gossip {
 
-Memberlist::Memberlist(Config config, Delegate& delegate, NonceSource nonce, std::uint64_t seed)
-    : context_(std::move(config), delegate, std::move(nonce), seed),
+Memberlist::Memberlist(Config config, Delegate& delegate, std::uint64_t seed)
+    : context_(std::move(config), delegate, seed),
       membership_(context_),
       packets_(context_, membership_),
       streams_(context_, membership_),

@@ -34,7 +34,7 @@ namespace goakt::gossip {
 class GOAKT_API Memberlist {
  public:
   // The configuration must be valid (Config::validate).
-  Memberlist(Config config, Delegate& delegate, NonceSource nonce, std::uint64_t seed);
+  Memberlist(Config config, Delegate& delegate, std::uint64_t seed);
   Memberlist(const Memberlist&) = delete;
   Memberlist& operator=(const Memberlist&) = delete;
 
@@ -98,9 +98,6 @@ class GOAKT_API Memberlist {
   // Adopts probe_interval, probe_timeout and tcp_pings of a valid profile. Probes and suspicions
   // that have begun keep their deadlines.
   void probe_like(const Config& profile);
-
-  // The keys may be changed at any time.
-  Keyring& keyring() noexcept { return context_.config.wire.keyring; }
 
   Outputs take_outputs() { return std::exchange(context_.outputs, {}); }
 

@@ -36,8 +36,8 @@ std::string compound(const std::string* first, std::size_t count) {
 }  // namespace
 
 std::string_view drop_reason_name(DropReason drop) noexcept {
-  constexpr std::array<std::string_view, 11> kNames{
-      "empty",     "label",   "decryption",   "checksum",  "truncated", "compression",
+  constexpr std::array<std::string_view, 10> kNames{
+      "empty",     "label",   "checksum",     "truncated", "compression",
       "too large", "nesting", "unknown type", "malformed", "unwanted"};
   return kNames[static_cast<std::size_t>(drop)];
 }
@@ -76,8 +76,7 @@ std::string compress_message(std::string_view message) {
   return encode(Compressed{0, lzw::compress(message)});
 }
 
-std::string encode_packet(const WireOptions& wire, std::string message, bool with_crc,
-                          const Nonce& nonce) {
+std::string encode_packet(const WireOptions& wire, std::string message, bool with_crc) {
   if (wire.compress)
     if (auto shorter = compress_message(message); shorter.size() < message.size())
       message = std::move(shorter);
@@ -86,9 +85,6 @@ std::string encode_packet(const WireOptions& wire, std::string message, bool wit
     append_big_endian(head, crc32(message), 4);
     message.insert(0, head);
   }
-  if (wire.encrypts())
-    message =
-        seal(cipher_version(wire.protocol), wire.keyring.primary(), nonce, message, wire.label);
   return wire.label.empty() ? message : label_header(wire.label).append(message);
 }
 
@@ -100,14 +96,6 @@ void PacketReader::open(const WireOptions& wire, std::string_view datagram) {
   const auto inner = remove_label(datagram, wire.label, wire.skip_label_check);
   if (!inner) return drop(inner.error());
   auto plain = *inner;
-  if (!wire.keyring.empty()) {
-    if (auto opened = unseal(wire.keyring, plain, wire.label)) {
-      owned_.push_back(std::make_unique<const std::string>(*std::move(opened)));
-      plain = *owned_.back();
-    } else if (wire.verify_incoming) {
-      return drop(DropReason::decryption);
-    }
-  }
   if (plain.size() >= kCrcHead && byte_at(plain, 0) == static_cast<std::uint8_t>(Kind::crc)) {
     std::uint32_t expected = 0;
     for (std::size_t i = 1; i < kCrcHead; ++i) expected = expected << 8 | byte_at(plain, i);

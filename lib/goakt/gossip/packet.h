@@ -1,8 +1,6 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/gossip/cipher.h"
-#include "goakt/gossip/keyring.h"
 #include "goakt/gossip/messages.h"
 
 #include <tl/expected.hpp>
@@ -21,7 +19,6 @@
 //   compound    several messages in one packet
 //   compress    LZW, if it makes the packet shorter
 //   crc         CRC-32, if the receiver is known to support it
-//   encrypt     AES-GCM, if there is a key
 //   label       name of the cluster, if set
 namespace goakt::gossip {
 
@@ -29,25 +26,15 @@ namespace goakt::gossip {
 struct WireOptions {
   // Name of the cluster. Packets and streams with another label are dropped.
   std::string label;
-  // Enables encryption if it has a key.
-  Keyring keyring;
   bool compress = true;
-  // If there is a key: rejects unencrypted data, and encrypts outgoing data. Both are disabled
-  // temporarily to enable encryption in a running cluster.
-  bool verify_incoming = true;
-  bool verify_outgoing = true;
   // The transport has checked and removed the label.
   bool skip_label_check = false;
-  std::uint8_t protocol = 2;
-
-  bool encrypts() const { return !keyring.empty() && verify_outgoing; }
 };
 
 // Why a packet or a part of it was dropped.
 enum class DropReason : std::uint8_t {
   empty,
   label,
-  decryption,
   checksum,
   truncated,
   compression,
@@ -85,8 +72,7 @@ GOAKT_API std::vector<std::string> make_compounds(const std::vector<std::string>
 GOAKT_API std::string compress_message(std::string_view message);
 
 // Adds all layers from compress to label to a message or compound message.
-GOAKT_API std::string encode_packet(const WireOptions& wire, std::string message, bool with_crc,
-                                    const Nonce& nonce);
+GOAKT_API std::string encode_packet(const WireOptions& wire, std::string message, bool with_crc);
 
 // Decodes a packet and returns its messages one by one, in order. The returned views are valid as
 // long as the reader and the datagram.
@@ -113,7 +99,7 @@ class GOAKT_API PacketReader {
 
   // A stack: the next part to decode is the last one.
   std::vector<Part> parts_;
-  // Results of decryption and decompression, to which the views point.
+  // Results of decompression, to which the views point.
   std::vector<std::unique_ptr<const std::string>> owned_;
   // Bytes that decompression may still produce.
   std::size_t budget_ = kMaxExpanded;

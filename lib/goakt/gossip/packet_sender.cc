@@ -38,17 +38,15 @@ PacketId PacketSender::send_raw(const Endpoint& to, std::string message, bool wi
   const auto id = context_.next_id();
   if (context_.is_muted) return id;
   ++context_.counters.packets_out;
-  context_.emit(SendPacket{id, to,
-                           encode_packet(context_.config.wire, std::move(message),
-                                         with_crc || supports_crc(to), context_.fresh_nonce())});
+  context_.emit(SendPacket{
+      id, to,
+      encode_packet(context_.config.wire, std::move(message), with_crc || supports_crc(to))});
   return id;
 }
 
 PacketId PacketSender::send(const Endpoint& to, std::string message) {
   const auto& config = context_.config;
-  auto budget = minus(config.packet_size, message.size() + kCompoundHead + label_overhead());
-  if (config.wire.encrypts())
-    budget = minus(budget, cipher_overhead(cipher_version(config.versions.protocol)));
+  const auto budget = minus(config.packet_size, message.size() + kCompoundHead + label_overhead());
   auto parts = take_broadcasts(budget);
   if (parts.empty()) return send_raw(to, std::move(message), false);
   parts.insert(parts.begin(), std::move(message));
@@ -75,9 +73,7 @@ std::vector<std::string> PacketSender::take_broadcasts(std::size_t budget) {
 
 void PacketSender::gossip() {
   const auto& config = context_.config;
-  auto budget = minus(config.packet_size, kCompoundHead + label_overhead());
-  if (!config.wire.keyring.empty())
-    budget = minus(budget, cipher_overhead(cipher_version(config.versions.protocol)));
+  const auto budget = minus(config.packet_size, kCompoundHead + label_overhead());
 
   // Avoids choosing members in vain.
   if (membership_.queue().empty() && !context_.delegate.has_broadcasts()) return;

@@ -9,7 +9,6 @@ namespace goakt::gossip {
 
 namespace {
 
-constexpr std::size_t kSealHead = 5;
 // Maximum size of an entry of a push/pull in bytes. Entries that we write have less than 2000.
 constexpr std::size_t kMaxEntry = 16 * 1024;
 // Maximum number of attempts to decode a value that arrives in pieces. Each attempt starts from the
@@ -31,21 +30,10 @@ std::uint8_t first_byte(std::string_view bytes) {
   return static_cast<std::uint8_t>(bytes.front());
 }
 
-std::string seal_head(std::size_t length) {
-  std::string out(1, static_cast<char>(Kind::encrypt));
-  for (int shift = 24; shift >= 0; shift -= 8) out.push_back(static_cast<char>(length >> shift));
-  return out;
-}
-
 }  // namespace
 
-std::string encode_stream(const WireOptions& wire, std::string message, const Nonce& nonce) {
-  if (wire.compress) message = compress_message(message);
-  if (!wire.encrypts()) return message;
-  const auto version = cipher_version(wire.protocol);
-  auto head = seal_head(sealed_size(version, message.size()));
-  const auto body = seal(version, wire.keyring.primary(), nonce, message, head + wire.label);
-  return head.append(body);
+std::string encode_stream(const WireOptions& wire, std::string message) {
+  return wire.compress ? compress_message(message) : std::move(message);
 }
 
 StreamReader::StreamReader(const WireOptions& wire, Side side)
@@ -73,8 +61,6 @@ auto StreamReader::step() -> Progress {
       return read_label();
     case Step::envelope:
       return read_envelope();
-    case Step::sealed:
-      return read_sealed();
     case Step::compressed:
       return read_compressed();
     case Step::type:
@@ -105,33 +91,9 @@ auto StreamReader::read_label() -> Progress {
 
 auto StreamReader::read_envelope() -> Progress {
   if (rest().empty()) return false;
-  if (first_byte(rest()) == static_cast<std::uint8_t>(Kind::encrypt)) {
-    if (wire_.keyring.empty())
-      return reject("remote state is encrypted and encryption is not configured");
-    step_ = Step::sealed;
-    return true;
-  }
-  if (!wire_.keyring.empty() && wire_.verify_incoming)
-    return reject("encryption is configured but remote state is not encrypted");
-  step_ = first_byte(rest()) == static_cast<std::uint8_t>(Kind::compress) ? Step::compressed
-                                                                          : Step::type;
-  return true;
-}
-
-auto StreamReader::read_sealed() -> Progress {
-  if (rest().size() < kSealHead) return false;
-  std::size_t length = 0;
-  for (std::size_t i = 1; i < kSealHead; ++i)
-    length = length << 8 | static_cast<std::uint8_t>(rest()[i]);
-  if (length > kMaxSealedStream)
-    return reject("remote node state is larger than limit (" + std::to_string(length) + ")");
-  if (rest().size() < kSealHead + length) return false;
-  const auto head = rest().substr(0, kSealHead);
-  auto plain = unseal(wire_.keyring, rest().substr(kSealHead, length),
-                      std::string(head).append(wire_.label));
-  if (!plain) return reject("no installed keys could decrypt the message");
-  if (plain->empty()) return reject("truncated message");
-  replace(*std::move(plain));
+  // The text is memberlist's. A member begins with a stream, so this is the first thing it learns.
+  if (first_byte(rest()) == static_cast<std::uint8_t>(Kind::encrypt))
+    return reject("remote state is encrypted and encryption is not configured");
   step_ = first_byte(rest()) == static_cast<std::uint8_t>(Kind::compress) ? Step::compressed
                                                                           : Step::type;
   return true;

@@ -12,7 +12,7 @@
 // Encoding of streams. A stream carries one request and at most one response, each in this format,
 // where brackets mark optional layers:
 //
-//   [label] [0A length encrypted] [09 compressed] message
+//   [label] [09 compressed] message
 //
 // Only the initiator sends the label. Neither side half-closes the stream, so the end of a message
 // follows from its content.
@@ -20,17 +20,14 @@ namespace goakt::gossip {
 
 using StreamMessage = std::variant<PushPull, UserMessage, Ping, Ack, ErrorMessage>;
 
-// Limits of a stream in bytes, or in number of members. The limits of encrypted messages and of
-// user state are memberlist's.
+// Limits of a stream in bytes, or in number of members. The limit of user state is memberlist's.
 inline constexpr std::size_t kMaxStream = 40u << 20;
-inline constexpr std::size_t kMaxSealedStream = 20u << 20;
 inline constexpr std::int64_t kMaxStreamNodes = 1 << 20;
 inline constexpr std::int64_t kMaxUserState = 20 << 20;
 
-// Adds the compress and encrypt layers to a message, but not the label. Unlike a packet, a stream
+// Adds the compress layer to a message, but not the label. Unlike a packet, a stream
 // is compressed even if that makes it longer.
-GOAKT_API std::string encode_stream(const WireOptions& wire, std::string message,
-                                    const Nonce& nonce);
+GOAKT_API std::string encode_stream(const WireOptions& wire, std::string message);
 
 // Decodes one message from a stream, whose bytes may arrive in pieces of any size. `wire` must
 // outlive the reader.
@@ -58,14 +55,13 @@ class GOAKT_API StreamReader {
   bool reads_push_pull() const { return kind_ == Kind::push_pull; }
 
  private:
-  enum class Step { label, envelope, sealed, compressed, type, header, nodes, tail, done };
+  enum class Step { label, envelope, compressed, type, header, nodes, tail, done };
   using Progress = tl::expected<bool, Failure>;
 
   // Each of these returns false if it needs more bytes, and true to continue with the next step.
   Progress step();
   Progress read_label();
   Progress read_envelope();
-  Progress read_sealed();
   Progress read_compressed();
   Progress read_type();
   Progress read_header();
@@ -73,7 +69,7 @@ class GOAKT_API StreamReader {
   Progress read_tail();
   template <class M>
   Progress read_body(M& message);
-  // Continues with decrypted or decompressed bytes. These are complete, so from here on it is an
+  // Continues with decompressed bytes. These are complete, so from here on it is an
   // error if more bytes are needed.
   void replace(std::string plain);
 

@@ -103,7 +103,7 @@ void StreamSessions::arm(Session& session) {
 }
 
 void StreamSessions::write(StreamId id, std::string message) {
-  auto bytes = encode_stream(context_.config.wire, std::move(message), context_.fresh_nonce());
+  auto bytes = encode_stream(context_.config.wire, std::move(message));
   const auto& session = *sessions_.at(id);
   if (session.side == StreamReader::Side::initiator)
     bytes.insert(0, label_header(context_.config.wire.label));

@@ -139,7 +139,7 @@ func (f *faulty) DialAddressTimeout(a memberlist.Address, d time.Duration) (net.
 }
 
 // run executes one stdin command.
-func run(list *memberlist.Memberlist, ring *memberlist.Keyring, p *peer, tr *faulty, cmd, rest string) error {
+func run(list *memberlist.Memberlist, p *peer, tr *faulty, cmd, rest string) error {
 	arg, tail, _ := strings.Cut(rest, " ")
 	switch cmd {
 	case "members":
@@ -177,13 +177,6 @@ func run(list *memberlist.Memberlist, ring *memberlist.Keyring, p *peer, tr *fau
 			}
 		}
 		return fmt.Errorf("no live member %q, or bad data", arg)
-	case "key":
-		k, err := hex.DecodeString(tail)
-		op := map[string]func([]byte) error{"add": ring.AddKey, "use": ring.UseKey, "remove": ring.RemoveKey}[arg]
-		if err != nil || ring == nil || op == nil {
-			return errors.New("need -encrypt-key and: key add|use|remove HEX")
-		}
-		return op(k)
 	case "block", "unblock":
 		tr.set(rest, cmd == "block")
 	default:
@@ -199,13 +192,11 @@ func main() {
 	peers := flag.String("join", "", "comma separated host:port list")
 	meta := flag.String("meta", "", "node metadata, text or hex:...")
 	state := flag.String("state", "", "user state sent in push/pull, text or hex:...")
-	keys := flag.String("encrypt-key", "", "comma separated hex keys, the first is primary")
+	key := flag.String("encrypt-key", "", "hex key that encrypts gossip, which goaktd refuses")
 	label := flag.String("label", "", "packet and stream label")
 	profile := flag.String("profile", "lan", "lan, local or wan")
 	proto := flag.Uint("protocol", 2, "protocol version to speak, 1 to 5")
 	compress := flag.Bool("compress", true, "compress outgoing messages")
-	verifyIn := flag.Bool("verify-incoming", true, "refuse plaintext when keys are set")
-	verifyOut := flag.Bool("verify-outgoing", true, "encrypt outgoing when keys are set")
 	tcpTimeout := flag.Duration("tcp-timeout", 0, "for a stream, instead of the profile's")
 	verbose := flag.Bool("v", false, "library log on stderr")
 	flag.Parse()
@@ -245,23 +236,14 @@ func main() {
 		cfg.TCPTimeout = *tcpTimeout
 	}
 	cfg.ProtocolVersion, cfg.EnableCompression = uint8(*proto), *compress
-	cfg.GossipVerifyIncoming, cfg.GossipVerifyOutgoing = *verifyIn, *verifyOut
-	if *keys != "" {
-		var ring [][]byte
-		for _, h := range strings.Split(*keys, ",") {
-			k, err := hex.DecodeString(h)
-			check("encrypt-key", err)
-			ring = append(ring, k)
-		}
-		cfg.Keyring, err = memberlist.NewKeyring(ring, ring[0])
-		check("encrypt-key", err)
-	}
+	cfg.SecretKey, err = hex.DecodeString(*key)
+	check("encrypt-key", err)
 	list, err := memberlist.Create(cfg)
 	check("create", err)
 	emit("started", obj{"name": cfg.Name, "addr": *bind, "port": cfg.BindPort, "pid": os.Getpid()})
 	exec := func(line string) {
 		cmd, rest, _ := strings.Cut(line, " ")
-		if err := run(list, cfg.Keyring, p, tr, cmd, rest); err != nil {
+		if err := run(list, p, tr, cmd, rest); err != nil {
 			emit("error", obj{"what": cmd, "error": err.Error()})
 		} else {
 			emit("done", obj{"cmd": cmd})

@@ -95,7 +95,7 @@ void Cluster::cut(const std::vector<MachineId>& from, const std::vector<MachineI
 }
 
 void Cluster::inject(MachineId id, std::string message) {
-  const auto bytes = encode_packet(config.wire, std::move(message), true, Nonce{});
+  const auto bytes = encode_packet(config.wire, std::move(message), true);
   world.call(id, [&](TimePoint now) { member(id).inject(now, bytes); });
 }
 

@@ -34,7 +34,6 @@ Config profile(std::uint64_t seed) {
   // Compression is slow, and golden tests cover it.
   wire.compress = round % 7 == 0;
   if (round % 2 == 1) wire.label = "a cluster";
-  if (round % 3 == 1 && !wire.keyring.add(std::string(16, 'k'))) std::abort();
   return config;
 }
 

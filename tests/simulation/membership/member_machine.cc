@@ -40,10 +40,7 @@ Config with_identity(Config config, MachineId id) {
 }  // namespace
 
 MemberMachine::MemberMachine(World& world, MachineId id, Config config, std::uint64_t seed)
-    : world_(world),
-      id_(id),
-      memberlist_(
-          with_identity(std::move(config), id), delegate_, [] { return Nonce{}; }, seed) {}
+    : world_(world), id_(id), memberlist_(with_identity(std::move(config), id), delegate_, seed) {}
 
 void MemberMachine::execute_outputs() {
   for (auto& output : memberlist_.take_outputs()) {

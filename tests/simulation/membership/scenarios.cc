@@ -270,26 +270,26 @@ std::string fingerprint(const Memberlist& memberlist) {
 
 // Returns an invalid packet that contains `message`, which would change the state.
 std::string invalid_packet(World& world, const WireOptions& wire, std::string message) {
-  const auto sealed = [&wire](std::string bytes) {
-    return encode_packet(wire, std::move(bytes), true, Nonce{});
+  const auto encoded = [&wire](std::string bytes) {
+    return encode_packet(wire, std::move(bytes), true);
   };
   switch (world.random().below(5)) {
     case 0: {
       auto stranger = wire;
       stranger.label = "another cluster";
-      return encode_packet(stranger, std::move(message), true, Nonce{});
+      return encode_packet(stranger, std::move(message), true);
     }
     case 1: {
-      auto bytes = sealed(std::move(message));
+      auto bytes = encoded(std::move(message));
       bytes.back() = static_cast<char>(bytes.back() ^ 1);
       return bytes;
     }
     case 2:
       message.front() = static_cast<char>(14 + world.random().below(200));
-      return sealed(std::move(message));
+      return encoded(std::move(message));
     case 3:
       message.resize(1 + world.random().below(message.size() - 1));
-      return sealed(std::move(message));
+      return encoded(std::move(message));
     default:
       return std::string(1 + world.random().below(40), static_cast<char>(0xf0));
   }

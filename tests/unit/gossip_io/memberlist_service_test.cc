@@ -80,10 +80,9 @@ TEST_CASE("a delimited frame is taken only when it is complete, and leaves what 
   CHECK(std::string(bytes) == "rest");
 }
 
-TEST_CASE("members accept only members with the same label and key") {
+TEST_CASE("members accept only members with the same label") {
   auto config = TestMember::quick();
   config.wire.label = "cluster-1";
-  REQUIRE(config.wire.keyring.add(std::string(32, 'k')));
   TestMember a("a", config), b("b", config);
   CHECK(b.join(a).reached == 1);
   CHECK(a.eventually(EventKind::join, "b"));
@@ -166,29 +165,6 @@ TEST_CASE("stats contain the states, incarnations and times of all members, and 
   CHECK(stats.counters.packets_out > 0);
   a.service().stop();
   CHECK(a.service().stats().members.empty());
-}
-
-TEST_CASE("keys can be rotated while members run") {
-  auto config = TestMember::quick();
-  const std::string first(16, '1'), second(16, '2');
-  REQUIRE(config.wire.keyring.add(first));
-  TestMember a("a", config), b("b", config);
-  CHECK(b.join(a).reached == 1);
-  CHECK(a.eventually(EventKind::join, "b"));
-  // Each step is completed on all members before the next one.
-  const auto change_on_all = [&](const std::function<Status(Keyring&)>& change) {
-    for (auto* member : {&a, &b}) CHECK(member->service().change_keys(change));
-  };
-  change_on_all([&](Keyring& keys) { return keys.add(second); });
-  change_on_all([&](Keyring& keys) { return keys.use(second); });
-  change_on_all([&](Keyring& keys) { return keys.remove(first); });
-  CHECK(!a.service().change_keys([&](Keyring& keys) { return keys.remove(second); }));
-  CHECK(b.update("with the new key") == "");
-  CHECK(a.eventually(EventKind::update, "b", "with the new key"));
-  TestMember outdated("outdated", config);
-  CHECK(outdated.join(a).reached == 0);
-  a.service().stop();
-  CHECK(!a.service().change_keys([](Keyring&) { return Status(); }));
 }
 
 }  // namespace memberlist_service_test

@@ -13,7 +13,6 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <cstring>
 #include <future>
 #include <map>
 #include <optional>
@@ -28,15 +27,6 @@ namespace {
 
 // If a timer fires later than this, the process was probably suspended.
 constexpr auto kSuspended = 200ms;
-
-Nonce random_nonce() {
-  Nonce nonce{};
-  for (std::size_t at = 0; at < nonce.size(); at += sizeof(std::uint64_t)) {
-    const auto word = Rng::entropy();
-    std::memcpy(nonce.data() + at, &word, std::min(sizeof word, nonce.size() - at));
-  }
-  return nonce;
-}
 
 }  // namespace
 
@@ -148,7 +138,7 @@ Status MemberlistService::Impl::open(Config config) {
   config.bind_port = transport_.local().port();
   GOAKT_CHECK(config.validate());
   config_ = config;
-  memberlist_.emplace(std::move(config), delegate_, random_nonce, Rng::entropy());
+  memberlist_.emplace(std::move(config), delegate_, Rng::entropy());
   transport_.attach(*memberlist_);
   timer_.emplace(loop());
   if (options_.observed_at)
@@ -391,13 +381,6 @@ std::vector<MemberInfo> MemberlistService::members() const {
 
 GossipStats MemberlistService::stats() const {
   return impl_->stats();
-}
-
-Status MemberlistService::change_keys(const std::function<Status(Keyring&)>& change) {
-  Status outcome;
-  if (!impl_->run_and_wait([&](Memberlist& memberlist) { outcome = change(memberlist.keyring()); }))
-    return fail(ErrorCode::system_shutting_down);
-  return outcome;
 }
 
 const net::Endpoint& MemberlistService::local() const noexcept {

@@ -4,7 +4,6 @@
 #include "goakt/base/result.h"
 #include "goakt/gossip/config.h"
 #include "goakt/gossip/io/gossip_stats.h"
-#include "goakt/gossip/keyring.h"
 #include "goakt/gossip/outputs.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/net/tls.h"
@@ -86,10 +85,6 @@ class GOAKT_API MemberlistService {
   // Returns the current state, or an empty one after stop(). Blocks until the service's thread
   // responds, and must not be called on it.
   GossipStats stats() const;
-
-  // Applies `change` to the keyring of this member only. Blocks until the service's thread has done
-  // so, and must not be called on it. Errors: those of `change`, system_shutting_down.
-  [[nodiscard]] Status change_keys(const std::function<Status(Keyring&)>& change);
 
   // Returns the address on which it listens.
   const net::Endpoint& local() const noexcept;

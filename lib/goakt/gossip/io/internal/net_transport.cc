@@ -20,7 +20,7 @@ constexpr int kPortAttempts = 10;
 // With TLS, each member may keep one.
 constexpr std::size_t kMaxConnections = 4096;
 // Maximum size of a packet over TCP: the largest Config::packet_size, and the overhead of
-// encryption and framing.
+// framing.
 constexpr std::size_t kMaxFrame = 16u << 20;
 
 }  // namespace
