@@ -20,7 +20,8 @@ struct ReplySlot;
 
 // An ask whose reply is fetched later, so that one thread can have many asks open. For threads
 // outside the runtime. All messages of the thread, tells and asks, arrive in the order in which it
-// sent them. Use a future on one thread at a time. Destroying it drops the reply.
+// sent them. Use a future on one thread at a time. Destroying it ends the ask: its message is
+// dropped unless a handler has begun.
 class GOAKT_API AskFuture {
  public:
   // Sends the message. Errors: those of Pid::ask that occur before the reply.

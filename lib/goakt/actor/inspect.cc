@@ -146,4 +146,8 @@ std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {
   return system.internals().dead_letters.by_cause();
 }
 
+std::uint64_t expired_asks(const ActorSystem& system) {
+  return system.internals().expired_asks.load(std::memory_order_relaxed);
+}
+
 }  // namespace goakt

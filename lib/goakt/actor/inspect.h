@@ -94,4 +94,8 @@ struct DeadletterCount {
 // Always returns the same causes in the same order.
 GOAKT_API std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system);
 
+// Returns the number of asks that were dropped before their handler, because their callers no
+// longer waited.
+GOAKT_API std::uint64_t expired_asks(const ActorSystem& system);
+
 }  // namespace goakt

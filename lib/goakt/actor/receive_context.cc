@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/expired_ask.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -501,6 +502,7 @@ void ReceiveContext::stash() {
     if (!copy) return err(std::move(copy).error());
     Envelope* stashed = copy->release();
     stashed->origin = std::exchange(envelope_->origin, 0);
+    internal::keep_from_expiring(*stashed);
     x->stash.push_back(stashed);
     x->stash_size.store(static_cast<std::uint32_t>(x->stash.size()), std::memory_order_relaxed);
     outcome_ |= Access::kAnswered;

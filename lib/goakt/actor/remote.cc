@@ -247,9 +247,10 @@ void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& 
   handler.timer_ = system_.timers.at(limit, time_out);
   handler.on_started(origin);
   slot.word.store(word, std::memory_order_release);
-  send(origin);
-  if (system.clock.now() >= limit)
-    time_out();  // the timer may have fired while the slot was closed
+  if (system.clock.now() < limit) return send(origin);
+  // The timer may have fired while the slot was closed.
+  system.expired_asks.fetch_add(1, std::memory_order_relaxed);
+  time_out();
 }
 
 void RemoteAccess::forward(const Pid& to, Message message) const {

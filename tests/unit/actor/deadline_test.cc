@@ -1,4 +1,5 @@
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/inspect.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <optional>
@@ -139,6 +140,61 @@ TEST_CASE("a thread that runs the target of its ask waits no longer than others"
   CHECK(first == second);
   CHECK(first >= before + 1min);
   CHECK(first <= after + 1min);
+}
+
+TEST_CASE("an ask that has timed out in the mailbox is dropped and counted, without a warning") {
+  Scene s;
+  REQUIRE(s.target.tell(Watch{}));
+  CHECK(!s.target.ask(Look{}, 100ms));
+  auto patient = AskFuture::ask(s.target, Message::of(Look{}), 1h);
+  s.system.advance(500ms);
+  s.system.advance(2s);
+  CHECK(s.left.size() == 4);  // three of Watch, and the patient ask
+  CHECK(s.target.processed_count() == 2);
+  CHECK(expired_asks(*s.system) == 1);
+  CHECK(s.system.seen<ActorWarning>().empty());
+}
+
+TEST_CASE("an ask that has timed out in the stash is dropped, unless it had its reply") {
+  for (const bool replies : {false, true}) {
+    CAPTURE(replies);
+    int handled = 0;
+    bool is_open = false;
+    SeededSystem system;
+    const auto actor = system->spawn_function("actor",
+                                              [&](ReceiveContext& ctx) {
+                                                if (ctx.message<Watch>() != nullptr) {
+                                                  is_open = true;
+                                                  ctx.unstash_all();
+                                                } else if (ctx.message<Look>() != nullptr && is_open) {
+                                                  ++handled;
+                                                } else if (ctx.message<Look>() != nullptr) {
+                                                  if (replies) ctx.response(Look{});
+                                                  ctx.stash();
+                                                }
+                                                return Status();
+                                              },
+                                              {.stashing = true});
+    REQUIRE(actor);
+    CHECK(actor->ask(Look{}, 1s).has_value() == replies);
+    REQUIRE(actor->tell(Watch{}));
+    system.run();
+    CHECK(handled == (replies ? 1 : 0));
+    CHECK(expired_asks(*system) == (replies ? 0u : 1u));
+  }
+}
+
+TEST_CASE("a message that is forwarded after its reply is still handled") {
+  Scene s;
+  const auto front = s.system->spawn_function("front", [&](ReceiveContext& ctx) {
+    if (!ctx.is_ask()) return Status();
+    ctx.response(Look{});
+    ctx.forward(s.target);
+    return Status();
+  });
+  REQUIRE(front->ask(Look{}, 1s));
+  s.system.run();
+  CHECK(s.left == Left{std::nullopt});
 }
 
 }  // namespace deadline_test

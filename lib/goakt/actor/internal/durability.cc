@@ -299,9 +299,7 @@ Envelope* Durability::begin_due_message() {
 Envelope* Durability::begin_message(Envelope* envelope) {
   GOAKT_ASSERT(activation_);
   Message message(envelope);
-  const bool is_ask = origin_kind(envelope->origin) == OriginKind::slot;
-  if (is_ask && !is_waiting(envelope->origin)) return nullptr;
-  if (is_ask) {
+  if (origin_kind(envelope->origin) == OriginKind::slot) {
     if (Status health = client_->health(); !health) {
       fail_ask(*envelope, std::move(health).error());
       return nullptr;
@@ -441,6 +439,8 @@ void Durability::end_message(ReceiveContext& ctx) {
   const std::uint64_t origin = message.get()->origin;
   const bool is_ask = origin_kind(origin) == OriginKind::slot;
   if (forwards && !is_rolled_back) {
+    // The reply leaves first, and the next receiver would take the message for an expired ask.
+    if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
     gate_.hold(Access::forward_to(ctx), message.release(), !is_ask && !handling.due_message);
   } else if (is_ask) {
     if (failure)

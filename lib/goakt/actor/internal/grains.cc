@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/durability.h"
+#include "goakt/actor/internal/expired_ask.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/non_blocking_scope.h"
@@ -38,9 +39,8 @@ bool accepts_messages(const Pid& actor) {
   return actor && PidAccess::cell(actor)->accepts(PidAccess::generation(actor));
 }
 
-bool is_finished_ask(const Message& message) {
-  const std::uint64_t origin = message.get()->origin;
-  return origin_kind(origin) == OriginKind::slot && !is_waiting(origin);
+bool has_expired(const Message& message) {
+  return is_expired_ask(*message.get());
 }
 
 Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
@@ -190,7 +190,8 @@ std::vector<Message> Grains::take_waiting(Shard& shard, const GrainId& id) {
   if (queue == shard.queues.end()) return {};
   std::vector<Message> messages = std::exchange(queue->second.messages, {});
   waiting_ -= messages.size();
-  std::erase_if(messages, is_finished_ask);
+  if (const std::size_t expired = std::erase_if(messages, has_expired))
+    system_.expired_asks.fetch_add(expired, std::memory_order_relaxed);
   return messages;
 }
 
@@ -256,7 +257,7 @@ void Grains::locate(const GrainId& id) {
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
   const bool is_needed =
-      queue != shard.queues.end() && !std::ranges::all_of(queue->second.messages, is_finished_ask);
+      queue != shard.queues.end() && !std::ranges::all_of(queue->second.messages, has_expired);
   if (!is_needed) take_waiting(shard, id);
   lock.unlock();
   if (!is_needed) return on_located(id, GrainDirectory::Owner());

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/durability.h"
+#include "goakt/actor/internal/expired_ask.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/grain_lifecycle.h"
@@ -222,6 +223,14 @@ bool is_traced(const Cell& cell, const Envelope& message) {
   return message.context != nullptr && cell.system->options.tracer != nullptr;
 }
 
+// Returns true if the message was an expired ask, and has been destroyed.
+[[gnu::always_inline]] inline bool drop_if_expired(Cell& cell, Envelope* message) {
+  if (GOAKT_LIKELY(!is_expired_ask(*message))) return false;
+  cell.system->expired_asks.fetch_add(1, std::memory_order_relaxed);
+  delete_envelope(message);
+  return true;
+}
+
 // Destroys a control message that needs no handler. There is no reply to an ask of it.
 void discard_control(Envelope* message) {
   fail_ask(*message, Error(ErrorCode::no_reply));
@@ -285,6 +294,7 @@ bool Runner::handle_next_durable(Cell& cell, Durability& durability) {
   }
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
+  if (drop_if_expired(cell, message)) return true;
   Envelope* const begun = durability.begin_message(message);
   // A message that waits for the lookup of its key comes here again.
   if (has_started && !durability.is_looking_up()) count_processed(cell);
@@ -300,6 +310,7 @@ template <bool kPlain>
       return handle_next_durable(cell, *durability);
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
+  if (drop_if_expired(cell, message)) return true;
   if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);
   state_.handling.store(message->type, std::memory_order_release);
   if (!kPlain && is_traced(cell, *message))
@@ -539,6 +550,8 @@ void conclude(Cell& cell, ReceiveContext& ctx) {
   Durability* const durability = durability_of(cell);
   if (durability != nullptr && durability->is_handling() && message != nullptr)
     return durability->end_message(ctx);
+  if (message != nullptr && (Access::outcome(ctx) & (Access::kForward | Access::kTaken)) != 0)
+    keep_from_expiring(*message);
   if (GOAKT_UNLIKELY(Access::error(ctx) != nullptr)) {
     const auto error = std::move(Access::error(ctx));
     // First, so that the actor is suspended when the asker learns of the failure.

@@ -122,6 +122,7 @@ class System {
   std::atomic<std::int64_t> user_actors{0};
   std::atomic<bool> is_paused{false};  // see RemoteAccess::pause_actors
   std::atomic<std::uint64_t> late_replies{0};
+  std::atomic<std::uint64_t> expired_asks{0};     // see expired_ask.h
   std::shared_ptr<HookExecution> abandoned_hook;  // a shutdown hook that did not return in time
 
   // -- Guardians

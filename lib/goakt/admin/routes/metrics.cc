@@ -171,6 +171,10 @@ void runtime(Exposition& out, node::Node& node) {
              "Messages that could not be delivered or had no handler.");
   for (const DeadletterCount& letters : dead_letters_by_cause(node.system()))
     out.sample({{"reason", letters.cause}}, static_cast<double>(letters.count));
+  out.counter(
+      "goakt_expired_asks_total",
+      "Asks that were dropped before their handler, because their callers no longer waited.",
+      static_cast<double>(expired_asks(node.system())));
   const DispatcherStats facts = inspect_dispatcher(node.system());
   out.gauge("goakt_dispatcher_workers", "Worker threads, which run actors.",
             static_cast<double>(facts.workers));
