@@ -5,6 +5,7 @@
 #include "goakt/base/result.h"
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -85,6 +86,13 @@ class Directory {
 
   // Calls `done` with true on one of the nodes that claim the same run.
   virtual void claim_run(Run /*run*/, std::function<void(bool)> done) { done(true); }
+
+  struct RunStats {
+    std::uint64_t waiting = 0;  // for their claim
+    std::uint64_t skipped = 0;  // since the start
+  };
+
+  virtual RunStats run_stats() const { return {}; }
 };
 
 }  // namespace goakt

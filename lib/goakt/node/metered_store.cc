@@ -37,6 +37,11 @@ void MeteredStore::create(std::string key, std::string value, Duration ttl,
   store_->create(std::move(key), std::move(value), ttl, metered(kWrite, std::move(done)));
 }
 
+void MeteredStore::create_expiring(std::string key, std::string value, Duration ttl,
+                                   Callback<cluster::StoreWrite> done) {
+  store_->create_expiring(std::move(key), std::move(value), ttl, metered(kWrite, std::move(done)));
+}
+
 void MeteredStore::replace(std::string key, std::string value, cluster::Expected expected,
                            Callback<cluster::StoreWrite> done) {
   store_->replace(std::move(key), std::move(value), std::move(expected),

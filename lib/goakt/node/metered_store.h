@@ -40,6 +40,8 @@ class GOAKT_API MeteredStore final : public cluster::Store {
   void get(std::string key, Callback<std::optional<cluster::StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl,
               Callback<cluster::StoreWrite> done) override;
+  void create_expiring(std::string key, std::string value, Duration ttl,
+                       Callback<cluster::StoreWrite> done) override;
   void replace(std::string key, std::string value, cluster::Expected expected,
                Callback<cluster::StoreWrite> done) override;
   void remove(std::string key, cluster::Expected expected,

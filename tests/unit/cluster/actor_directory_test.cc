@@ -216,10 +216,10 @@ TEST_CASE("of the nodes that have a schedule, one sends the message of each run"
   member.directory.open(*member.system, member.client, member.registry, {.store = store});
   const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
   const auto claims = [&](std::string reference, std::chrono::sys_seconds time) {
-    bool is_claimed = false;
-    member.directory.claim_run({std::move(reference), time, 1min},
-                               [&](bool claimed) { is_claimed = claimed; });
-    return is_claimed;
+    auto claimed = begin_call<bool>([&](auto done) {
+      member.directory.claim_run({std::move(reference), time, 1min}, done);
+    });
+    return *claimed.get();
   };
   CHECK(claims("a", now));
   CHECK_FALSE(claims("a", now));

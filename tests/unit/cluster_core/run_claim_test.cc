@@ -1,8 +1,16 @@
 #include "goakt/cluster/names/run_claim.h"
 
+#include "goakt/cluster/names/run_claimer.h"
+#include "tests/unit/cluster_core/memory_store.h"
+
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
 
 namespace run_claim_test {
 
@@ -19,6 +27,36 @@ TEST_CASE("the claim of a run is that of GoAkt") {
   CHECK(claim.is_too_late(time + 1h + 1ns));
   CHECK(RunClaim("often", time, 1s).ttl == 1min);
   CHECK(RunClaim("rarely", time, 24h * 7).ttl == 24h);
+}
+
+TEST_CASE("few claims are in flight, and the others wait in a bounded queue") {
+  FakeClock clock;
+  MemoryStore store(clock);
+  // The results of the store arrive as these tasks.
+  std::vector<std::function<void()>> tasks;
+  RunClaimer claimer(
+      store, clock, [&](Duration, std::function<void()> task) { tasks.push_back(std::move(task)); },
+      Logger());
+  std::size_t own = 0;
+  const auto claim = [&](std::size_t count) {
+    const auto now = std::chrono::floor<std::chrono::seconds>(clock.wall());
+    for (std::size_t i = 0; i < count; ++i)
+      claimer.claim(RunClaim(std::to_string(i % 100), now, 1min),
+                    [&](bool is_own) { own += is_own; });
+  };
+
+  claim(200);
+  CHECK(claimer.waiting() == 200 - RunClaimer::kMaxInFlight);
+  while (!tasks.empty()) {
+    CHECK(tasks.size() <= RunClaimer::kMaxInFlight);
+    for (const auto& task : std::exchange(tasks, {})) task();
+  }
+  CHECK(own == 100);
+  CHECK(claimer.skipped() == 0);
+
+  claim(RunClaimer::kMaxInFlight + RunClaimer::kMaxWaiting + 1);
+  CHECK(claimer.waiting() == RunClaimer::kMaxWaiting);
+  CHECK(claimer.skipped() == 1);
 }
 
 }  // namespace run_claim_test

@@ -35,6 +35,10 @@ class Waiting {
     return *wait<StoreWrite>([&](auto done) { store_.create(key, value, ttl, done); });
   }
 
+  StoreWrite create_expiring(const std::string& key, const std::string& value, Duration ttl) {
+    return *wait<StoreWrite>([&](auto done) { store_.create_expiring(key, value, ttl, done); });
+  }
+
   StoreWrite replace(const std::string& key, const std::string& value, Expected expected) {
     return *wait<StoreWrite>([&](auto done) { store_.replace(key, value, expected, done); });
   }
@@ -117,6 +121,8 @@ void check_lists(Waiting store) {
 void check_ttl(Waiting store, const std::function<void(Duration)>& pass, Duration ttl) {
   const auto created = store.create("lease", "x", ttl);
   CHECK(created.applied);
+  CHECK(store.create_expiring("expiring", "x", ttl).applied);
+  CHECK(store.create_expiring("lasting", "x", 100 * ttl).applied);
   for (int i = 0; i < 4; ++i) {
     pass(ttl / 3);
     CHECK(store.renew("lease"));
@@ -126,6 +132,12 @@ void check_ttl(Waiting store, const std::function<void(Duration)>& pass, Duratio
   for (int i = 0; i < 100 && store.get("lease"); ++i) pass(ttl / 3);
   CHECK_FALSE(store.get("lease").has_value());
   CHECK_FALSE(store.renew("lease"));
+  for (int i = 0; i < 100 && store.get("expiring"); ++i) pass(ttl / 3);
+  CHECK(store.create_expiring("expiring", "y", 100 * ttl).applied);
+  // Entries that expire together do not depend on each other.
+  CHECK_FALSE(store.create_expiring("expiring", "z", 100 * ttl).applied);
+  CHECK(store.remove("expiring", store.get("expiring")->version).applied);
+  CHECK(store.remove("lasting", store.get("lasting").value().version).applied);
   CHECK(store.create("lease", "y", 100 * ttl).applied);
   CHECK(store.renew("lease"));
   CHECK(store.remove("lease", store.get("lease")->version).applied);

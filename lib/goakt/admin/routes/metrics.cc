@@ -1,5 +1,7 @@
+#include "goakt/actor/directory.h"
 #include "goakt/actor/grain_access.h"
 #include "goakt/actor/inspect.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/each_actor.h"
@@ -337,6 +339,12 @@ void store_of_names(Exposition& out, node::Node& node) {
              "Requests to the store of names that have failed.");
   for (const MeteredStore::Calls& calls : all)
     out.sample({{"operation", calls.operation}}, static_cast<double>(calls.errors));
+  const Directory::RunStats runs = RemoteAccess(node.system()).ports().directory->run_stats();
+  out.gauge("goakt_schedule_runs_waiting", "Runs of shared schedules that wait for their claim.",
+            static_cast<double>(runs.waiting));
+  out.counter("goakt_schedule_runs_skipped_total",
+              "Runs of shared schedules that this node could not claim in time.",
+              static_cast<double>(runs.skipped));
   out.counter("goakt_duplicates_stopped_total",
               "Actors that this node has stopped because another node had their name.",
               static_cast<double>(node.stopped_duplicates()));

@@ -5,7 +5,8 @@
 namespace goakt::cluster {
 
 RunClaim::RunClaim(const std::string& reference, std::chrono::sys_seconds due, Duration interval)
-    : time(due),
+    : schedule(reference),
+      time(due),
       key("schedule-fire::" + reference + "@" +
           std::to_string(Duration(due.time_since_epoch()).count())),
       ttl(std::clamp<Duration>(interval, std::chrono::minutes(1), std::chrono::hours(24))) {}

@@ -17,6 +17,7 @@ struct GOAKT_API RunClaim {
   // Returns true if another node may have sent the message so long ago that its entry has expired.
   bool is_too_late(WallTime now) const { return now - time > ttl; }
 
+  std::string schedule;
   std::chrono::sys_seconds time;
   std::string key;
   Duration ttl;

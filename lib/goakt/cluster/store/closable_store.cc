@@ -32,6 +32,13 @@ void ClosableStore::create(std::string key, std::string value, Duration ttl,
        [&](auto next) { store_.create(std::move(key), std::move(value), ttl, std::move(next)); });
 }
 
+void ClosableStore::create_expiring(std::string key, std::string value, Duration ttl,
+                                    Callback<StoreWrite> done) {
+  pass(std::move(done), [&](auto next) {
+    store_.create_expiring(std::move(key), std::move(value), ttl, std::move(next));
+  });
+}
+
 void ClosableStore::replace(std::string key, std::string value, Expected expected,
                             Callback<StoreWrite> done) {
   pass(std::move(done), [&](auto next) {

@@ -114,6 +114,13 @@ class GOAKT_API Store {
   virtual void create(std::string key, std::string value, Duration ttl,
                       Callback<StoreWrite> done) = 0;
 
+  // As create(), for an entry that is never renewed. It may last up to three times its ttl, which
+  // must not be zero. In return, it costs no more than an entry without a ttl.
+  virtual void create_expiring(std::string key, std::string value, Duration ttl,
+                               Callback<StoreWrite> done) {
+    create(std::move(key), std::move(value), ttl, std::move(done));
+  }
+
   // Writes the entry if it is as expected; the version must not be 0. It keeps its ttl.
   virtual void replace(std::string key, std::string value, Expected expected,
                        Callback<StoreWrite> done) = 0;

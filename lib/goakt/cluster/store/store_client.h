@@ -35,6 +35,11 @@ class StoreClient {
     return write(&Store::create, std::move(key), std::move(value), ttl);
   }
 
+  coro::Pending<Result<StoreWrite>> create_expiring(std::string key, std::string value,
+                                                    Duration ttl) {
+    return write(&Store::create_expiring, std::move(key), std::move(value), ttl);
+  }
+
   // Replaces the expected entry, or creates one if the expected version is 0.
   coro::Pending<Result<StoreWrite>> put(std::string key, std::string value, Expected expected) {
     if (expected.version == 0) return create(std::move(key), std::move(value), Duration::zero());

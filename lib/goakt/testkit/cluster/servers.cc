@@ -109,7 +109,7 @@ class Servers::DatabasePool final : public state::Pool {
 };
 
 Servers::Servers(World& world, const std::shared_ptr<FakeClock>& clock)
-    : world_(world), etcd_(*clock), engine_(state::open_memory(clock)) {
+    : world_(world), clock_(*clock), etcd_(*clock), engine_(state::open_memory(clock)) {
   etcd_.on_event = [this](const etcd::Event& event) {
     for (const auto& weak : watchers_)
       if (const auto watcher = weak.lock()) (*watcher)(event);
@@ -118,7 +118,7 @@ Servers::Servers(World& world, const std::shared_ptr<FakeClock>& clock)
 
 std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> channel) {
   return std::make_shared<cluster::EtcdStore>(
-      std::make_unique<EtcdClient>(*this, std::move(channel)), "");
+      std::make_unique<EtcdClient>(*this, std::move(channel)), "", clock_);
 }
 
 std::shared_ptr<state::Pool> Servers::connect_database(std::shared_ptr<Channel> channel) {

@@ -34,6 +34,7 @@ class Servers {
   using Watcher = std::function<void(const etcd::Event&)>;
 
   World& world_;
+  const Clock& clock_;
   EtcdModel etcd_;
   std::vector<std::weak_ptr<Watcher>> watchers_;
   const std::shared_ptr<state::Engine> engine_;

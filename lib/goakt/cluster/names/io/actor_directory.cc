@@ -9,8 +9,8 @@
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/cluster/names/run_claim.h"
+#include "goakt/cluster/names/run_claimer.h"
 #include "goakt/cluster/store/cluster_name.h"
-#include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/peer.h"
 
@@ -23,6 +23,15 @@ namespace {
 
 Error not_joined() {
   return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
+}
+
+std::unique_ptr<RunClaimer> make_run_claimer(const RemoteAccess& runtime, Store* store) {
+  if (store == nullptr) return nullptr;
+  // The messages of runs are sent by the timer thread, like those of other schedules.
+  const auto post = [runtime](Duration delay, std::function<void()> task) {
+    runtime.at(runtime.clock().now() + delay, std::move(task));
+  };
+  return std::make_unique<RunClaimer>(*store, runtime.clock(), post, runtime.options().logger);
 }
 
 ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
@@ -45,12 +54,14 @@ class ActorDirectory::Names {
   Names(ActorSystem& system, std::shared_ptr<remoting::Client> client,
         std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others, Options chosen)
       : options(std::move(chosen)),
+        runs(make_run_claimer(RemoteAccess(system), options.store.get())),
         resolver_(
             std::make_shared<NameResolver>(system, client, std::move(registry), std::move(others))),
         locator_environment_(std::make_shared<ActorLocator::Environment>(
             make_locator_environment(std::move(client)))) {}
 
   const Options options;
+  const std::unique_ptr<RunClaimer> runs;  // null without a store
 
   NameResolver& resolver() const { return *resolver_; }
 
@@ -117,54 +128,6 @@ class ActorDirectory::Names {
   std::map<std::string, Offered, std::less<>> offers_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// Creates the entry of a run, and tries it again while the store does not respond.
-class ActorDirectory::RunClaimer : public std::enable_shared_from_this<RunClaimer> {
- public:
-  RunClaimer(const RemoteAccess& runtime, std::shared_ptr<Store> store, RunClaim claim,
-             std::function<void(bool)> done)
-      : runtime_(runtime),
-        store_(std::move(store)),
-        claim_(std::move(claim)),
-        done_(std::move(done)) {}
-
-  void start() {
-    store_->create(claim_.key, value_, claim_.ttl, [self = shared_from_this()](auto written) {
-      self->on_written(std::move(written));
-    });
-  }
-
- private:
-  void on_written(Result<StoreWrite> written) {
-    const TimePoint now = runtime_.clock().now();
-    if (!written) {
-      if (now >= deadline_) return give_up(written.error());
-      return runtime_.at(now + kRunRetryInterval, [self = shared_from_this()] { self->start(); });
-    }
-    // An earlier attempt may have succeeded although its response was lost.
-    const bool is_own = written->applied || written->entry.value == value_;
-    done_(is_own);
-    // The entry has expired then, but the store remembers how to renew it.
-    if (is_own)
-      runtime_.at(now + claim_.ttl, [weak = std::weak_ptr(store_), entry = written->entry] {
-        if (const auto store = weak.lock())
-          store->remove(entry.key, entry.version, [](const auto&) {});
-      });
-  }
-
-  void give_up(const Error& error) {
-    runtime_.options().logger.log(LogLevel::warn, "a run of a schedule was skipped", error);
-    done_(false);
-  }
-
-  const RemoteAccess runtime_;
-  const std::shared_ptr<Store> store_;
-  const RunClaim claim_;
-  const std::function<void(bool)> done_;
-  // GoAkt writes the first byte only.
-  const std::string value_ = "\x01" + Uuid::random().to_string();
-  const TimePoint deadline_ = runtime_.clock().now() + kRunClaimTimeout;
-};
-
 ActorDirectory::ActorDirectory() = default;
 ActorDirectory::~ActorDirectory() = default;
 
@@ -179,6 +142,7 @@ void ActorDirectory::open(ActorSystem& system, std::shared_ptr<remoting::Client>
 }
 
 void ActorDirectory::close() {
+  if (const auto names = this->names(); names && names->runs) names->runs->close();
   set_names(nullptr);
 }
 
@@ -337,17 +301,15 @@ void ActorDirectory::count_crash(const std::string& name, std::string cause,
 
 void ActorDirectory::claim_run(Run run, std::function<void(bool)> done) {
   const auto names = this->names();
-  if (names && !names->options.store) return done(true);
+  if (names && !names->runs) return done(true);
   if (!names || !names->options.has_quorum()) return done(false);
-  const RemoteAccess& runtime = names->resolver().runtime();
-  RunClaim claim(run.reference, run.time, run.interval);
-  if (claim.is_too_late(runtime.clock().wall())) {
-    runtime.options().logger.warn("a run of a schedule was skipped, because it is too late",
-                                  {{"schedule", run.reference}});
-    return done(false);
-  }
-  std::make_shared<RunClaimer>(runtime, names->options.store, std::move(claim), std::move(done))
-      ->start();
+  names->runs->claim(RunClaim(run.reference, run.time, run.interval), std::move(done));
+}
+
+Directory::RunStats ActorDirectory::run_stats() const {
+  const auto names = this->names();
+  if (!names || !names->runs) return {};
+  return {names->runs->waiting(), names->runs->skipped()};
 }
 
 }  // namespace goakt::cluster

@@ -70,6 +70,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   void forget_name(std::string_view name) override;
   std::shared_ptr<RemoteRoute> route_to_source(const Pid& actor, const Address& source) override;
   void claim_run(Run run, std::function<void(bool)> done) override;
+  RunStats run_stats() const override;
 
   // Gets the record of an actor with which other nodes can start it; nothing if they must not.
   using Offered = Registry::Callback<std::optional<std::string>>;
@@ -94,7 +95,6 @@ class GOAKT_API ActorDirectory final : public Directory {
 
  private:
   class Names;
-  class RunClaimer;
 
   // All shards have the same pointer, so that senders to different names share neither a mutex nor
   // a reference count.

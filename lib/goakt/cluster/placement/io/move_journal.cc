@@ -44,8 +44,8 @@ void MoveJournal::flush() {
     const auto end = unwritten_.begin() + std::min(std::ssize(unwritten_), kActorsPerJournalEntry);
     const JournalEntry entry{header_, {unwritten_.begin(), end}};
     auto pending = begin_call<StoreWrite>([&](auto done) {
-      store->create(journal_key(operation_id_, versions_.size()), entry.encode(), kJournalTtl,
-                    done);
+      store->create_expiring(journal_key(operation_id_, versions_.size()), entry.encode(),
+                             kJournalTtl, done);
     });
     const auto written = pending.get();
     if (!written) return;

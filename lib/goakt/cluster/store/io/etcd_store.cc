@@ -45,8 +45,11 @@ class EtcdStore::Watch final : public StoreWatch, private etcd::WatchListener {
   etcd::Watch watch_;
 };
 
-EtcdStore::EtcdStore(std::unique_ptr<etcd::Api> client, std::string prefix)
-    : prefix_(std::move(prefix)), client_(*client), owned_client_(std::move(client)) {}
+EtcdStore::EtcdStore(std::unique_ptr<etcd::Api> client, std::string prefix, const Clock& clock)
+    : prefix_(std::move(prefix)),
+      client_(*client),
+      shared_leases_(client_, clock),
+      owned_client_(std::move(client)) {}
 
 EtcdStore::~EtcdStore() = default;
 
@@ -101,6 +104,18 @@ void EtcdStore::create(std::string key, std::string value, Duration ttl,
           done(std::move(written));
         });
       });
+}
+
+void EtcdStore::create_expiring(std::string key, std::string value, Duration ttl,
+                                Callback<StoreWrite> done) {
+  shared_leases_.get(ttl, [=, this](Result<etcd::LeaseId> lease) {
+    if (!lease) return done(unexpected(std::move(lease).error()));
+    write(key, value, 0, *lease, [this, lease = *lease, done](Result<StoreWrite> written) {
+      if (!written && written.error().is(ErrorCode::address_not_found))
+        shared_leases_.forget(lease);
+      done(std::move(written));
+    });
+  });
 }
 
 void EtcdStore::replace(std::string key, std::string value, Expected expected,

@@ -1,8 +1,10 @@
 #pragma once
 
 #include "goakt/backend/etcd/client.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/store/io/shared_leases.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstdint>
@@ -25,11 +27,14 @@ class GOAKT_API EtcdStore : public Store {
   EtcdStore(etcd::Options options, std::string prefix)
       : EtcdStore(std::make_unique<etcd::Client>(std::move(options)), std::move(prefix)) {}
 
-  EtcdStore(std::unique_ptr<etcd::Api> client, std::string prefix);
+  EtcdStore(std::unique_ptr<etcd::Api> client, std::string prefix,
+            const Clock& clock = SystemClock::instance());
   ~EtcdStore() override;
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
+  void create_expiring(std::string key, std::string value, Duration ttl,
+                       Callback<StoreWrite> done) override;
   void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override;
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
@@ -69,6 +74,7 @@ class GOAKT_API EtcdStore : public Store {
   std::unordered_map<std::string, Counter> counters_ GOAKT_GUARDED_BY(mutex_);
   // A reference, because callbacks use the client while it is being destroyed.
   etcd::Api& client_;
+  SharedLeases shared_leases_;
   // Destroyed first: its threads use the other members.
   const std::unique_ptr<etcd::Api> owned_client_;
 };

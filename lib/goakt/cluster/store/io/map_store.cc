@@ -244,9 +244,14 @@ void MapStore::create(std::string key, std::string value, Duration ttl, Callback
     }
     done(std::move(written));
   };
+  create_expiring(std::move(key), std::move(value), ttl, on_created);
+}
+
+void MapStore::create_expiring(std::string key, std::string value, Duration ttl,
+                               Callback<StoreWrite> done) {
   call({"goaktd.write", kMapName, key, "0", value, "PX", milliseconds(ttl)}, options_.write_timeout,
-       [key, on_created](Result<dmap::Reply> reply) {
-         finish_write(key, on_created, std::move(reply));
+       [key, done = std::move(done)](Result<dmap::Reply> reply) {
+         finish_write(key, done, std::move(reply));
        });
 }
 

@@ -61,6 +61,8 @@ class GOAKT_API MapStore final : public Store {
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
+  void create_expiring(std::string key, std::string value, Duration ttl,
+                       Callback<StoreWrite> done) override;
   void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override;
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
