@@ -215,6 +215,15 @@ groups:
           description: No actor can be placed or relocated. Uncordon a member, or add a node.
           runbook_url: docs/operations/troubleshooting.md#cordoned
 
+      - alert: GoaktPlacementRuleConflict
+        expr: count by (job) (goakt_findings{check="rule-conflict"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A merge has discarded a placement rule of {{ $labels.job }}."
+          description: Run goaktctl cluster check for both versions, and set the rule again.
+          runbook_url: docs/operations/troubleshooting.md#rule-conflict
+
       - alert: GoaktActorsWaiting
         expr: count by (job) (goakt_findings{check="waiting"} > 0)
         for: 2m

@@ -43,6 +43,7 @@ void Maintenance::run() {
   while (!closed_.wait_for(lock, kMaintenanceInterval,
                            [this]() GOAKT_REQUIRES(mutex_) { return is_closed_; })) {
     lock.unlock();
+    rules_->repair();
     rules_->refresh();
     placement_.announce();
     rebalancer_.tick();

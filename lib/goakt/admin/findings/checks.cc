@@ -15,6 +15,7 @@
 #include "goakt/datacenter/endpoint_search.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/discovery/peer_finder.h"
+#include "goakt/node/maintenance.h"
 #include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
@@ -247,6 +248,16 @@ void inspect_relocation(Inspection& in) {
              (status.waiting > status.examples.size() ? "; and others" : ""));
 }
 
+void inspect_placement_rules(Inspection& in) {
+  if (in.node.maintenance() == nullptr) return;
+  auto conflicts = in.node.maintenance()->rules()->cached()->conflicts();
+  conflicts.resize(std::min(conflicts.size(), kNamedActors));
+  for (const auto& conflict : conflicts)
+    in.add(FindingKind::rule_conflict, conflict.rule,
+           "merged clusters had different placement rules for " + conflict.rule +
+               "; kept: " + conflict.kept + "; discarded: " + conflict.discarded);
+}
+
 void inspect_singletons(Inspection& in) {
   for (const Pid& actor : in.node.singletons()) {
     if (!actor.is_suspended()) continue;
@@ -297,8 +308,8 @@ Findings run_checks(node::Node& node) {
   Inspection inspection(node);
   for (const auto check :
        {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
-        inspect_durable_state, inspect_congestion, inspect_relocation, inspect_singletons,
-        inspect_discovery, inspect_datacenters})
+        inspect_durable_state, inspect_congestion, inspect_relocation, inspect_placement_rules,
+        inspect_singletons, inspect_discovery, inspect_datacenters})
     check(inspection);
   return std::move(inspection).finish();
 }

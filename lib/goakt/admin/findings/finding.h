@@ -40,6 +40,7 @@ namespace goakt::admin {
     "goaktctl state messages shows the receivers; spawn those that do not run")                    \
   X(congested, "congested", "make that actor faster, or its senders slower")                       \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \
+  X(rule_conflict, "rule-conflict", "set or remove the rule again with goaktctl placement")        \
   X(waiting, "waiting",                                                                            \
     "remove the reason, for example by adding a node with the kind and role; the leader retries")  \
   X(partitions, "partitions", "spawn the missing actors again; raise cluster.replica-count")       \

@@ -98,8 +98,9 @@ Prepared change_policy(const std::optional<PlacementPolicy>& policy, const Reque
                      "the policy has changed; its version is " + policy_tag(rules, kind));
     rules.policies.erase(kind);
     if (!policy) return no_content();
-    PlacementPolicy& stored = rules.policies[kind] = *policy;
+    PlacementPolicy stored = *policy;
     stored.version = rules.revision;
+    rules.set_policy(kind, stored);
     Response response = json_response(policy_json(kind, stored));
     response.set_header("ETag", policy_tag(rules, kind));
     return response;
@@ -142,7 +143,7 @@ Prepared pin_actor(const Request& request, Fields& fields, node::Node& node) {
                                   actor + " is a singleton, which cannot be pinned")
                        .with_hint("spawn it with a role to limit the members that run it"));
   const auto apply = [actor, id = *id](PlacementRules& rules) {
-    rules.pins[actor] = id;
+    rules.set_pin(actor, id);
     return json_response(pin_json(actor, id));
   };
   return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + *id, apply}, fields,

@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -61,9 +62,37 @@ struct RebalanceClaim {
   bool operator==(const RebalanceClaim&) const = default;
 };
 
+// Identifies the change that has set a policy or a pin.
+struct RuleStamp {
+  // In milliseconds since 1970, but later than all changes that its writer knew.
+  std::uint64_t time = 0;
+  // The process that has made the change.
+  std::string writer = {};
+  // Describes the concurrent change that a merge has discarded for this one, if there was one.
+  std::string discarded = {};
+
+  bool operator==(const RuleStamp&) const = default;
+};
+
+// What a copy of the rules knows of one writer.
+struct RuleWriter {
+  // The copy reflects the changes of the writer up to this time.
+  std::uint64_t changed = 0;
+  // When one of its rules was last removed. The writers with the oldest times are forgotten first.
+  std::uint64_t removed = 0;
+
+  bool operator==(const RuleWriter&) const = default;
+};
+
 // What operators have decided about the places of actors. It is one entry of the cluster's store.
 // Plain value.
+//
+// Copies can be merged: the rules are an observed-remove map, whose version vector is `writers`. A
+// copy that lacks a rule although it knows the change that has set it has removed that rule, so
+// removals leave nothing behind.
 struct GOAKT_API PlacementRules {
+  // A rule that was removed can return from a copy that has missed the changes of so many writers.
+  static constexpr std::size_t kMaxIdleWriters = 256;
   // The policy under this name applies to all kinds without one of their own.
   static constexpr const char* kDefault = "default";
 
@@ -74,6 +103,28 @@ struct GOAKT_API PlacementRules {
   RebalanceClaim rebalance = {};
   // Counts the changes.
   std::uint64_t revision = 0;
+  // By "kind/KIND" for policies, and "actor/NAME" for pins.
+  std::map<std::string, RuleStamp> stamps = {};
+  std::map<std::string, RuleWriter> writers = {};
+
+  // To remove a rule, erase it from `policies` or `pins`. Call stamp() after any change.
+  void set_policy(const std::string& kind, PlacementPolicy policy);
+  void set_pin(const std::string& actor, std::string id);
+  // Records that `writer` has made the changes since the last call. It must know all its earlier
+  // changes.
+  void stamp(const std::string& writer, std::uint64_t now);
+  // Adds the changes that only `other` knows. Of two concurrent changes of one rule, the later one
+  // wins, and any other change wins over a removal. Leaves `rebalance` as it is.
+  void merge(const PlacementRules& other);
+
+  struct Conflict {
+    std::string rule;  // a key of `stamps`
+    std::string kept;
+    std::string discarded;
+  };
+
+  // Returns the rules for which a merge had to choose, and that have not been set since.
+  std::vector<Conflict> conflicts() const;
 
   // Returns null if no policy applies.
   const PlacementPolicy* policy_of(std::string_view kind) const;

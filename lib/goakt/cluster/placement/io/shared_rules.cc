@@ -1,10 +1,14 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 
+#include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/base/random.h"
 #include "goakt/cluster/store/store.h"
 
 #include <atomic>
+#include <chrono>
+#include <cstdint>
 #include <utility>
 
 namespace goakt::cluster {
@@ -12,7 +16,7 @@ namespace goakt::cluster {
 namespace {
 
 constexpr const char* kRulesKey = "goaktd.placement";
-constexpr std::size_t kMaxRulesBytes = 128 << 10;
+constexpr std::size_t kMaxRulesBytes = 512 << 10;
 constexpr int kUpdateAttempts = 10;
 
 // The version is 0 if there are no rules.
@@ -26,7 +30,15 @@ Result<StoreEntry> get_rules_entry(Store& store) {
 // An invalid entry counts as empty, so that the next change repairs it.
 PlacementRules rules_in(const StoreEntry& entry) {
   if (entry.version == 0) return {};
-  return PlacementRules::decode(entry.value).value_or(PlacementRules());
+  PlacementRules rules = PlacementRules::decode(entry.value).value_or(PlacementRules());
+  // Merges require that each rule has a stamp, and those that release 1.2 has written have none.
+  rules.stamp({}, 1);
+  return rules;
+}
+
+std::uint64_t wall_milliseconds() {
+  const auto time = SystemClock::instance().wall().time_since_epoch();
+  return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::milliseconds>(time).count());
 }
 
 }  // namespace
@@ -42,22 +54,35 @@ class SharedRules::Cache {
   // a later write.
   void set(const StoreEntry& entry, const PlacementRules* previous = nullptr) {
     MutexLock lock(mutex_);
-    if (entry == entry_ || (previous != nullptr && previous != rules_.get())) return;
-    entry_ = entry;
-    rules_ = std::make_shared<const PlacementRules>(rules_in(entry));
+    if (previous != nullptr && previous != rules_.get()) return;
+    if (entry != entry_) {
+      entry_ = entry;
+      const PlacementRules stored = rules_in(entry);
+      PlacementRules merged = stored;
+      merged.merge(*rules_);
+      is_ahead_ = merged != stored;
+      rules_ = std::make_shared<const PlacementRules>(std::move(merged));
+    }
+    needs_repair = is_ahead_;
   }
 
   std::atomic<bool> is_refreshing{false};
+  // Only a response of the store sets it, so that no repair is tried during an outage.
+  std::atomic<bool> needs_repair{false};
 
  private:
   mutable Mutex mutex_;
   StoreEntry entry_ GOAKT_GUARDED_BY(mutex_);
+  // `rules_` has changes that `entry_` lacks.
+  bool is_ahead_ GOAKT_GUARDED_BY(mutex_) = false;
   std::shared_ptr<const PlacementRules> rules_ GOAKT_GUARDED_BY(mutex_) =
       std::make_shared<const PlacementRules>();
 };
 
 SharedRules::SharedRules(std::shared_ptr<Store> store)
-    : store_(std::move(store)), cache_(std::make_shared<Cache>()) {}
+    : store_(std::move(store)),
+      cache_(std::make_shared<Cache>()),
+      writer_(std::to_string(Rng::entropy() >> 16)) {}
 
 std::shared_ptr<const PlacementRules> SharedRules::cached() const {
   return cache_->get();
@@ -75,17 +100,32 @@ Result<PlacementRules> SharedRules::read() {
   const auto previous = cached();
   GOAKT_TRY(const StoreEntry entry, get_rules_entry(*store_));
   cache_->set(entry, previous.get());
-  return rules_in(entry);
+  return merged_with(entry);
+}
+
+PlacementRules SharedRules::merged_with(const StoreEntry& entry) const {
+  PlacementRules rules = rules_in(entry);
+  rules.merge(*cached());
+  return rules;
+}
+
+void SharedRules::repair() {
+  if (!cache_->needs_repair.exchange(false)) return;
+  // After a failure, the next refresh finds the difference again.
+  static_cast<void>(update([](PlacementRules&) { return true; }));
 }
 
 Result<bool> SharedRules::update(const std::function<bool(PlacementRules&)>& change) {
   GOAKT_TRY(StoreEntry entry, get_rules_entry(*store_));
   for (int attempt = 0; attempt < kUpdateAttempts; ++attempt) {
-    PlacementRules rules = rules_in(entry);
+    PlacementRules rules = merged_with(entry);
     ++rules.revision;
+    const std::size_t count = rules.policies.size() + rules.pins.size();
     if (!change(rules)) return false;
+    rules.stamp(writer_, wall_milliseconds());
     const std::string value = rules.encode();
-    if (value.size() > kMaxRulesBytes)
+    // A merge may exceed the limit, and it must be possible to remove rules then.
+    if (value.size() > kMaxRulesBytes && rules.policies.size() + rules.pins.size() >= count)
       return unexpected(Error(ErrorCode::invalid_argument,
                               "the placement rules would have " + std::to_string(value.size()) +
                                   " bytes; the limit is " + std::to_string(kMaxRulesBytes))

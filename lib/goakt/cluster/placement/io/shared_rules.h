@@ -6,13 +6,19 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 
 namespace goakt::cluster {
 
 class Store;
+struct StoreEntry;
 
 // The placement rules in the store of the cluster, and a copy for spawns, which must not wait for
 // the store. Thread-safe.
+//
+// The store can replace or lose the entry: the map keeps only the later one when two clusters
+// merge, and etcd can be restored. So each member merges what it reads into its copy, and writes
+// back what the store lacks.
 class GOAKT_API SharedRules {
  public:
   explicit SharedRules(std::shared_ptr<Store> store);
@@ -21,6 +27,8 @@ class GOAKT_API SharedRules {
   std::shared_ptr<const PlacementRules> cached() const;
   // Begins to read the rules, unless an earlier call is still doing so. Does not block.
   void refresh();
+  // Writes the rules if the last read has found that the store lacks changes. Blocks in that case.
+  void repair();
 
   // Blocks. Errors: those of the store.
   [[nodiscard]] Result<PlacementRules> read();
@@ -32,8 +40,11 @@ class GOAKT_API SharedRules {
  private:
   class Cache;
 
+  PlacementRules merged_with(const StoreEntry& entry) const;
+
   const std::shared_ptr<Store> store_;
   const std::shared_ptr<Cache> cache_;  // shared with calls of the store
+  const std::string writer_;
 };
 
 }  // namespace goakt::cluster

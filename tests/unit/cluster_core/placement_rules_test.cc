@@ -1,0 +1,92 @@
+#include "goakt/cluster/placement/placement_rules.h"
+
+#include <doctest/doctest.h>
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+namespace placement_rules_test {
+
+using namespace goakt::cluster;
+
+namespace {
+
+using Pins = std::map<std::string, std::string>;
+
+// Requires that the order does not matter, and that a second merge changes nothing.
+PlacementRules merged(const PlacementRules& a, const PlacementRules& b) {
+  PlacementRules one = a;
+  one.merge(b);
+  PlacementRules other = b;
+  other.merge(a);
+  CHECK((one == other));
+  other.merge(a);
+  other.merge(b);
+  CHECK((one == other));
+  CHECK((PlacementRules::decode(one.encode()) == one));
+  return one;
+}
+
+}  // namespace
+
+TEST_CASE("a merge keeps the rules, changes and removals of both sides") {
+  PlacementRules a;
+  for (const char* name : {"kept", "changed", "removed by a", "removed by b", "contested"})
+    a.set_pin(name, "1");
+  a.stamp("a", 100);
+  PlacementRules b = a;
+  a.pins.erase("removed by a");
+  a.pins.erase("contested");
+  a.set_policy("cart", {.role = "api"});
+  a.stamp("a", 200);
+  b.pins.erase("removed by b");
+  b.set_pin("changed", "2");
+  b.set_pin("contested", "2");
+  b.stamp("b", 50);  // Its clock is behind.
+
+  const PlacementRules both = merged(a, b);
+  CHECK((both.pins == Pins{{"kept", "1"}, {"changed", "2"}, {"contested", "2"}}));
+  CHECK(both.policies.at("cart").role == "api");
+  CHECK(both.conflicts().empty());
+}
+
+TEST_CASE("the later of two concurrent changes wins, and is a conflict until it is set again") {
+  PlacementRules a;
+  PlacementRules b;
+  a.set_pin("x", "1");
+  a.set_policy("equal", {.version = 1});
+  a.stamp("a", 100);
+  b.set_pin("x", "2");
+  b.set_policy("equal", {.version = 2});
+  b.stamp("b", 200);
+
+  const PlacementRules both = merged(a, b);
+  const auto conflicts = both.conflicts();
+  REQUIRE(conflicts.size() == 1);
+  CHECK(conflicts[0].rule == "actor/x");
+  CHECK(conflicts[0].kept == "pin to 2");
+  CHECK(conflicts[0].discarded == "pin to 1");
+
+  PlacementRules settled = both;
+  settled.set_pin("x", "2");
+  settled.stamp("a", 300);
+  CHECK(merged(settled, both).conflicts().empty());
+}
+
+TEST_CASE("writers without rules are forgotten, but not one whose rule has just been removed") {
+  PlacementRules rules;
+  rules.set_pin("old", "1");
+  rules.stamp("first", 1);
+  for (std::uint64_t i = 0; i < 2 * PlacementRules::kMaxIdleWriters; ++i) {
+    rules.set_pin("busy", "1");
+    rules.stamp(std::to_string(i), 10 + i);
+  }
+  CHECK(rules.writers.size() == PlacementRules::kMaxIdleWriters + 2);
+  const PlacementRules before = rules;
+  rules.pins.erase("old");
+  rules.stamp("last", 10'000);
+  CHECK((merged(rules, before).pins == Pins{{"busy", "1"}}));
+}
+
+}  // namespace placement_rules_test
