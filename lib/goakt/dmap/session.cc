@@ -156,6 +156,10 @@ void Session::subscribe(const std::string& command, bool is_pattern) {
   auto& names = is_pattern ? patterns_ : channels_;
   for (std::size_t i = 1; i < arguments_.size(); ++i) {
     const std::string name(arguments_[i]);
+    if (name.size() > kMaxChannel)
+      return append_error(replies_, "ERR the channel name is too long");
+    if (names.size() == kMaxSubscriptions && !names.contains(name))
+      return append_error(replies_, "ERR too many subscriptions");
     if (is_pattern)
       member_.subscriptions().subscribe_pattern(name, &send_);
     else

@@ -24,6 +24,9 @@ class GOAKT_API Session {
   static constexpr std::size_t kMaxRequests = 1024;
   // The size of replies, in bytes, after which further requests wait.
   static constexpr std::size_t kMaxReplies = std::size_t{1024} * 1024;
+  // The channels of one connection, and likewise its patterns. GoAkt subscribes to one.
+  static constexpr std::size_t kMaxSubscriptions = 64;
+  static constexpr std::size_t kMaxChannel = 256;  // bytes
 
   // `send` gets the bytes for the peer. `on_writable` is called when receive() accepts requests
   // again. Both are not called any more after the destructor. The member must outlive the session.

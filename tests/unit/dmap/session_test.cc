@@ -182,6 +182,16 @@ TEST_CASE("quit ends the session") {
   CHECK(f.session->is_finished());
 }
 
+TEST_CASE("the subscriptions of a connection are bounded") {
+  Fixture f;
+  f.receive({"subscribe", std::string(Session::kMaxChannel + 1, 'x')});
+  CHECK(f.sent() == "-ERR the channel name is too long\r\n");
+  for (std::size_t i = 0; i <= Session::kMaxSubscriptions; ++i)
+    f.receive({"subscribe", std::to_string(i)});
+  CHECK(f.sent().ends_with("-ERR too many subscriptions\r\n"));
+  CHECK(f.member.subscriptions().channels("").size() == Session::kMaxSubscriptions);
+}
+
 TEST_CASE("a subscriber gets messages and can use a few commands") {
   Fixture f;
   // The exchange that was recorded with Olric.

@@ -2,9 +2,19 @@
 
 #include "goakt/cluster/store/keys.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <internal/placement.pb.h>
 
 namespace goakt::cluster {
+
+namespace {
+
+// These limit the memory that peers can occupy.
+constexpr std::size_t kMaxReportingProcesses = 4'096;
+constexpr std::size_t kMaxKnownSingletons = 100'000;
+
+}  // namespace
 
 void KnownSingletons::set_own(const StoreEntry& record) {
   MutexLock lock(mutex_);
@@ -48,7 +58,12 @@ void KnownSingletons::receive(const std::string& encoded) {
   const auto sender = NodeSession::parse(report.session());
   if (!sender) return;
   MutexLock lock(mutex_);
-  std::uint64_t& last = received_[{sender->node, sender->birthdate}];
+  const std::pair<NodeAddress, std::int64_t> process(sender->node, sender->birthdate);
+  // Every restart of a member adds an entry. The oldest process has most likely ended.
+  if (received_.size() == kMaxReportingProcesses && !received_.contains(process))
+    received_.erase(
+        std::ranges::min_element(received_, {}, [](const auto& one) { return one.first.second; }));
+  std::uint64_t& last = received_[process];
   if (report.sequence() <= last) return;
   last = report.sequence();
   std::erase_if(others_,
@@ -57,6 +72,7 @@ void KnownSingletons::receive(const std::string& encoded) {
     const auto record = ActorRecord::decode(singleton.record());
     if (!record || !record->owner.is_same_process(*sender)) continue;
     const std::string key = actor_key(std::string(record->address.name()));
+    if (others_.size() == kMaxKnownSingletons && !others_.contains(key)) continue;
     // A member that was cut off reports a singleton until it notices that another one runs it.
     auto& known = others_[key];
     if (singleton.version() >= known.first.version)

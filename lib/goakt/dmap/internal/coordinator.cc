@@ -50,7 +50,8 @@ void Coordinator::request(TableReason reason, std::string node) {
 }
 
 bool Coordinator::release(std::uint64_t member) {
-  if (leaving_.insert(member).second) request({});
+  // Each unknown id that a peer sends would otherwise queue another update of the table.
+  if (core_.find(member) != nullptr && leaving_.insert(member).second) request({});
   return std::any_of(core_.members.begin(), core_.members.end(),
                      [this](const MemberRecord& one) { return !leaving_.contains(one.id); });
 }
