@@ -146,7 +146,7 @@ Result<bool> RemoteAccess::has_actor(std::string_view name) const {
   // In the order in which an actor passes these states.
   if (find_starting(name)) return fail(ErrorCode::relocation_in_progress);
   if (!find({}, name)) return false;
-  if (system_.is_paused) return fail(ErrorCode::relocation_in_progress);
+  if (are_actors_paused()) return fail(ErrorCode::relocation_in_progress);
   return true;
 }
 
@@ -283,40 +283,23 @@ void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration tim
   });
 }
 
-namespace {
-
-// Unlike ActorSystem::actors, includes those that are starting.
-std::vector<Pid> user_actors(const internal::System& system, bool includes_children) {
+std::vector<Pid> RemoteAccess::top_level_actors() const {
   std::vector<Pid> actors;
-  system.names.scan(0, SIZE_MAX, [&](Cell& cell) {
-    const bool is_taken = !cell.has(internal::kSystemActor | internal::kInternal) &&
-                          (includes_children || cell.parent == system.user);
+  system_.names.scan(0, SIZE_MAX, [&](Cell& cell) {
+    const bool is_taken =
+        !cell.has(internal::kSystemActor | internal::kInternal) && cell.parent == system_.user;
     if (is_taken) actors.push_back(internal::pid_of(cell));
     return is_taken;
   });
   return actors;
 }
 
-}  // namespace
-
-std::vector<Pid> RemoteAccess::top_level_actors() const {
-  return user_actors(system_, false);
+void RemoteAccess::pause_actors_at(TimePoint time) const {
+  system_.pause.begin_at(time);
 }
 
-void RemoteAccess::pause_actors() const {
-  system_.is_paused = true;
-  for (const Pid& actor : user_actors(system_, true))
-    internal::post(actor, [](Cell& cell) {
-      if (!cell.has(internal::kMoved)) cell.masked |= internal::kMaskPaused;
-    });
-}
-
-void RemoteAccess::resume_actors() const {
-  system_.is_paused = false;
-  for (const Pid& actor : user_actors(system_, true))
-    internal::post(actor, [](Cell& cell) {
-      cell.masked &= static_cast<std::uint8_t>(~internal::kMaskPaused);
-    });
+bool RemoteAccess::are_actors_paused() const {
+  return system_.pause.has_begun();
 }
 
 void RemoteAccess::at(TimePoint time, std::function<void()> task) const {

@@ -187,11 +187,11 @@ class GOAKT_API RemoteAccess {
   void command(const Pid& actor, RemoteCommand command, Duration timeout,
                std::function<void(Status)> done) const;
 
-  // Hold back the messages of all user actors of this node, and end that. Actors finish the message
-  // that they are handling. Actors that start meanwhile run pre_start, and are paused then.
-  // Calls must not overlap.
-  void pause_actors() const;
-  void resume_actors() const;
+  // From that time on, the user actors of this node start no turn, until another call sets a later
+  // time. TimePoint::max() is never. With TimePoint::min(), running turns also end after their
+  // current message. Actors that start during a pause run pre_start, and are paused then.
+  void pause_actors_at(TimePoint time) const;
+  bool are_actors_paused() const;
 
   // Runs a short task at that time on the timer thread.
   void at(TimePoint time, std::function<void()> task) const;

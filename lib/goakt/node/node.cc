@@ -505,7 +505,7 @@ std::uint64_t Node::stopped_duplicates() const {
 }
 
 bool Node::is_paused() const {
-  return names_ && !names_->are_safe();
+  return RemoteAccess(*system_).are_actors_paused();
 }
 
 bool Node::is_paused(std::string_view remoting_address) const {

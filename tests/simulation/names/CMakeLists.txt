@@ -8,7 +8,7 @@ goakt_sweep(sim.names.relocation names 60 --relocation)
 goakt_command_test(NAME sim.names.late-attempt COMMAND test_sim_names --seed 2922 --relocation)
 
 goakt_planted_fault(never-paused cluster/names/lease.cc
-  "strand_.now() >= renewed_at_ + times_.pause_after()" "false")
+  "strand_.now() >= deadline()" "false")
 goakt_planted_fault(session-comes-back cluster/names/lease.cc
   "++session_.number" "session_.number += 0")
 goakt_planted_fault(live-owner-replaced cluster/names/session.cc

@@ -616,7 +616,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(moved.get());
   CHECK_FALSE(c.finds_actor_on(a).value_or(true));
   CHECK(c.finds_actor_on(b).value_or(false));
-  RemoteAccess(*b.system).pause_actors();
+  RemoteAccess(*b.system).pause_actors_at(TimePoint::min());
   CHECK(is_undecided(c.finds_actor_on(b)));
 }
 
@@ -742,7 +742,7 @@ TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles 
   b.script.before_start.is_closed = true;
   auto moved = a.move_later(b);
   b.script.before_start.await();
-  target.pause_actors();
+  target.pause_actors_at(TimePoint::min());
   bool is_given_up = false;
   SUBCASE("the node continues") {}
   SUBCASE("the node gives up its actors") {
@@ -761,7 +761,7 @@ TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles 
     CHECK_FALSE(actor.ask<Int64Value>(Empty(), 50ms));
   }
   CHECK(b.script.handled == 0);
-  target.resume_actors();
+  target.pause_actors_at(TimePoint::max());
   await_handled(2);
 }
 

@@ -142,6 +142,7 @@ class Node {
     options.admit = std::move(admit);
     options.members = [members = std::move(members)] { return members; };
     options.has_departed = [this](const NodeAddress& node) { return node == departed; };
+    options.on_deadline = [this](TimePoint time) { deadline = time; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
     options.on_lost = [this](const std::string& name) { events.push_back("lost " + name); };
@@ -194,6 +195,7 @@ class Node {
   Link link;
   std::string started = "(starting)";
   std::vector<std::string> events;
+  TimePoint deadline = TimePoint::max();
   bool reports_singleton = false;
   // A node that gossip has declared dead.
   NodeAddress departed;
@@ -375,6 +377,22 @@ TEST_CASE("a node without the store suspends its actors before their names becom
   pass(world, 60s, {&a, &b});
   CHECK(a.events == Events{"suspended", "resumed"});
   CHECK(b.resolve("x") == "10.0.0.1:1");
+}
+
+TEST_CASE("the deadline of a node's actors precedes the expiry of its lease") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  CHECK(a.deadline == world.clock.now() + 8s);
+  pass(world, 3500ms, {&a});
+  CHECK(a.deadline == world.clock.now() + 8s);
+  a.link.state = Link::State::down;
+  pass(world, 7s, {&a});
+  CHECK(a.deadline == world.clock.now() + 1s);
+  pass(world, 1s, {&a});
+  CHECK(a.deadline == TimePoint::min());
+  a.link.state = Link::State::up;
+  pass(world, 500ms, {&a});
+  CHECK(a.deadline == world.clock.now() + 8s);
 }
 
 TEST_CASE("a node whose lease has expired loses the names that others have taken over") {

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -65,9 +66,13 @@ class Members {
                              in_flight_.push_back(on_connected);
                          }});
     report({id}, others, Presence::present);
-    resolvers_[id].start({.use_of = [id](const std::string& name, Version version) {
-      return name == "on-" + std::to_string(id) && version < 7 ? NameUse::held : NameUse::none;
-    }});
+    resolvers_[id].start({.use_of =
+                              [id](const std::string& name, Version version) {
+                                return name == "on-" + std::to_string(id) && version < 7
+                                           ? NameUse::held
+                                           : NameUse::none;
+                              },
+                          .on_deadline = [this, id](TimePoint time) { deadlines_[id] = time; }});
   }
 
   // Starts a member for each letter. A "g" is a GoAkt (Go) node, which ignores heartbeats.
@@ -131,6 +136,11 @@ class Members {
 
   TimePoint now() const { return clock_.now(); }
 
+  // Returns true if the last deadline of the member lets its actors run after that time.
+  bool may_run_in(std::size_t id, Duration time) const {
+    return !deadlines_.contains(id) || clock_.now() + time < deadlines_.at(id);
+  }
+
   SplitBrainResolver& operator[](std::size_t id) { return resolvers_[id]; }
 
   std::set<std::pair<std::size_t, std::size_t>> cuts;
@@ -145,6 +155,7 @@ class Members {
   }
 
   std::set<std::size_t> go_;
+  std::map<std::size_t, TimePoint> deadlines_;
   FakeClock clock_;
   std::shared_ptr<Store> etcd_ = std::make_shared<MemoryStore>(clock_);
   std::deque<SplitBrainResolver> resolvers_;
@@ -209,6 +220,25 @@ TEST_CASE("the winning side admits a name only after the losing side has paused"
     CHECK(members[id].status().inactive == std::vector<std::string>{"2"});
   CHECK(members.run_for(12s) == "aaa");
   CHECK(members[0].status().inactive.empty());
+}
+
+TEST_CASE("a member knows in advance when it will pause") {
+  for (const Kind kind : kStrategies) {
+    Members members(3, kind);
+    members.split({0, 1}, {2});
+    for (int step = 0; step < 50; ++step) {
+      std::string expected;
+      for (std::size_t id = 0; id < 3; ++id) expected += members.may_run_in(id, 0s) ? 'a' : 'p';
+      CHECK(members.run_for(200ms) == expected);
+    }
+    CHECK(members.run_for(200ms) == "aap");
+  }
+}
+
+TEST_CASE("only a member that needs the responses of others has a deadline") {
+  CHECK(Members(1).may_run_in(0, 24h));
+  CHECK(Members(3).may_run_in(0, 2s));
+  CHECK_FALSE(Members(3).may_run_in(0, 4s));
 }
 
 TEST_CASE("after a short split without a winner, all actors continue") {

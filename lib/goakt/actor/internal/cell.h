@@ -75,7 +75,7 @@ enum MaskReason : std::uint8_t {
   kMaskStopping = 2,      // a stop or a restart is in progress
   kMaskAwaiting = 4,      // a coroutine or a request that holds back messages is open
   kMaskRestarting = 8,    // the actor has failed and waits for its restart
-  kMaskPaused = 16,       // the node may have lost the actor's name (RemoteAccess::pause_actors)
+  kMaskPaused = 16,       // the node may have lost the actor's name (pause.h)
   kMaskDeparting = 32,    // the messages wait for the node to which the actor moves
   kMaskUnconfirmed = 64,  // too much of a durable actor's work waits for the database
 };

@@ -345,6 +345,7 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     if (message->type == &message_type<Terminated>() &&
         !end_watch(cell, sender_of(message->origin)))
       return discard_control(message);
+    if (Pause& pause = cell.system->pause; pause.has_begun()) pause.hold(cell);
     if ((cell.masked & kMaskSuspended) != 0)
       discard_control(message);  // notices go to running actors only
     else if ((cell.masked & (kMaskAwaiting | kMaskRestarting | kMaskPaused)) != 0)
@@ -433,11 +434,14 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
     cell.last_activity_ms.store(now, std::memory_order_relaxed);
   };
   TurnEnd end = TurnEnd::idle;
+  if (GOAKT_UNLIKELY(system.pause.has_begun())) system.pause.hold(cell);
   for (;;) {
     if (GOAKT_UNLIKELY(cell.control.load(std::memory_order_acquire) != nullptr)) {
       if (budget != allowance) stamp(system.now_ms());  // the passivator may read it
       if (!run_control(cell)) break;
     }
+    // A turn of slow handlers could otherwise outlast the lease.
+    if (GOAKT_UNLIKELY(system.pause.is_immediate())) system.pause.hold(cell);
     if (GOAKT_LIKELY(cell.masked == 0)) {
       if (handle_next<kPlain>(cell)) {
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);

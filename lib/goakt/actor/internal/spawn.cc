@@ -331,11 +331,8 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   cell->started_ms.store(now, std::memory_order_relaxed);
   cell->last_activity_ms.store(now, std::memory_order_relaxed);
   cell->kind->actors.fetch_add(1, std::memory_order_relaxed);
-  if (!cell->has(kSystemActor | kInternal)) {
+  if (!cell->has(kSystemActor | kInternal))
     system.user_actors.fetch_add(1, std::memory_order_relaxed);
-    // The table of names has the actor, so a change that is not seen here reaches it as a task.
-    if (system.is_paused.load(std::memory_order_relaxed)) cell->masked |= kMaskPaused;
-  }
   announce_start(*cell);
   if (!parent.has(kSystemActor))
     system.publish([&] {
@@ -414,7 +411,6 @@ Result<Pid> create_unstarted(System& system, SpawnRequest request) {
   const bool is_inserted = system.names.insert(cell, is_address_taken);
   GOAKT_ASSERT(is_inserted);
   cell.kind->actors.fetch_add(1, std::memory_order_relaxed);
-  if (system.is_paused) cell.masked |= kMaskPaused;
   return pid_of(cell);
 }
 

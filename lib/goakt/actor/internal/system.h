@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/grains.h"
 #include "goakt/actor/internal/name_table.h"
 #include "goakt/actor/internal/passivator.h"
+#include "goakt/actor/internal/pause.h"
 #include "goakt/actor/internal/remote_watches.h"
 #include "goakt/actor/internal/scheduler.h"
 #include "goakt/actor/internal/spin.h"
@@ -100,6 +101,7 @@ class System {
   // -- Components
   std::atomic<State> state{State::created};
   const std::int64_t started_coarse_ms;
+  Pause pause{clock};
   CellStore cells;
   NameTable names;
   Dispatcher dispatcher;
@@ -120,7 +122,6 @@ class System {
       state_client;  // null without an engine; constant after the start
   std::atomic<std::uint64_t> spawn_sequence{0};
   std::atomic<std::int64_t> user_actors{0};
-  std::atomic<bool> is_paused{false};  // see RemoteAccess::pause_actors
   std::atomic<std::uint64_t> late_replies{0};
   std::atomic<std::uint64_t> expired_asks{0};     // see expired_ask.h
   std::shared_ptr<HookExecution> abandoned_hook;  // a shutdown hook that did not return in time

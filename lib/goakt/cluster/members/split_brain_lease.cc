@@ -48,9 +48,9 @@ void SplitBrainLease::finish(TimePoint since, bool is_own) {
   if (is_own) held_until_ = since + timeout_ * 3 / 2;
 }
 
-bool SplitBrainLease::is_held(TimePoint now) const {
+TimePoint SplitBrainLease::held_until() const {
   MutexLock lock(mutex_);
-  return now < held_until_;
+  return held_until_;
 }
 
 }  // namespace goakt::cluster

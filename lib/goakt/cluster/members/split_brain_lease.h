@@ -24,8 +24,10 @@ class GOAKT_API SplitBrainLease {
 
   // Acquires or renews the lease, unless a request is in flight or was just made.
   void request(const std::string& member, TimePoint now);
-  // Returns true if no other member can hold the lease for more than `timeout` from now.
-  bool is_held(TimePoint now) const;
+  // No other member can hold the lease until more than `timeout` after that time.
+  TimePoint held_until() const;
+
+  bool is_held(TimePoint now) const { return now < held_until(); }
 
  private:
   void renew(TimePoint since);

@@ -269,6 +269,7 @@ void SplitBrainResolver::decide() {
   is_settled_ = is_active && now_ >= merging_until_ && voters_.all_members([](const Voter& voter) {
     return voter.is_present() || voter.presence() == Presence::unknown;
   });
+  report_deadline();
   send_heartbeats();
   continue_admissions();
 }
@@ -277,10 +278,31 @@ VoterTable::Filter SplitBrainResolver::responded_within(Duration time) const {
   return [limit = now_ - time](const Voter& voter) { return voter.contact > limit; };
 }
 
-bool SplitBrainResolver::has_support() const {
-  const auto responds = responded_within(options_.timeout);
+bool SplitBrainResolver::has_support_at(TimePoint time, bool has_lease) const {
+  const auto responds = responded_within(options_.timeout - (time - now_));
   return voters_.all_members([&](const Voter& v) { return !v.counts() || responds(v); }) ||
-         voters_.wins(options_.strategy, has_lease_, responds);
+         voters_.wins(options_.strategy, has_lease, responds);
+}
+
+TimePoint SplitBrainResolver::end_of_support() {
+  const TimePoint lease_end = lease_.held_until();
+  std::vector<TimePoint> expiries{std::max(lease_end, now_)};
+  for (const Voter& voter : voters_)
+    if (voter.counts()) expiries.push_back(std::max(voter.contact + options_.timeout, now_));
+  std::sort(expiries.begin(), expiries.end());
+  // No strategy lets a side win by losing a member.
+  const auto end = std::partition_point(expiries.begin(), expiries.end(),
+                                        [&](TimePoint time) GOAKT_REQUIRES(mutex_) {
+                                          return has_support_at(time, time < lease_end);
+                                        });
+  return end == expiries.end() ? TimePoint::max() : *end;
+}
+
+void SplitBrainResolver::report_deadline() {
+  if (!actors_.on_deadline || state_ == ResolverState::joining) return;
+  const TimePoint deadline = state_ == ResolverState::active ? end_of_support() : TimePoint::min();
+  if (std::exchange(deadline_, deadline) != deadline)
+    calls_.add(std::bind_front(actors_.on_deadline, deadline));
 }
 
 bool SplitBrainResolver::has_common_view() const {
@@ -379,6 +401,7 @@ void SplitBrainResolver::set_state(ResolverState state) {
   is_settled_ = false;
   is_round_due_ = true;
   if (state == ResolverState::down) ++downs_;
+  report_deadline();
   calls_.add([on_state = actors_.on_state, changed = current_status()] { on_state(changed); });
 }
 

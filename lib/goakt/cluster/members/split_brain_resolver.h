@@ -94,6 +94,9 @@ class GOAKT_API SplitBrainResolver {
     std::function<NameUse(const std::string&, Version)> use_of = [](const auto&, Version) {
       return NameUse::none;
     };
+    // The actors may handle messages until that time, at which the responses of the members expire.
+    // It is TimePoint::min() while the node is paused or down. Called in order with `on_state`.
+    std::function<void(TimePoint)> on_deadline = {};
   };
 
   // `lease_store` is required for the strategy "lease".
@@ -160,8 +163,15 @@ class GOAKT_API SplitBrainResolver {
   VoterTable::Filter responded_within(Duration time) const GOAKT_REQUIRES(mutex_);
 
   bool is_silent(ProcessKey process) GOAKT_REQUIRES(mutex_);
+
   // Returns true if all members that count, or a side that wins, respond.
-  bool has_support() const GOAKT_REQUIRES(mutex_);
+  bool has_support() const GOAKT_REQUIRES(mutex_) { return has_support_at(now_, has_lease_); }
+
+  // The same for a later time, if no further response arrives.
+  bool has_support_at(TimePoint time, bool has_lease) const GOAKT_REQUIRES(mutex_);
+  // Returns the first time at which that is false.
+  TimePoint end_of_support() GOAKT_REQUIRES(mutex_);
+  void report_deadline() GOAKT_REQUIRES(mutex_);
   // Returns true if the members that respond count exactly each other.
   bool has_common_view() const GOAKT_REQUIRES(mutex_);
   void fence_absent_members() GOAKT_REQUIRES(mutex_);
@@ -211,6 +221,8 @@ class GOAKT_API SplitBrainResolver {
   // The time of the current input.
   TimePoint now_ GOAKT_GUARDED_BY(mutex_){};
   TimePoint state_since_ GOAKT_GUARDED_BY(mutex_){};
+  // What Actors::on_deadline has last been called with.
+  TimePoint deadline_ GOAKT_GUARDED_BY(mutex_) = TimePoint::max();
   // down_unreachable() has fenced members. The others adopt that only when this node is active.
   bool has_operator_fence_ GOAKT_GUARDED_BY(mutex_) = false;
   std::uint64_t downs_ GOAKT_GUARDED_BY(mutex_) = 0;

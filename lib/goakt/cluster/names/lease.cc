@@ -17,13 +17,13 @@ Lease::Lease(coro::Strand& strand, StoreClient& store, NodeSession first, Sessio
 
 coro::Task<Status> Lease::acquire() {
   GOAKT_ASSERT(state_ == State::starting || state_ == State::ended);
-  const TimePoint deadline = strand_.now() + times_.start_timeout();
+  const TimePoint limit = strand_.now() + times_.start_timeout();
   for (;;) {
     if (state_ == State::ended) co_return fail(ErrorCode::request_canceled);
     Status acquired = co_await refresh();
     if (acquired) break;
     last_error_ = acquired.error().message();
-    if (strand_.now() >= deadline) co_return acquired;
+    if (strand_.now() >= limit) co_return acquired;
     co_await strand_.next_tick();
   }
   strand_.start(keep());
@@ -95,6 +95,7 @@ Status Lease::extend(TimePoint sent) {
   renewed_at_ = sent;
   last_error_.clear();
   if (std::exchange(state_, State::held) != State::held) events_.on_held();
+  events_.on_extended();
   return {};
 }
 
@@ -105,7 +106,7 @@ void Lease::lapse() {
 }
 
 void Lease::tick() {
-  if (strand_.now() >= renewed_at_ + times_.pause_after()) lapse();
+  if (strand_.now() >= deadline()) lapse();
   wake_.notify(strand_.executor());
 }
 

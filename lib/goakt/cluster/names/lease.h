@@ -22,6 +22,8 @@ class Lease {
  public:
   struct Events {
     std::function<void()> on_held;
+    // Follows each successful request, which has changed deadline().
+    std::function<void()> on_extended;
     // No other node can have taken over a name before `safe_until`.
     std::function<void(TimePoint safe_until)> on_lapsed;
   };
@@ -40,6 +42,9 @@ class Lease {
   void tick();
 
   bool is_held() const { return state_ == State::held; }
+
+  // When the lease lapses unless it is renewed.
+  TimePoint deadline() const { return renewed_at_ + times_.pause_after(); }
 
   const NodeSession& session() const { return session_; }
 

@@ -32,6 +32,10 @@ struct Registry::Parts {
       lookup.forget_all();
     };
     hooks.on_registration_due = [this](bool is_disputed) { claims.register_all(is_disputed); };
+    // As an output, a deadline follows the reports of the names that were lost before.
+    hooks.on_deadline = [this, &options](TimePoint time) {
+      if (options.on_deadline) strand->output([&options, time] { options.on_deadline(time); });
+    };
     hooks.on_paused = [this, &options] {
       if (!claims.is_stopping()) strand->output(options.on_suspended);
     };

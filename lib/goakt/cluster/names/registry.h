@@ -40,8 +40,10 @@ struct RegistryOptions {
 
   // These are called one at a time, in order, on any thread, and must not block.
 
+  // The actors with claimed names may handle messages until that time, which each renewal of the
+  // lease advances. It is TimePoint::min() while the node is suspended.
+  std::function<void(TimePoint)> on_deadline = {};
   // The store did not respond in time, so other nodes may soon take over the names of this node.
-  // Its actors with claimed names must not handle messages until `on_resumed`.
   std::function<void()> on_suspended = [] {};
   // All claimed names, except those reported by `on_lost` before, belong to this node again.
   std::function<void()> on_resumed = [] {};

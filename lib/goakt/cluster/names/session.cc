@@ -37,6 +37,7 @@ Session::Session(coro::Strand& strand, StoreClient& store, NodeSession first, Se
       hooks_(std::move(hooks)),
       lease_(strand, store, std::move(first), times,
              {.on_held = [this] { on_lease_held(); },
+              .on_extended = [this] { on_lease_extended(); },
               .on_lapsed = [this](TimePoint safe_until) { on_lease_lapsed(safe_until); }}) {}
 
 coro::Task<Status> Session::start() {
@@ -109,10 +110,15 @@ void Session::on_lease_held() {
   strand_.start(identify_store(id_));
 }
 
+void Session::on_lease_extended() {
+  if (is_active()) hooks_.on_deadline(lease_.deadline());
+}
+
 void Session::on_lease_lapsed(TimePoint safe_until) {
   if (state_ != State::active) return;
   state_ = State::paused;
   safe_until_ = safe_until;
+  hooks_.on_deadline(TimePoint::min());
   hooks_.on_paused();
 }
 
@@ -222,6 +228,7 @@ coro::Task<> Session::resume() {
   const std::uint64_t epoch = epoch_;
   const auto held = co_await lease_.check();
   if (!held || epoch != epoch_ || !may_resume()) co_return;
+  hooks_.on_deadline(lease_.deadline());
   if (std::exchange(state_, State::active) == State::paused) hooks_.on_resumed();
   starting_.finish(strand_.executor(), Status());
 }

@@ -38,6 +38,8 @@ class Session {
     std::function<void()> on_other_store;
     // All names must be registered again. If `is_disputed`, other nodes may have taken them over.
     std::function<void(bool is_disputed)> on_registration_due;
+    // See RegistryOptions::on_deadline.
+    std::function<void(TimePoint)> on_deadline;
     std::function<void()> on_paused;
     std::function<void()> on_resumed;
   };
@@ -99,6 +101,7 @@ class Session {
   enum class StoreState : std::uint8_t { unknown, founding, open };
 
   void on_lease_held();
+  void on_lease_extended();
   void on_lease_lapsed(TimePoint safe_until);
 
   // Runs until the store is open or `session` is no longer the current one.

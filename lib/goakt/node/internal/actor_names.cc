@@ -5,6 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/hosting.h"
+#include "goakt/node/internal/split_brain.h"
 
 #include <algorithm>
 #include <atomic>
@@ -100,15 +101,13 @@ cluster::RegistryOptions registry_options(const Remoting& remoting,
       if (peer.goaktd) members.push_back(peer.remoting_address());
     return members;
   };
-  options.on_suspended = [log, pause, announcer] {
-    pause->set(ActorPause::Reason::store, true);
+  options.on_deadline =
+      std::bind_front(&ActorPause::set_deadline, pause, ActorPause::Reason::store);
+  options.on_suspended = [log, announcer] {
     log.error("the store of names does not respond; actors wait until it does");
     announcer->withdraw();
   };
-  options.on_resumed = [log, pause] {
-    log.info("the store of names responds again; actors continue");
-    pause->set(ActorPause::Reason::store, false);
-  };
+  options.on_resumed = [log] { log.info("the store of names responds again; actors continue"); };
   return options;
 }
 
@@ -218,12 +217,12 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
     std::shared_ptr<cluster::KnownSingletons> singletons, EventLog& events, const Logger& log,
     const KeepWaiting& keep_waiting, std::function<bool(const std::string& kind)> is_relocatable) {
   const RemoteAccess runtime(system);
-  std::unique_ptr<ActorNames> names(
-      new ActorNames(system, shared.store,
-                     std::static_pointer_cast<cluster::ActorDirectory>(runtime.ports().directory)));
+  std::unique_ptr<ActorNames> names(new ActorNames(
+      shared.store, std::static_pointer_cast<cluster::ActorDirectory>(runtime.ports().directory)));
+  const auto pause = std::make_shared<ActorPause>(system);
   const auto announcer = std::make_shared<StoreAnnouncer>(shared.map ? nullptr : membership);
-  cluster::RegistryOptions options = registry_options(
-      remoting, membership, birthdate, shared.session_ttl, log, names->pause_, announcer);
+  cluster::RegistryOptions options =
+      registry_options(remoting, membership, birthdate, shared.session_ttl, log, pause, announcer);
   options.on_lost = [&system, &events, log,
                      &count = names->stopped_duplicates_](const std::string& name) {
     ++count;
@@ -239,13 +238,15 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
   }
   names->registry_ = Registry::create(*names->store_, runtime.clock(), std::move(options));
   if (shared.resolver) {
-    shared.resolver->start({.on_state = obey_resolver(system, names->pause_, events, log),
-                            .use_of = [weak = std::weak_ptr(names->registry_)](
-                                          const auto& name, cluster::Version version) {
-                              const auto registry = weak.lock();
-                              return registry ? registry->use_of(name, version)
-                                              : cluster::NameUse::none;
-                            }});
+    shared.resolver->start(
+        {.on_state = obey_resolver(system, events, log),
+         .use_of =
+             [weak = std::weak_ptr(names->registry_)](const auto& name, cluster::Version version) {
+               const auto registry = weak.lock();
+               return registry ? registry->use_of(name, version) : cluster::NameUse::none;
+             },
+         .on_deadline =
+             std::bind_front(&ActorPause::set_deadline, pause, ActorPause::Reason::split_brain)});
     GOAKT_CHECK(wait_until_accepted(shared, log, keep_waiting));
   }
   schedule_tick(runtime, names->registry_, announcer);

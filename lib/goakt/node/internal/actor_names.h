@@ -10,9 +10,9 @@
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/config/settings.h"
+#include "goakt/node/event_log.h"
 #include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/shared_store.h"
-#include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 
 #include <atomic>
@@ -63,23 +63,16 @@ class ActorNames {
 
   std::shared_ptr<cluster::ActorDirectory> directory() const { return directory_; }
 
-  // Returns false while the actors of this node are paused, because the store does not respond or
-  // the cluster is split.
-  bool are_safe() const { return !pause_->is_paused(); }
-
   // Returns how many actors were stopped because another node had their name.
   std::uint64_t stopped_duplicates() const { return stopped_duplicates_; }
 
  private:
-  ActorNames(ActorSystem& system, std::shared_ptr<cluster::Store> store,
+  ActorNames(std::shared_ptr<cluster::Store> store,
              std::shared_ptr<cluster::ActorDirectory> directory)
-      : store_(std::move(store)),
-        directory_(std::move(directory)),
-        pause_(std::make_shared<ActorPause>(system)) {}
+      : store_(std::move(store)), directory_(std::move(directory)) {}
 
   const std::shared_ptr<cluster::Store> store_;
   const std::shared_ptr<cluster::ActorDirectory> directory_;
-  const std::shared_ptr<ActorPause> pause_;
   std::atomic<std::uint64_t> stopped_duplicates_{0};
   std::shared_ptr<cluster::Registry> registry_;  // set by open()
   bool is_closed_ = false;

@@ -5,7 +5,9 @@
 #include "goakt/actor/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 
+#include <algorithm>
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -27,19 +29,10 @@ void give_up_actors(ActorSystem& system) {
 
 }  // namespace
 
-void ActorPause::set(Reason reason, bool applies) {
+void ActorPause::set_deadline(Reason reason, TimePoint deadline) {
   MutexLock lock(mutex_);
-  const auto bit = static_cast<unsigned>(reason);
-  const unsigned before = std::exchange(reasons_, applies ? reasons_ | bit : reasons_ & ~bit);
-  if (applies)
-    RemoteAccess(system_).pause_actors();
-  else if (before != 0 && reasons_ == 0)
-    RemoteAccess(system_).resume_actors();
-}
-
-bool ActorPause::is_paused() const {
-  MutexLock lock(mutex_);
-  return reasons_ != 0;
+  deadlines_[static_cast<std::size_t>(reason)] = deadline;
+  RemoteAccess(system_).pause_actors_at(std::min(deadlines_[0], deadlines_[1]));
 }
 
 cluster::SplitBrainOptions split_brain_options(const config::Settings& settings) {
@@ -55,12 +48,11 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings)
   return options;
 }
 
-std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(
-    ActorSystem& system, std::shared_ptr<ActorPause> pause, EventLog& events, Logger log) {
-  return [&system, &events, pause = std::move(pause),
+std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
+                                                                    EventLog& events, Logger log) {
+  return [&system, &events, is_paused = std::make_shared<bool>(false),
           log = std::move(log)](const cluster::SplitBrainStatus& status) {
-    const bool was_paused = pause->is_paused();
-    pause->set(ActorPause::Reason::split_brain, !status.runs_actors());
+    const bool was_paused = std::exchange(*is_paused, !status.runs_actors());
     const auto report = [&](LogLevel level, const char* type, const char* text) {
       log.log(level, text, {{"detail", status.describe()}});
       events.add({0, SystemClock::instance().wall(), type, "", status.describe()});

@@ -201,8 +201,11 @@ Status Process::open_registry() {
   options.birthdate = birthdate_;
   options.ttl = settings_.duration("cluster.etcd.ttl");
   options.members = [this] { return members_->peer_addresses(); };
-  options.on_suspended = [this] { set_paused(true); };
-  options.on_resumed = [this] { set_paused(false); };
+  options.on_deadline = [this](TimePoint deadline) {
+    if (!is_halted_) RemoteAccess(kit_->system()).pause_actors_at(deadline);
+  };
+  options.on_suspended = [this] { announce_session(false); };
+  options.on_resumed = [this] { announce_session(true); };
   options.on_lost = [this](const std::string& name) { node::give_up_name(kit_->system(), name); };
   registry_ = cluster::Registry::create(*store_, RemoteAccess(kit_->system()).clock(), options);
   const auto started = std::make_shared<std::optional<Status>>();
@@ -273,12 +276,18 @@ void Process::update_members() {
   if (relocator_) relocator_->wake();
 }
 
-void Process::set_paused(bool is_paused) {
-  is_paused_ = is_paused;
+void Process::announce_session(bool has_session) {
   if (const auto own = site_.running.find(machine_); own != site_.running.end())
-    own->second.node->goaktd->store = is_paused ? "" : kStoreName;
-  const RemoteAccess runtime(kit_->system());
-  is_paused ? runtime.pause_actors() : runtime.resume_actors();
+    own->second.node->goaktd->store = has_session ? kStoreName : "";
+}
+
+bool Process::is_paused() const {
+  return RemoteAccess(kit_->system()).are_actors_paused();
+}
+
+void Process::halt() {
+  is_halted_ = true;
+  RemoteAccess(kit_->system()).pause_actors_at(TimePoint::min());
 }
 
 // -- End
@@ -304,7 +313,7 @@ void Process::crash() {
   if (!kit_) return;
   ActorSystem& system = kit_->system();
   site_.world.remove(system);
-  if (system.is_running()) set_paused(true);  // Otherwise some would handle further messages.
+  if (system.is_running()) halt();  // Otherwise some would handle further messages.
   if (sockets_) sockets_->close();
   if (relocator_) relocator_->close();
   placer_->close();

@@ -86,7 +86,9 @@ class Process {
   bool is_up() const { return !time_since_crash_; }
 
   // Returns true while the actors wait, because the store of names does not respond.
-  bool is_paused() const { return is_paused_; }
+  bool is_paused() const;
+  // Pauses the actors for good, whatever becomes of the lease.
+  void halt();
 
  private:
   class Clock;
@@ -96,7 +98,7 @@ class Process {
   void open_remoting();
   [[nodiscard]] Status open_registry();
   void open_placement();
-  void set_paused(bool is_paused);
+  void announce_session(bool has_session);
   void tick();
   void sleep(Duration duration);
 
@@ -110,7 +112,7 @@ class Process {
   const std::shared_ptr<cluster::GrainPlacer> grains_;
   // The system of a crashed process stops in a time of its own, without the world.
   std::optional<Duration> time_since_crash_;
-  bool is_paused_ = false;
+  bool is_halted_ = false;
   Kinds kinds_;
   config::Settings settings_;
   std::unique_ptr<node::Application> application_;

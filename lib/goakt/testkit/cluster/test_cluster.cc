@@ -173,7 +173,7 @@ void TestCluster::finish(TestLine at) {
   for_each_node(std::mem_fn(&Process::prepare_stop));
   // Otherwise actors could fail because the nodes before theirs have stopped.
   for (std::size_t i = 0; i < size(); ++i)
-    if (is_up(i)) RemoteAccess(node(i).system()).pause_actors();
+    if (is_up(i)) impl_->process(i).halt();
   for_each_node(std::mem_fn(&Process::stop));
   if (failure) impl_->check(std::move(failure->second), failure->first, "stopped", at);
   impl_->any_kit().finish(at);  // reports the failures of post_stop
