@@ -13,10 +13,10 @@ add_custom_target(concurrent_tests DEPENDS ${concurrent})
 if(BUILD_SHARED_LIBS)
   goakt_add_subdirectories(cli/plugin cli/twin faults/plugin integration/plugin integration/api_plugin
                            integration/application_plugin
-                           integration/durable_plugin integration/grain_plugin
+                           integration/durable_plugin integration/grain_plugin integration/load_plugin
                            integration/neighbour_plugin interop/plugin)
   add_custom_target(test_plugins DEPENDS api_plugin application_plugin behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
-                                         grain_plugin interop_plugin ledger_plugin neighbour_plugin)
+                                         grain_plugin interop_plugin ledger_plugin load_plugin neighbour_plugin)
   goakt_add_subdirectories(integration/build_options integration/client_program)
   add_dependencies(test_plugins client_program)
   if(GOAKT_EXAMPLES)

@@ -7,9 +7,10 @@ import signal
 
 import pytest
 
+from support import build
 from support.actors import actors_of
-from support.admin import get
-from support.cluster import Cluster, wait_for_members, wait_for_partitions
+from support.admin import create_actor, get, metric
+from support.cluster import Cluster, three_nodes, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE
 from support.waiting import eventually
 
@@ -54,3 +55,44 @@ def test_a_frozen_node_starts_no_turn_after_its_lease_even_if_its_control_thread
             assert second.try_ctl("ask", "counter", "--int", "1", "--timeout", "1s").returncode != 0, "the former actor has replied"
             assert "goakt_actors_paused 1" in get(second, "/metrics")[1]
         eventually("the former actor has stopped", lambda: not actors_of(second))
+
+
+def test_tells_by_name_to_full_mailboxes_do_not_stop_the_lease_during_a_failover(folder, etcd):
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('load_plugin')}", "--demo.kinds=true", *etcd.store_flags, SHORT_LEASE)
+    names = {f"slow-{number}" for number in range(90)}
+    renewals = 'goakt_store_request_seconds_count{operation="renew"}'
+    with two_nodes(cluster) as (first, second):
+        for name in names:
+            create_actor(second, {"name": name, "kind": "load.slow"})
+        first.ctl("spawn", "bystander", "--kind", "demo.counter")
+        first.ctl("spawn", "producer", "--kind", "load.producer")
+        sessions = etcd.sessions(f"127.0.0.1:{cluster.remoting[0]}")
+        second.kill()
+        # The routes hold these messages while the actors have no node, and then find full mailboxes on their own node.
+        first.ctl("send", "producer", "--int", str(len(names)))
+        eventually("the relocation", lambda: names <= set(actors_of(first)))
+        first.ctl("kill", "producer", "--yes")
+        before = metric(first, renewals)
+        eventually("further renewals", lambda: metric(first, renewals) >= before + 2)
+        assert etcd.sessions(f"127.0.0.1:{cluster.remoting[0]}") == sessions
+        first.ctl("ask", "bystander", "--int", "1")
+        first.ctl("spawn", "later", "--kind", "demo.counter")
+
+
+def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('load_plugin')}", "--demo.kinds=true")
+    with three_nodes(cluster) as (first, second, third):
+        for number, node in enumerate((first, second)):
+            node.ctl("spawn", f"blocker-{number}", "--kind", "load.blocker", "--no-relocatable")
+            node.ctl("ask", f"blocker-{number}", "--int", "64")
+            eventually("the pool is full", lambda: node.ctl("ask", f"blocker-{number}", "--int", "0").strip() == '"64"')
+        names = {f"n{number}" for number in range(6)}
+        for name in names:
+            create_actor(third, {"name": name, "kind": "demo.counter"})
+        third.kill()
+        eventually("the relocation", lambda: names <= {*actors_of(first), *actors_of(second)})
+        first.ctl("spawn", "remote", "--kind", "demo.counter", "--node", cluster.id(1))
+        assert "remote" in actors_of(second)
+        first.ctl("actor", "move", "remote", "--to", cluster.id(0))
+        assert "remote" in actors_of(first)
+        assert metric(first, 'goakt_pool_threads{pool="blocking"}') == 64

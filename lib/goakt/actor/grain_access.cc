@@ -1,5 +1,6 @@
 #include "goakt/actor/grain_access.h"
 
+#include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/grain_lifecycle.h"
 #include "goakt/actor/internal/system.h"
 
@@ -51,6 +52,10 @@ std::size_t GrainAccess::count() const {
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
     count += kind->active;
   return count;
+}
+
+void GrainAccess::post(const GrainId& id, std::function<void()> task) const {
+  internal::post(grains_.worker_of(id), [task = std::move(task)](Cell&) { task(); });
 }
 
 Result<Pid> GrainAccess::activate(const GrainId& id) const {

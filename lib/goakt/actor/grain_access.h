@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,8 +55,11 @@ class GOAKT_API GrainAccess {
   std::vector<GrainKindMetric> metrics() const;
   std::size_t count() const;
 
-  // Begins the activation of a grain whose name this node has just claimed. Errors:
-  // system_shutting_down, mailbox_full (the kind is far above GrainOptions::max_active).
+  // Runs a task on a worker, unless the system stops first. Those of one kind run one at a time.
+  void post(const GrainId& id, std::function<void()> task) const;
+  // Begins the activation of a grain whose name this node has just claimed. It runs the grain's
+  // constructor, so call it through post(). Errors: system_shutting_down, mailbox_full (the kind is
+  // far above GrainOptions::max_active).
   [[nodiscard]] Result<Pid> activate(const GrainId& id) const;
   // As tell_in_order() of inspect.h, for a grain on any node. Errors: those of ActorSystem::tell.
   [[nodiscard]] Status tell_in_order(const GrainId& id, Message message) const;

@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
+#include "goakt/actor/thread_pool.h"
 
 namespace goakt {
 
@@ -139,6 +140,10 @@ DispatcherStats inspect_dispatcher(const ActorSystem& system) {
     if (worker.lifo.load(std::memory_order_relaxed) != nullptr) ++stats.ready;
   }
   stats.ready += pool.queued();
+  for (std::size_t i = 0; i < kThreadPoolNames.size(); ++i) {
+    const auto& threads = system.internals().dispatcher.pool(static_cast<ThreadPool>(i));
+    stats.pools.push_back({kThreadPoolNames[i], threads.threads(), threads.queued()});
+  }
   return stats;
 }
 

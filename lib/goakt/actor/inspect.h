@@ -73,6 +73,13 @@ GOAKT_API void replay_dead_letters_if(ActorSystem& system,
 [[nodiscard]] GOAKT_API Result<std::chrono::nanoseconds> ping(ActorSystem& system,
                                                               std::chrono::nanoseconds timeout);
 
+// The load of a ThreadPool.
+struct ThreadPoolStats {
+  std::string_view name;
+  std::size_t threads = 0;
+  std::size_t queued = 0;  // tasks and actors that are waiting for a thread now
+};
+
 // The load of the threads that run actors.
 struct DispatcherStats {
   std::size_t workers = 0;
@@ -80,6 +87,7 @@ struct DispatcherStats {
   std::uint64_t turns = 0;
   std::uint64_t steals = 0;
   std::size_t ready = 0;  // actors that are waiting for a worker now
+  std::vector<ThreadPoolStats> pools;
 };
 
 GOAKT_API DispatcherStats inspect_dispatcher(const ActorSystem& system);

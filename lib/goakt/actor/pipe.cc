@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/thread_pool.h"
 
 #include <atomic>
 #include <optional>
@@ -97,7 +98,8 @@ Status pipe(ActorSystem& facade, const Pid& from, const Pid& to, PipeTask task,
     pipe->timer = system.timers.after(pipe->options.timeout, [pipe] {
       if (pipe->end()) pipe->failed(Error(ErrorCode::request_timeout, "context deadline exceeded"));
     });
-  through_gate([pipe] { pipe->system.dispatcher.submit([pipe] { pipe->run(); }); });
+  through_gate(
+      [pipe] { pipe->system.dispatcher.submit(ThreadPool::blocking, [pipe] { pipe->run(); }); });
   return {};
 }
 

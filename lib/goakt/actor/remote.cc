@@ -253,8 +253,11 @@ void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& 
   time_out();
 }
 
-void RemoteAccess::forward(const Pid& to, Message message) const {
-  internal::deliver_or_dead_letter(system_, to, message.release());
+void RemoteAccess::forward(const Pid& to, Message message, bool was_held) const {
+  if (was_held)
+    internal::deliver_held(system_, to, std::move(message));
+  else
+    internal::deliver_or_dead_letter(system_, to, message.release());
   // The next message of the same sender may be delivered by another thread.
   if (to.is_local()) system_.dispatcher.normal().flush_lane();
 }
@@ -275,7 +278,7 @@ void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration tim
     return remote->route->command(remote->address, command, timeout, std::move(done));
   if (command == RemoteCommand::flush)
     return internal::flush_local(actor, timeout, std::move(done));
-  run_blocking([actor, command, timeout, done = std::move(done)] {
+  run_in(ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
     Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
                      : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
                                                          : actor.reinstate();
@@ -306,8 +309,14 @@ void RemoteAccess::at(TimePoint time, std::function<void()> task) const {
   system_.timers.at(time, std::move(task));
 }
 
-void RemoteAccess::run_blocking(std::function<void()> task) const {
-  system_.dispatcher.submit(std::move(task));
+void RemoteAccess::run_in(ThreadPool pool, std::function<void()> task) const {
+  system_.dispatcher.submit(pool, std::move(task));
+}
+
+void RemoteAccess::post(std::function<void()> task) const {
+  // The pool destroys its job in any case: after its turn, or when it has stopped.
+  std::shared_ptr<void> finally(nullptr, [task = std::move(task)](void*) { task(); });
+  run_in(ThreadPool::delivery, [finally = std::move(finally)] {});
 }
 
 void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view receiver,

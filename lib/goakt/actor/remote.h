@@ -4,6 +4,7 @@
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
+#include "goakt/actor/thread_pool.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -20,6 +21,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 // The interface between the runtime and remoting.
@@ -176,9 +178,10 @@ class GOAKT_API RemoteAccess {
            RemoteAskHandler& handler) const;
 
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
-  // cannot be delivered, it becomes a dead letter, and the ask fails.
-  void forward(const Pid& to, Message message) const;
-  // The same for a remote actor, which needs no handle. `was_held`: see RemoteRoute::deliver_held.
+  // cannot be delivered, it becomes a dead letter, and the ask fails. `was_held`: see
+  // RemoteRoute::deliver_held; such a message never waits for room in a mailbox.
+  void forward(const Pid& to, Message message, bool was_held) const;
+  // The same for a remote actor, which needs no handle.
   void forward(const RemoteActor& to, Message message, bool was_held) const;
   // Makes a dead letter of a message that a RemoteRoute got for the address `to`, and lets its ask
   // fail.
@@ -195,8 +198,22 @@ class GOAKT_API RemoteAccess {
 
   // Runs a short task at that time on the timer thread.
   void at(TimePoint time, std::function<void()> task) const;
-  // Runs a task on a thread that may block.
-  void run_blocking(std::function<void()> task) const;
+  // Runs a task on a thread of that pool, unless the system stops first.
+  void run_in(ThreadPool pool, std::function<void()> task) const;
+  // Runs a short task that passes on messages in ThreadPool::delivery. If the system stops first,
+  // the task runs on the thread that notices this, because remoting may still take the messages.
+  void post(std::function<void()> task) const;
+
+  // Returns a callback that passes its result to `done` through post().
+  template <class T>
+  std::function<void(Result<T>)> posted(std::function<void(Result<T>)> done) const {
+    return [runtime = *this, done = std::move(done)](Result<T> result) {
+      runtime.post([done, kept = std::make_shared<Result<T>>(std::move(result))] {
+        done(std::move(*kept));
+      });
+    };
+  }
+
   // Records a dead letter for a message of that type that no longer exists.
   void record_dead_letter(std::string_view sender, std::string_view receiver, std::string_view type,
                           std::string_view reason) const;

@@ -11,10 +11,8 @@ void Strand::close() {
     if (is_closed_.exchange(true)) return;
     executor_.close();
   }
-  run_outputs();
-  MutexLock lock(output_mutex_);
-  while (output_thread_ != std::thread::id() && output_thread_ != std::this_thread::get_id())
-    outputs_done_.wait(lock);
+  outputs_.run();
+  outputs_.wait();
 }
 
 void Strand::after(Duration delay, std::function<void()> input) {
@@ -28,25 +26,6 @@ Task<> Strand::sleep(Duration duration, PostTask post) {
   auto elapsed = call<void>(
       [duration, post](const Callback<void>& done) { post(duration, [done] { done({}); }); });
   static_cast<void>(co_await elapsed);
-}
-
-void Strand::output(std::function<void()> call) {
-  MutexLock lock(output_mutex_);
-  outputs_.push_back(std::move(call));
-}
-
-void Strand::run_outputs() {
-  MutexLock lock(output_mutex_);
-  if (outputs_.empty() || output_thread_ != std::thread::id()) return;
-  output_thread_ = std::this_thread::get_id();
-  while (!outputs_.empty()) {
-    auto calls = std::exchange(outputs_, {});
-    lock.unlock();
-    for (auto& call : calls) std::exchange(call, nullptr)();
-    lock.lock();
-  }
-  output_thread_ = {};
-  outputs_done_.notify_all();
 }
 
 void Wakeup::set() {

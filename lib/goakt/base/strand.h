@@ -4,14 +4,15 @@
 #include "goakt/base/executor.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/base/serial_calls.h"
 #include "goakt/base/task_thread.h"
+#include "goakt/base/thread_role.h"
 
 #include <atomic>
 #include <coroutine>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <thread>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -85,6 +86,9 @@ class Strand : public std::enable_shared_from_this<Strand> {
   explicit Strand(Clock& clock, PostTask post = {})
       : clock_(clock), post_(std::move(post)), executor_(clock) {}
 
+  // For a strand that unrelated callers share. Its outputs run with that role on any thread.
+  Strand(Clock& clock, ThreadRole role) : clock_(clock), outputs_(role), executor_(clock) {}
+
   // -- From outside. Thread-safe.
 
   // Runs the input, the coroutines and the outputs. Returns false if the strand is closed.
@@ -96,7 +100,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
     input();
     executor_.run();
     lock.unlock();
-    run_outputs();
+    outputs_.run();
     return true;
   }
 
@@ -129,7 +133,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
 
   void start(Task<> task) { executor_.start(std::move(task)); }
 
-  void output(std::function<void()> call);
+  void output(std::function<void()> call) { outputs_.add(std::move(call)); }
 
   // Begins an asynchronous call as an output. `co_await` waits for its result.
   template <class T>
@@ -167,10 +171,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
     }
 
     void send(Result<T> result) {
-      // A std::function must be copyable, but a Result is not.
-      strand_.output(
-          [done = std::exchange(done_, {}),
-           shared = std::make_shared<Result<T>>(std::move(result))] { done(std::move(*shared)); });
+      strand_.outputs_.complete<T>(std::exchange(done_, {}), std::move(result));
     }
 
    private:
@@ -194,9 +195,6 @@ class Strand : public std::enable_shared_from_this<Strand> {
     });
   }
 
-  // Returns at once if another thread, or a caller further up, is running them.
-  void run_outputs();
-
   Clock& clock_;
   const PostTask post_;
 
@@ -205,12 +203,7 @@ class Strand : public std::enable_shared_from_this<Strand> {
   std::atomic<bool> is_closed_{false};
   Signal tick_;
 
-  Mutex output_mutex_;
-  CondVar outputs_done_;
-  std::vector<std::function<void()>> outputs_ GOAKT_GUARDED_BY(output_mutex_);
-  // The thread that is running outputs, if any.
-  std::thread::id output_thread_ GOAKT_GUARDED_BY(output_mutex_);
-
+  SerialCalls outputs_;
   Executor executor_;
 };
 

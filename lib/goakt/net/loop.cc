@@ -1,5 +1,6 @@
 #include "goakt/net/loop.h"
 
+#include "goakt/base/thread_role.h"
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/reactor.h"
 #include "goakt/net/internal/readiness.h"
@@ -75,7 +76,7 @@ bool LoopCore::run_posted() {
 void LoopCore::run() {
   boost::asio::io_context& context = reactor->context;
   thread_id = std::this_thread::get_id();
-  ::pthread_setname_np(::pthread_self(), name.substr(0, 15).c_str());
+  name_thread(name.substr(0, 15).c_str(), ThreadRole::shared);
   for (;;) {
     context.run();
     // run() returns after begin_stop(), when no resource is left. Tasks that are posted at this

@@ -427,10 +427,7 @@ void Node::start_relocator() {
                   std::move(text)});
   };
   relocator_ = std::make_unique<cluster::RelocationService>(*system_, std::move(options));
-  SubscribeOptions changes;
-  changes.filter = only_events<NodeJoined, NodeLeft, NodeFailed, LeaderChanged>();
-  changes.callback = [this](const Event&) { relocator_->wake(); };
-  static_cast<void>(system_->subscribe(std::move(changes)));
+  cluster_->on_change([this] { relocator_->wake(); });
 }
 
 Status Node::stop() {

@@ -139,7 +139,7 @@ void add_placement_requests(Handlers& handlers, LocalNode& node) {
   });
 
   using Work = BlockingWork<MoveActorsResponse>;
-  handle_change<MoveActorsRequest, MoveActorsResponse>(
+  handle_change<MoveActorsRequest, MoveActorsResponse, ThreadPool::placement>(
       handlers, node, "move",
       [&node](const MoveActorsRequest& query, const Request&) -> RequestResult<Work> {
         if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());

@@ -1,10 +1,10 @@
 #include "goakt/state/pool.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 
 #include <deque>
 #include <optional>
-#include <pthread.h>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -56,7 +56,7 @@ class ThreadPool final : public Pool {
   }
 
   void serve(Connection& connection) {
-    pthread_setname_np(pthread_self(), "goakt-state");
+    name_thread("goakt-state", ThreadRole::shared);
     while (const auto job = next()) {
       job->request(connection);
       job->done();

@@ -128,6 +128,9 @@ class Runtime::Route final : public goakt::cluster::OrderedRoute<Ledger::Message
 
   void on_holding(bool) override {}
 
+  // No other work shares the thread of a simulated machine, and its mailboxes have no limit.
+  void post(std::function<void()> task) override { task(); }
+
   Runtime& node_;
   const std::string name_;
 };

@@ -1,6 +1,7 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/names/io/named_route.h"
@@ -12,6 +13,7 @@
 
 #include <doctest/doctest.h>
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <future>
@@ -31,6 +33,18 @@ namespace {
 constexpr std::uint16_t kPort = 4100;
 
 struct Watch {};
+
+struct SlowSearch final : OtherClusters {
+  std::optional<std::string> local_name(const std::string& name) const override { return name; }
+
+  void find(const std::string&, std::function<void(Result<Address>)> done) override {
+    finish = std::move(done);
+  }
+
+  std::optional<Address> cached(const std::string&) override { return std::nullopt; }
+
+  std::function<void(Result<Address>)> finish;
+};
 
 // The directory of a node that is a member.
 struct Member {
@@ -178,18 +192,6 @@ TEST_CASE("other datacenters are searched only for names that are not found") {
 }
 
 TEST_CASE("an actor that is spawned in this cluster while others are searched is found") {
-  struct SlowSearch final : OtherClusters {
-    std::optional<std::string> local_name(const std::string& name) const override { return name; }
-
-    void find(const std::string&, std::function<void(Result<Address>)> done) override {
-      finish = std::move(done);
-    }
-
-    std::optional<Address> cached(const std::string&) override { return std::nullopt; }
-
-    std::function<void(Result<Address>)> finish;
-  };
-
   Member member;
   const auto others = std::make_shared<SlowSearch>();
   member.directory.set_other_clusters(others);
@@ -200,6 +202,43 @@ TEST_CASE("an actor that is spawned in this cluster while others are searched is
   member.store.create("actors::a", spawned.encode(), {}, [](const auto&) {});
   std::exchange(others->finish, nullptr)(fail(ErrorCode::actor_not_found));
   CHECK(found.get().value_or(Pid()).path() == "goakt://sys@10.0.0.9:1/a");
+}
+
+TEST_CASE("the messages that a route has held neither wait for a full mailbox nor are lost") {
+  Member member;
+  const auto others = std::make_shared<SlowSearch>();
+  member.directory.set_other_clusters(others);
+  member.directory.open(*member.system, member.client, member.registry, {});
+  for (int i = 0; i < 100; ++i) {
+    Message message = Message::make<Watch>();
+    REQUIRE(member.directory.tell("a", message));
+  }
+  const RemoteAccess runtime(*member.system);
+  runtime.pause_actors_at(TimePoint::min());
+  const auto handled = std::make_shared<std::atomic<int>>(0);
+  const auto count = [handled](ReceiveContext& ctx) -> Status {
+    if (ctx.message<Watch>() != nullptr) ++*handled;
+    return {};
+  };
+  const auto actor = member.system->spawn_function("a", count, {.mailbox = Mailbox::bounded(16)});
+  REQUIRE(actor);
+  std::exchange(others->finish, nullptr)(fail(ErrorCode::actor_not_found));
+  CHECK(remoting::eventually([&] { return actor->mailbox_depth() >= 100; }));
+  runtime.pause_actors_at(TimePoint::max());
+  CHECK(remoting::eventually([&] { return *handled == 100; }));
+}
+
+TEST_CASE("a callback of the registry never waits for room in a mailbox") {
+  Member member;
+  RemoteAccess(*member.system).pause_actors_at(TimePoint::min());
+  const auto actor = member.system->spawn_function("a", [](ReceiveContext&) { return Status(); },
+                                                   {.mailbox = Mailbox::bounded(1)});
+  REQUIRE(actor);
+  REQUIRE(actor->tell(Watch()));
+  Status sent;
+  member.registry->resolve("never", [&](const Result<Address>&) { sent = actor->tell(Watch()); });
+  REQUIRE_FALSE(sent);
+  CHECK(sent.error().is(ErrorCode::mailbox_full));
 }
 
 TEST_CASE("a timeout of the store is not reported as one of the actor") {

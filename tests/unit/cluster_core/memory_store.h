@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/members/serial_calls.h"
+#include "goakt/base/serial_calls.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstdint>

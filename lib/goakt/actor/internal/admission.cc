@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/thread_role.h"
 
 // Bounded mailboxes and their overflow policies.
 
@@ -10,10 +11,10 @@ namespace goakt::internal {
 
 namespace {
 
-// Returns false if there is no free place.
-bool take_place(Admission& admission) {
+// Returns false if there is no free place, even with so many more than the capacity.
+bool take_place(Admission& admission, std::int64_t excess = 0) {
   std::int64_t room = admission.room.load(std::memory_order_relaxed);
-  while (room > 0)
+  while (room > -excess)
     if (admission.room.compare_exchange_weak(room, room - 1, std::memory_order_acq_rel,
                                              std::memory_order_relaxed))
       return true;
@@ -50,12 +51,14 @@ Status replace_oldest(Cell& cell, CellExtension& x, std::uint32_t generation, En
 bool wait_for_place(Cell& cell, const std::shared_ptr<Admission>& admission) {
   Dispatcher& dispatcher = cell.system->dispatcher;
   for (;;) {
+    // Before `closed`, whose change is followed by one of the room.
+    const std::int64_t room = admission->room.load(std::memory_order_acquire);
     if (admission->closed.load(std::memory_order_acquire)) return false;
     if (take_place(*admission)) return true;
     if (dispatcher.seeded()) {
       if (!dispatcher.run_one()) return false;
-    } else {
-      admission->room.wait(0, std::memory_order_acquire);
+    } else if (room <= 0) {
+      admission->room.wait(room, std::memory_order_acquire);
     }
   }
 }
@@ -77,7 +80,7 @@ Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, boo
       return {};
     case Overflow::block:
       if (this_thread.worker == nullptr && this_thread.running == nullptr &&
-          !this_thread.must_not_block) {
+          thread_role == ThreadRole::application) {
         // Messages that this thread has sent to other actors may be what makes room here.
         cell.system->dispatcher.normal().flush_lane();
         if (wait_for_place(cell, admission)) {
@@ -92,6 +95,10 @@ Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, boo
       break;
   }
   return fail(ErrorCode::mailbox_full);
+}
+
+bool take_place_for_held(Admission& admission) {
+  return take_place(admission, Admission::kMaxExcess);
 }
 
 void free_places(Admission& admission, std::int64_t places) {

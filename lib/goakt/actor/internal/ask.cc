@@ -12,7 +12,9 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/virtual_time.h"
+#include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 
 #include <optional>
 #include <string>
@@ -86,6 +88,7 @@ Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nano
     delete_envelope(message);
     return fail(refusal_of(*cell, generation));
   }
+  GOAKT_ASSERT(thread_role != ThreadRole::control);  // It would run the handler, or wait for it.
   System& system = *cell->system;
   if (Cell* self = this_thread.running; GOAKT_UNLIKELY(self != nullptr)) {
     if (this_thread.gate != nullptr) {

@@ -14,6 +14,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/thread_pool.h"
 #include "goakt/base/checked_time.h"
 
 // Coroutine handlers: how they wait, continue, and end with their actor.
@@ -341,7 +342,7 @@ void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
     }
   };
   through_gate([&dispatcher = ctx.system().internals().dispatcher, run = std::move(run)]() mutable {
-    dispatcher.submit(std::move(run));
+    dispatcher.submit(ThreadPool::blocking, std::move(run));
   });
 }
 

@@ -2,7 +2,6 @@
 
 #include "goakt/actor/internal/turn.h"
 
-#include <pthread.h>
 #include <thread>
 #include <utility>
 
@@ -11,6 +10,11 @@ namespace goakt::internal {
 namespace {
 constexpr auto kMaxIdleTime = std::chrono::seconds(60);
 }
+
+BlockingPool::BlockingPool(ThreadPool which, std::size_t max_threads, ThreadRole role)
+    : thread_name_("goakt-" + std::string(kThreadPoolNames[static_cast<std::size_t>(which)])),
+      max_threads_(max_threads),
+      role_(role) {}
 
 void BlockingPool::schedule(Cell& cell) {
   submit([this, &cell] {
@@ -31,7 +35,7 @@ void BlockingPool::submit(std::function<void()> task) {
 }
 
 void BlockingPool::run() {
-  pthread_setname_np(pthread_self(), "goakt-blocking");
+  name_thread(thread_name_.c_str(), role_);
   MutexLock lock(mutex_);
   for (;;) {
     if (jobs_.empty() && !stopping_) {
@@ -67,6 +71,11 @@ bool BlockingPool::stop(std::chrono::steady_clock::time_point deadline) {
 std::size_t BlockingPool::threads() const {
   MutexLock lock(mutex_);
   return threads_;
+}
+
+std::size_t BlockingPool::queued() const {
+  MutexLock lock(mutex_);
+  return jobs_.size();
 }
 
 }  // namespace goakt::internal

@@ -1,21 +1,25 @@
 #pragma once
 
 #include "goakt/actor/internal/cell.h"
+#include "goakt/actor/thread_pool.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 
 #include <chrono>
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <string>
 
 namespace goakt::internal {
 
-// Threads that may block. Runs tasks and the actors that were spawned with
+// The threads of a ThreadPool. Runs tasks and the actors that were spawned with
 // DispatcherKind::blocking. Grows up to a maximum when all threads are busy; a thread that has been
 // idle for a minute ends. Thread-safe.
 class BlockingPool {
  public:
-  explicit BlockingPool(std::size_t max_threads) : max_threads_(max_threads) {}
+  BlockingPool(ThreadPool which, std::size_t max_threads,
+               ThreadRole role = ThreadRole::application);
 
   ~BlockingPool() { stop(std::chrono::steady_clock::time_point::max()); }
 
@@ -26,13 +30,17 @@ class BlockingPool {
   // at the deadline.
   bool stop(std::chrono::steady_clock::time_point deadline);
   std::size_t threads() const;
+  // Returns the number of tasks and actors that wait for a thread.
+  std::size_t queued() const;
 
  private:
   using Job = std::function<void()>;
 
   void run();
 
+  const std::string thread_name_;
   const std::size_t max_threads_;
+  const ThreadRole role_;
   mutable Mutex mutex_;
   CondVar work_;
   CondVar ended_;

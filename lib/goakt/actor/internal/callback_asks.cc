@@ -8,6 +8,7 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 
 #include <functional>
 #include <memory>
@@ -63,7 +64,9 @@ class CallbackAsk final : public RemoteAskHandler {
     const std::unique_ptr<CallbackAsk> self(this);
     runtime_.callback_asks.remove(origin_);
     end_span(span_, reply ? nullptr : &reply.error());
-    callback_(std::move(reply));
+    // A control thread can end an ask by making it a dead letter.
+    if (thread_role != ThreadRole::control) return callback_(std::move(reply));
+    RemoteAccess(*runtime_.facade).posted<Message>(callback_)(std::move(reply));
   }
 
  private:

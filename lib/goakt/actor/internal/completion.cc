@@ -3,7 +3,9 @@
 #include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/virtual_time.h"
+#include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 
 namespace goakt::internal {
 
@@ -32,6 +34,7 @@ bool Completion::done() const {
 }
 
 Status await_completion(System& system, Completion& completion, Duration timeout) {
+  GOAKT_ASSERT(thread_role != ThreadRole::control);
   const GateScope ungated(nullptr);
   Dispatcher& dispatcher = system.dispatcher;
   if (dispatcher.seeded()) {

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/grain_lifecycle.h"
+#include "goakt/actor/internal/non_blocking_scope.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output_gate.h"
 #include "goakt/actor/internal/remote.h"
@@ -176,6 +177,15 @@ void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message) {
   }
   fail_ask(*message, Error(ErrorCode::undefined_actor));
   dead_letter(system, path_of(*system.no_sender), message, error_text(ErrorCode::undefined_actor));
+}
+
+void deliver_held(System& system, const Pid& to, Message message) {
+  Cell* const cell = PidAccess::cell(to);
+  if (may_block(to, message) && take_place_for_held(*extension_or_null(*cell)->admission) &&
+      push_to_inbox(*cell, PidAccess::generation(to), message.get()))
+    return static_cast<void>(message.release());
+  const NonBlockingScope non_blocking;
+  deliver_or_dead_letter(system, to, message.release());
 }
 
 Result<bool> deliver_if_room(const Pid& to, Message& message) {

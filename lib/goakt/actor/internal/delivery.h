@@ -29,7 +29,11 @@ Result<bool> deliver_if_room(const Pid& to, Message& message);
 // gets the error. `system` is that of the sender, whose handle `to` may be empty.
 void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
 
-// The same for the actor of that name, on any node of the cluster.
+// The same for a message that this node has accepted earlier and held back. Never waits: a full
+// mailbox that blocks its senders takes the message beyond its capacity, within a limit.
+void deliver_held(System& system, const Pid& to, Message message);
+
+// As deliver_or_dead_letter(), for the actor of that name, on any node of the cluster.
 void deliver_by_name(ActorSystem& system, std::string_view name, Message message);
 
 // As deliver_if_room(), with the dead letters of deliver_or_dead_letter(). The target may be

@@ -9,7 +9,10 @@ Dispatcher::Dispatcher(const Options& options)
       random_(options.seed.value_or(0)),
       normal_(std::make_unique<WorkerPool>(options.workers, true)),
       system_(std::make_unique<WorkerPool>(1, false)),
-      blocking_(options.blocking_threads) {}
+      pools_{{{ThreadPool::blocking, options.blocking_threads},
+              {ThreadPool::requests, kMaxServiceThreads},
+              {ThreadPool::placement, kMaxServiceThreads},
+              {ThreadPool::delivery, 1, ThreadRole::shared}}} {}
 
 void Dispatcher::set_system_threads(std::size_t threads) {
   if (threads != system_->size()) system_ = std::make_unique<WorkerPool>(threads, false);
@@ -22,7 +25,14 @@ void Dispatcher::start() {
 }
 
 bool Dispatcher::stop(std::chrono::steady_clock::time_point deadline) {
-  bool ended = blocking_.stop(deadline);
+  std::deque<std::function<void()>> dropped;  // destroyed without the mutex
+  {
+    MutexLock lock(ready_mutex_);
+    is_stopped_ = true;
+    dropped.swap(ready_tasks_);
+  }
+  bool ended = true;
+  for (BlockingPool& threads : pools_) ended = threads.stop(deadline) && ended;
   ended = normal_->stop(deadline) && ended;
   return system_->stop(deadline) && ended;
 }
@@ -36,13 +46,13 @@ void Dispatcher::schedule_specially(Cell& cell) {
   if (cell.has(kSystemPool))
     system_->schedule(cell);
   else
-    blocking_.schedule(cell);
+    pool(ThreadPool::blocking).schedule(cell);
 }
 
-void Dispatcher::submit(std::function<void()> task) {
-  if (!seeded_) return blocking_.submit(std::move(task));
+void Dispatcher::submit(ThreadPool which, std::function<void()> task) {
+  if (!seeded_) return pool(which).submit(std::move(task));
   MutexLock lock(ready_mutex_);
-  ready_tasks_.push_back(std::move(task));
+  if (!is_stopped_) ready_tasks_.push_back(std::move(task));
 }
 
 bool Dispatcher::run_one() {

@@ -3,9 +3,11 @@
 #include "goakt/actor/internal/blocking_pool.h"
 #include "goakt/actor/internal/cell.h"
 #include "goakt/actor/internal/worker_pool.h"
+#include "goakt/actor/thread_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -45,8 +47,8 @@ class Dispatcher {
       schedule_specially(cell);
   }
 
-  // Runs a task that may block, away from the actors' threads.
-  void submit(std::function<void()> task);
+  // Runs a task away from the actors' threads. stop() destroys those that have not begun.
+  void submit(ThreadPool which, std::function<void()> task);
 
   // With a seed only: runs one turn or task. Returns false if there is none.
   bool run_one();
@@ -57,9 +59,12 @@ class Dispatcher {
 
   WorkerPool& system() { return *system_; }
 
-  BlockingPool& blocking() { return blocking_; }
+  BlockingPool& pool(ThreadPool which) { return pools_[static_cast<std::size_t>(which)]; }
 
  private:
+  // For the pools of requests and of placement.
+  static constexpr std::size_t kMaxServiceThreads = 64;
+
   void schedule_specially(Cell& cell);
 
   const bool seeded_;
@@ -67,9 +72,10 @@ class Dispatcher {
   Rng random_ GOAKT_GUARDED_BY(ready_mutex_);
   std::vector<Cell*> ready_ GOAKT_GUARDED_BY(ready_mutex_);
   std::deque<std::function<void()>> ready_tasks_ GOAKT_GUARDED_BY(ready_mutex_);
+  bool is_stopped_ GOAKT_GUARDED_BY(ready_mutex_) = false;
   std::unique_ptr<WorkerPool> normal_;
   std::unique_ptr<WorkerPool> system_;
-  BlockingPool blocking_;
+  std::array<BlockingPool, kThreadPoolNames.size()> pools_;
 };
 
 }  // namespace goakt::internal

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/thread_pool.h"
 #include "goakt/base/memory.h"
 
 #include <algorithm>
@@ -39,7 +40,7 @@ void Evictor::arm() {
     if (system_.dispatcher.seeded())
       round();
     else
-      system_.dispatcher.blocking().submit([this] { round(); });
+      system_.dispatcher.submit(ThreadPool::blocking, [this] { round(); });
   });
 }
 

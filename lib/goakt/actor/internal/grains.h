@@ -62,6 +62,10 @@ class Grains {
   void take_back(const GrainId& id, std::vector<Message> mailbox);
   void resume(const GrainId& id);
 
+  // Returns the system actor in whose turns a queue is served. The callers of this class may be
+  // handlers or the threads of the cluster's protocols, which must not be held up.
+  Pid worker_of(const GrainId& id) const;
+
   // Makes dead letters of the messages that wait.
   void stop();
 
@@ -85,9 +89,6 @@ class Grains {
 
   // Returns the waiting messages of the grain, without the asks that are over.
   std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
-  // Returns the system actor in whose turns a queue is served. The callers of this class may be
-  // handlers or the threads of the cluster's protocols, which must not be held up.
-  Pid worker_of(const GrainId& id) const;
   // Begins to locate as many of the backlog as may be.
   void locate_more();
   void locate(const GrainId& id);

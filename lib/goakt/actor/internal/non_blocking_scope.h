@@ -1,23 +1,13 @@
 #pragma once
 
-#include "goakt/actor/internal/worker_pool.h"
-
-#include <utility>
+#include "goakt/base/thread_role.h"
 
 namespace goakt::internal {
 
 // While it exists, sends of this thread that would wait for room in a mailbox fail instead.
-class NonBlockingScope {
+class NonBlockingScope : RoleScope {
  public:
-  NonBlockingScope() : outer_(std::exchange(this_thread.must_not_block, true)) {}
-
-  NonBlockingScope(const NonBlockingScope&) = delete;
-  NonBlockingScope& operator=(const NonBlockingScope&) = delete;
-
-  ~NonBlockingScope() { this_thread.must_not_block = outer_; }
-
- private:
-  const bool outer_;
+  NonBlockingScope() : RoleScope(ThreadRole::shared) {}
 };
 
 }  // namespace goakt::internal

@@ -16,6 +16,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <atomic>
@@ -188,6 +189,8 @@ Status wait_for_change(System& system, const NameTable::Found& found, std::strin
 }
 
 Cell& make_cell(System& system, SpawnRequest& request) {
+  // This thread has run the constructor, and may run pre_start.
+  GOAKT_ASSERT(thread_role != ThreadRole::control);
   Cell& cell = system.cells.allocate(request.name);
   cell.system = &system;
   cell.parent = request.parent;

@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/state_client.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/thread_pool.h"
 #include "goakt/actor/topic_relay.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -95,7 +96,7 @@ System::System(std::string system_name, SystemOptions system_options, ClusterPor
         if (dispatcher.seeded())
           post(pid_of(*root), [call = std::move(call)](Cell&) { call(); });
         else
-          dispatcher.blocking().submit(std::move(call));
+          dispatcher.submit(ThreadPool::blocking, std::move(call));
       }),
       dead_letters(options.dead_letters_kept),
       topics(*this) {

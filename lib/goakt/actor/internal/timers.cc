@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/timers.h"
 
-#include "goakt/actor/internal/worker_pool.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <pthread.h>
@@ -140,7 +140,7 @@ void Timers::wake() {
 }
 
 void Timers::run() {
-  this_thread.must_not_block = true;
+  thread_role = ThreadRole::shared;
   while (!stopping_.load(std::memory_order_relaxed)) {
     fire_due();
     // From here on every new timer wakes this thread, because the loop below may miss it.

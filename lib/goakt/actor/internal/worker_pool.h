@@ -54,7 +54,6 @@ struct ThreadState {
   bool gone = false;             // that actor has ended during the turn: its cell is not ours now
   std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
   Lane* lane = nullptr;
-  bool must_not_block = false;  // set on threads that others depend on, such as the timer thread
   const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
   bool has_signal_stack = false;
 };

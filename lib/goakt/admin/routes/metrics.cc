@@ -189,6 +189,12 @@ void runtime(Exposition& out, node::Node& node) {
               static_cast<double>(facts.steals));
   out.gauge("goakt_dispatcher_ready_queue", "Actors that are waiting for a worker.",
             static_cast<double>(facts.ready));
+  out.family("goakt_pool_threads", Type::gauge, "Threads of the pools beside the workers.");
+  for (const ThreadPoolStats& pool : facts.pools)
+    out.sample({{"pool", pool.name}}, static_cast<double>(pool.threads));
+  out.family("goakt_pool_queue", Type::gauge, "Tasks that are waiting for a thread of a pool.");
+  for (const ThreadPoolStats& pool : facts.pools)
+    out.sample({{"pool", pool.name}}, static_cast<double>(pool.queued));
   out.family("goakt_node_state", Type::gauge, "1 for the current state of the node.");
   const std::string_view current = own_state(node);
   for (const std::string_view state :

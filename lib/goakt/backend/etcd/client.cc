@@ -227,7 +227,8 @@ class Client::Impl {
         reads(options, shared, take_gets, run_gets),
         writes(options, shared, take_commits, run_commits),
         lists(options, shared, take_one, run_other),
-        leases(options, shared, take_one, run_other) {}
+        leases(options, shared, take_one, run_other),
+        renewals(options, shared, take_one, run_other) {}
 
   // The function of a call may make further calls, also to a lane that is destroyed earlier.
   ~Impl() {
@@ -235,6 +236,7 @@ class Client::Impl {
     writes.stop();
     lists.stop();
     leases.stop();
+    renewals.stop();
   }
 
   Impl(const Impl&) = delete;
@@ -259,6 +261,7 @@ class Client::Impl {
   Lane<CommitCall> writes;
   Lane<OtherCall> lists;
   Lane<OtherCall> leases;
+  Lane<OtherCall> renewals;
 };
 
 Client::Client(Options options) : impl_(std::make_unique<Impl>(std::move(options))) {}
@@ -294,10 +297,10 @@ void Client::keep_alive(LeaseId lease, Callback<bool> done) {
 void Client::keep_key_alive(std::string key, LeaseId lease, Callback<Renewal> done) {
   const TimePoint limit = impl_->limit();
   // The read uses this lane too, so that a backlog of other reads cannot delay a renewal.
-  impl_->leases.add({limit, [=](Result<Gateway*> gateway) {
-                       if (!gateway) return done(unexpected(std::move(gateway).error()));
-                       done(renew_key(**gateway, key, lease, limit));
-                     }});
+  impl_->renewals.add({limit, [=](Result<Gateway*> gateway) {
+                         if (!gateway) return done(unexpected(std::move(gateway).error()));
+                         done(renew_key(**gateway, key, lease, limit));
+                       }});
 }
 
 void Client::revoke(LeaseId lease, Callback<void> done) {

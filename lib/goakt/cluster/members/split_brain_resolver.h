@@ -4,8 +4,9 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/base/serial_calls.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/heartbeat.h"
-#include "goakt/cluster/members/serial_calls.h"
 #include "goakt/cluster/members/split_brain_lease.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
 #include "goakt/cluster/members/voter_table.h"
@@ -207,7 +208,7 @@ class GOAKT_API SplitBrainResolver {
   const Duration interval_ = options_.timeout / 4;
   const std::uint64_t digest_ = options_.digest();
   Transport transport_;  // set by open()
-  SerialCalls calls_;
+  SerialCalls calls_{ThreadRole::control};
   // These are changed while the mutex is held.
   std::atomic<ResolverState> state_;
   std::atomic<bool> is_settled_;

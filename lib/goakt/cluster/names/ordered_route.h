@@ -61,9 +61,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     if (state_ == State::holding) return {};
     enter(State::holding);
     lock.unlock();
-    const auto strand = std::make_shared<coro::Strand>(clock_);
-    strand->serve<Receiver>(std::bind_front(&OrderedRoute::release, this->shared_from_this()),
-                            [&] { return find_receiver(*strand); });
+    search();
     return {};
   }
 
@@ -127,13 +125,21 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   virtual bool can_forward(const Receiver& former) const = 0;
 
   virtual void after(Duration delay, std::function<void()> task) = 0;
+  // Runs a task on a thread on which messages may be serialized, delivered and rejected.
+  virtual void post(std::function<void()> task) = 0;
   virtual void on_holding(bool is_holding) = 0;
+
+  void search() {
+    const auto strand = std::make_shared<coro::Strand>(clock_);
+    strand->serve<Receiver>(std::bind_front(&OrderedRoute::on_found, this->shared_from_this()),
+                            [&] { return find_receiver(*strand); });
+  }
 
   // Returns the actor to which the messages may go without overtaking earlier ones.
   coro::Task<Result<Receiver>> find_receiver(coro::Strand& strand) {
     for (;;) {
-      auto search = is_of_forwarder() ? locate(strand) : look_up(strand);
-      Result<Receiver> actor = co_await search;
+      auto attempt = is_of_forwarder() ? locate(strand) : look_up(strand);
+      Result<Receiver> actor = co_await attempt;
       // A flush must follow the messages that other threads are sending.
       if (sending_ != 0) {
         co_await sleep(strand, kMinLookupInterval);
@@ -162,8 +168,8 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
 
   coro::Task<Result<Receiver>> locate(coro::Strand& strand) {
     for (;;) {
-      auto search = strand.call<Address>(std::bind_front(&ActorLocator::locate, locator_));
-      GOAKT_CO_TRY(const Address address, co_await search);
+      auto located = strand.call<Address>(std::bind_front(&ActorLocator::locate, locator_));
+      GOAKT_CO_TRY(const Address address, co_await located);
       Result<Receiver> actor = receiver_at(address);
       if (actor || !actor.error().is(ErrorCode::actor_not_found)) co_return std::move(actor);
       // The actor was on this node, and has just left it.
@@ -175,26 +181,38 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     return strand.sleep(duration, std::bind_front(&OrderedRoute::after, this));
   }
 
-  // Sends the messages that wait, or makes dead letters of them if the name was not resolved.
-  void release(const Result<Receiver>& actor) {
-    MutexLock lock(mutex_);
-    // The route holds until none is left, because later messages must not overtake these.
-    while (!waiting_.empty()) {
-      std::vector<Message> messages = std::exchange(waiting_, {});
-      lock.unlock();
-      for (Message& message : messages) {
-        if (actor)
-          forward(*actor, std::move(message), true);
-        else
-          reject(std::move(message), actor.error());
-      }
-      lock.lock();
+  // The registry may be calling, whose queue must not wait for the messages of a route.
+  void on_found(Result<Receiver> actor) {
+    const auto self = this->shared_from_this();
+    if (actor) return post([self, found = *std::move(actor)] { self->release(found); });
+    // The error does not apply to later messages, because the actor may exist by then.
+    post([self, messages = std::make_shared<std::vector<Message>>(take_waiting()),
+          why = std::make_shared<Error>(std::move(actor).error())] {
+      for (Message& message : *messages) self->reject(std::move(message), *why);
+      if (!self->end_holding({})) self->search();
+    });
+  }
+
+  void release(const Receiver& actor) {
+    // A sender that is faster than this loop must not keep the thread from other routes.
+    constexpr int kRounds = 8;
+    for (int round = 0; round < kRounds; ++round) {
+      for (Message& message : take_waiting()) forward(actor, std::move(message), true);
+      if (end_holding(actor)) return;
     }
-    if (actor) note_receiver(*actor);
+    on_found(actor);
+  }
+
+  // Returns false while messages wait, because later ones must not overtake them.
+  bool end_holding(const Receiver& actor) {
+    MutexLock lock(mutex_);
+    if (!waiting_.empty()) return false;
+    if (actor) note_receiver(actor);
     enter(State::direct);
     const auto flushes = std::exchange(flushes_, {});
     lock.unlock();
     for (const auto& next : flushes) next();
+    return true;
   }
 
   void enter(State state) GOAKT_REQUIRES(mutex_) {

@@ -1,6 +1,7 @@
 #include "goakt/cluster/names/registry.h"
 
 #include "goakt/base/strand.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/lookup.h"
 #include "goakt/cluster/names/session.h"
@@ -14,7 +15,7 @@ namespace goakt::cluster {
 // Everything that runs inside the strand, and the connections between its parts.
 struct Registry::Parts {
   Parts(Store& engine, Clock& clock, const RegistryOptions& options)
-      : strand(std::make_shared<coro::Strand>(clock)),
+      : strand(std::make_shared<coro::Strand>(clock, ThreadRole::control)),
         store(*strand, engine),
         session(*strand, store, first_session(options), {options.ttl}, session_hooks(options)),
         claims(*strand, store, session, claims_options(options)),

@@ -63,8 +63,9 @@ struct RegistryOptions {
 // replace the entry only if that session has ended, or if the actor moves to them.
 //
 // Every call returns at once, and `done` is called exactly once, on any thread, possibly before the
-// call returns. `done` must not block. The registry has no threads and timers: call tick() every
-// tick_interval(). Call close() before the store is destroyed.
+// call returns. `done` shares a queue with the renewal of the lease, so it has ThreadRole::control:
+// it only wakes a thread or posts the result. The registry has no threads and timers: call tick()
+// every tick_interval(). Call close() before the store is destroyed.
 class GOAKT_API Registry {
  public:
   template <class T>

@@ -86,10 +86,7 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
 }
 
 void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters) {
-  SubscribeOptions changes;
-  changes.filter = only_events<NodeJoined, NodeLeft, NodeFailed, LeaderChanged>();
-  changes.callback = [datacenters](const Event&) { datacenters->members_changed(); };
-  static_cast<void>(node.system().subscribe(std::move(changes)));
+  node.cluster()->on_change([datacenters] { datacenters->members_changed(); });
   const auto add_event = [&node](const std::string& id, std::string_view state) {
     node.events().add({0, SystemClock::instance().wall(), "dc.changed", id, std::string(state)});
   };

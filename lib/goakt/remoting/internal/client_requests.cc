@@ -106,7 +106,7 @@ void call_actor(LocalNode& node, const std::string& name, Message message, Durat
     return deliver(local);
   if (!directory) return deliver(unexpected(errors::actor_not_found(name)));
   if (const Pid cached = directory->cached(name)) return deliver(cached);
-  directory->resolve(name, deliver);
+  directory->resolve(name, node.runtime.posted<Pid>(deliver));
 }
 
 void call_for_client(LocalNode& node, const Request& request, Responder responder) {

@@ -226,7 +226,7 @@ std::shared_ptr<void> track_start(const LocalNode& node) {
 }  // namespace
 
 void add_spawn_requests(Handlers& handlers, LocalNode& node) {
-  handle_change<RelocateBatchRequest, RelocateBatchResponse>(
+  handle_change<RelocateBatchRequest, RelocateBatchResponse, ThreadPool::placement>(
       handlers, node, "relocate",
       [&node](const auto& q, const Request&) -> RequestResult<BlockingWork<RelocateBatchResponse>> {
         if (auto enabled = node.check_enabled(); !enabled)

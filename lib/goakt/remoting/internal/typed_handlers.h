@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/thread_pool.h"
 #include "goakt/remoting/internal/local_node.h"
 
 #include <functional>
@@ -53,9 +54,9 @@ using BlockingWork = std::function<RequestResult<Response>()>;
 
 // Sets a handler for a request that changes this node:
 // RequestResult<BlockingWork<Response>> function(const Query&, const Request&). The function checks
-// the request; the work that it returns runs on a thread that may block, because it runs start or
+// the request; the work that it returns runs in `kPool`, because it runs or waits for start or
 // stop hooks of users. The result is reported to ServiceOptions::on_change as `action`.
-template <class Query, class Response, class F>
+template <class Query, class Response, ThreadPool kPool = ThreadPool::requests, class F>
 void handle_change(Handlers& handlers, LocalNode& node, std::string_view action, F function) {
   handlers.set(Query::descriptor()->full_name(), [&node, action, function = std::move(function)](
                                                      const Request& request, Responder responder) {
@@ -72,9 +73,10 @@ void handle_change(Handlers& handlers, LocalNode& node, std::string_view action,
     };
     RequestResult<BlockingWork<Response>> work = function(query, request);
     if (!work) return finish(responder, tl::unexpected<wire::RemoteError>(work.error()));
-    node.runtime.run_blocking(
-        [owner = node.shared_from_this(), work = *std::move(work), finish,
-         shared = std::make_shared<Responder>(std::move(responder))] { finish(*shared, work()); });
+    node.runtime.run_in(kPool, [owner = node.shared_from_this(), work = *std::move(work), finish,
+                                shared = std::make_shared<Responder>(std::move(responder))] {
+      finish(*shared, work());
+    });
   });
 }
 

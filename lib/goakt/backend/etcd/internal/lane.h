@@ -2,6 +2,7 @@
 
 #include "goakt/backend/etcd/internal/gateway.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 
 #include <chrono>
 #include <deque>
@@ -66,6 +67,7 @@ class Lane {
 
  private:
   void work() {
+    name_thread("goakt-etcd", ThreadRole::shared);
     MutexLock lock(mutex_);
     for (;;) {
       while (queue_.empty() && !is_stopping_) changed_.wait(lock);

@@ -1,6 +1,7 @@
 #include "goakt/backend/etcd/internal/watcher.h"
 
 #include "goakt/backend/etcd/internal/messages.h"
+#include "goakt/base/thread_role.h"
 
 #include <chrono>
 #include <utility>
@@ -40,6 +41,7 @@ Watcher::~Watcher() {
 }
 
 void Watcher::work() {
+  name_thread("goakt-etcd", ThreadRole::shared);
   while (!gateway_.is_canceled()) {
     bool has_begun = false;
     auto last_line = std::chrono::steady_clock::now();

@@ -141,6 +141,11 @@ class Membership::Impl {
   void set_seeds(const std::vector<net::Endpoint>& seeds);
   void announce_store(std::string store);
 
+  void on_change(std::function<void()> listener) {
+    MutexLock lock(mutex_);
+    listeners_.push_back(std::move(listener));
+  }
+
   const std::string& id() const { return id_; }
 
   std::size_t quorum() const { return options_.quorum; }
@@ -226,6 +231,7 @@ class Membership::Impl {
   std::string store_ GOAKT_GUARDED_BY(mutex_);
   // The members that are present. No value if the metadata is invalid.
   std::map<std::string, std::optional<Present>> present_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<std::function<void()>> listeners_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
   JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
@@ -466,6 +472,10 @@ void Membership::Impl::on_event(const gossip::MemberEvent& event) {
 
 void Membership::Impl::publish(const MembershipEvent& event) const {
   if (options_.on_event) options_.on_event(event);
+  MutexLock lock(mutex_);
+  const auto listeners = listeners_;
+  lock.unlock();
+  for (const auto& listener : listeners) listener();
 }
 
 std::string Membership::Impl::find_leader() const {
@@ -678,6 +688,10 @@ void Membership::leave(Duration timeout) {
 
 void Membership::stop() {
   impl_->stop();
+}
+
+void Membership::on_change(std::function<void()> listener) {
+  impl_->on_change(std::move(listener));
 }
 
 void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {

@@ -158,6 +158,10 @@ class GOAKT_API Membership final : public MemberList {
   // Stops gossip without notifying other members; they will detect a failure.
   void stop();
 
+  // Adds a function that is called after each MembershipOptions::on_event, under the same
+  // conditions.
+  void on_change(std::function<void()> listener);
+
   // Replaces the seeds. Members that are present remain so.
   void set_seeds(const std::vector<net::Endpoint>& seeds);
 

@@ -23,7 +23,7 @@ bool is_not_found(const Result<Receiver>& actor) {
 void forward_to(const RemoteAccess& runtime, const Receiver& actor, Message message,
                 bool was_held) {
   if (actor.remote) return runtime.forward(*actor.remote, std::move(message), was_held);
-  runtime.forward(actor.local, std::move(message));
+  runtime.forward(actor.local, std::move(message), was_held);
 }
 
 // As RemoteAccess::command.
@@ -225,11 +225,12 @@ void NamedRoute::forward(const Receiver& actor, Message message, bool was_held) 
 
 // Remoting has dropped the cached address. Asks have no order, so this one need not join the queue.
 void NamedRoute::ask_again(Message ask) {
-  find([resolver = resolver_, path = path_,
-        held = std::make_shared<Message>(std::move(ask))](const Result<Receiver>& actor) {
-    if (actor) return forward_to(resolver->runtime(), *actor, std::move(*held), true);
-    resolver->runtime().reject(path, std::move(*held), actor.error());
-  });
+  find(resolver_->runtime().posted<Receiver>(
+      [resolver = resolver_, path = path_,
+       held = std::make_shared<Message>(std::move(ask))](const Result<Receiver>& actor) {
+        if (actor) return forward_to(resolver->runtime(), *actor, std::move(*held), true);
+        resolver->runtime().reject(path, std::move(*held), actor.error());
+      }));
 }
 
 void NamedRoute::find(Callback<Receiver> done) const {

@@ -139,6 +139,8 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
   bool can_forward(const Receiver& former) const override;
   void after(Duration delay, std::function<void()> task) override;
 
+  void post(std::function<void()> task) override { resolver_->runtime().post(std::move(task)); }
+
   void on_holding(bool is_holding) override { resolver_->on_holding(is_holding); }
 
   void ask_again(Message ask);

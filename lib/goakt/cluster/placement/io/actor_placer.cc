@@ -52,7 +52,8 @@ template <class Begin>
 Status run_spawn(const RemoteAccess& runtime, const Begin& begin) {
   if (!runtime.options().seed) return coro::run_blocking<void>(begin);
   const auto post = [runtime](Duration delay, std::function<void()> task) {
-    runtime.at(runtime.clock().now() + delay, [runtime, task] { runtime.run_blocking(task); });
+    runtime.at(runtime.clock().now() + delay,
+               [runtime, task] { runtime.run_in(ThreadPool::placement, task); });
   };
   const auto strand = std::make_shared<coro::Strand>(runtime.clock(), post);
   std::optional<Status> result;

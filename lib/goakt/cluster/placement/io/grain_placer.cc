@@ -4,6 +4,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/strand.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -19,6 +20,8 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <functional>
+#include <memory>
 #include <utility>
 
 namespace goakt::cluster {
@@ -62,11 +65,12 @@ bool lacks_kind(const Error& error) {
 }  // namespace
 
 // What exists while the node is a member. The coroutines run on `strand`.
-class GrainPlacer::Protocol {
+class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
  public:
   explicit Protocol(Cluster given)
       : cluster(std::move(given)),
-        strand(std::make_shared<coro::Strand>(cluster.client->runtime().clock())),
+        strand(
+            std::make_shared<coro::Strand>(cluster.client->runtime().clock(), ThreadRole::control)),
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
         store_(*strand, *cluster.store),
@@ -112,15 +116,7 @@ class GrainPlacer::Protocol {
     auto claim =
         strand->call<void>(std::bind_front(&Registry::claim, cluster.registry, record_of(id)));
     GOAKT_CO_CHECK(co_await claim);
-    auto start = strand->call<Pid>([this, id](const Store::Callback<Pid>& done) {
-      // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
-      const Pid existing = grains_.find(id);
-      Result<Pid> grain = existing
-                              ? unless_ending(existing)
-                              : check_can_run(id).and_then([&] { return grains_.activate(id); });
-      if (!grain) cluster.registry->release(id.path());
-      done(std::move(grain));
-    });
+    auto start = strand->call<Pid>(std::bind_front(&Protocol::post_activation, this, id));
     co_return co_await start;
   }
 
@@ -131,6 +127,26 @@ class GrainPlacer::Protocol {
     // Says more than that the last member lacks the kind.
     std::optional<Error> refusal = {};
   };
+
+  void post_activation(const GrainId& id, const Store::Callback<Pid>& done) {
+    grains_.post(id, [weak = weak_from_this(), id, done] {
+      if (const auto self = weak.lock()) done(self->activate_claimed(id));
+    });
+  }
+
+  // Runs on a worker, outside the strand.
+  Result<Pid> activate_claimed(const GrainId& id) const {
+    // The wait for the worker may have been long, and the loss of a name stops only a running
+    // grain.
+    if (cluster.registry->use_of(id.path(), 0) != NameUse::held)
+      return fail(ErrorCode::relocation_in_progress);
+    // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
+    const Pid existing = grains_.find(id);
+    Result<Pid> grain = existing ? unless_ending(existing)
+                                 : check_can_run(id).and_then([&] { return grains_.activate(id); });
+    if (!grain) cluster.registry->release(id.path());
+    return grain;
+  }
 
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
@@ -153,9 +169,10 @@ class GrainPlacer::Protocol {
       if (!removed.empty()) go_record = std::move(removed);
     }
     auto question = strand->call<std::vector<KnownMember>>([this](auto done) {
-      runtime_.run_blocking([membership = cluster.membership, states = cluster.states, done] {
-        done(known_members(*membership, states.get()));
-      });
+      runtime_.run_in(ThreadPool::placement,
+                      [membership = cluster.membership, states = cluster.states, done] {
+                        done(known_members(*membership, states.get()));
+                      });
     });
     GOAKT_CO_TRY(std::vector<KnownMember> members, co_await question);
     const auto of_go = std::stable_partition(

@@ -40,6 +40,8 @@ const ConnectionPool::RequestKind ConnectionPool::kRequestKinds[] = {
     {"dm.delentry", removals},
     // Waits for writes to the copies.
     {"goaktd.epoch", epochs},
+    // The session of a node must not expire behind a backlog of other commands.
+    {"goaktd.owner.goaktd.renew", renewals},
     // Waits until the holder unlocks the key.
     {"dm.lock", locks},
 };

@@ -34,7 +34,16 @@ class ConnectionPool final : public Peers {
   // The connections to one member. It replies to the requests of a connection in their order, so a
   // request must not follow another one whose reply could depend on its own. The replies of each
   // group depend only on those of the groups before it.
-  enum Group : std::uint8_t { tables, transfers, copies, removals, epochs, commands, locks };
+  enum Group : std::uint8_t {
+    tables,
+    transfers,
+    copies,
+    removals,
+    epochs,
+    renewals,
+    commands,
+    locks
+  };
 
   using Peer = std::array<Connections, locks + 1>;
 

@@ -1,26 +1,30 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/base/thread_role.h"
 
-#include <deque>
 #include <functional>
 #include <memory>
+#include <thread>
 #include <utility>
+#include <vector>
 
-namespace goakt::cluster {
+namespace goakt {
 
 // Calls functions one at a time, in the order in which they were added, while no mutex is held.
 //
 // An object that changes its state under a mutex adds the calls that follow from the change before
 // it releases the mutex, and runs them afterwards (StateChange). So the calls have the order of the
 // changes, although they come from several threads. Thread-safe.
-class SerialCalls {
+class GOAKT_API SerialCalls {
  public:
-  void add(std::function<void()> call) {
-    MutexLock lock(mutex_);
-    calls_.push_back(std::move(call));
-  }
+  // Whichever thread runs the calls has at least that role meanwhile, because a call that waits
+  // holds up all later ones.
+  explicit SerialCalls(ThreadRole role = ThreadRole::application) : role_(role) {}
+
+  void add(std::function<void()> call);
 
   // Adds a call of `done` with that result.
   template <class T>
@@ -33,25 +37,18 @@ class SerialCalls {
 
   // Returns at once if another thread, or a caller further up, is already running the calls. The
   // object must not be destroyed by one of them.
-  void run() {
-    MutexLock lock(mutex_);
-    if (is_running_) return;
-    is_running_ = true;
-    while (!calls_.empty()) {
-      auto call = std::move(calls_.front());
-      calls_.pop_front();
-      lock.unlock();
-      call();
-      call = nullptr;
-      lock.lock();
-    }
-    is_running_ = false;
-  }
+  void run();
+  // Waits until no other thread is running the calls.
+  void wait();
 
  private:
+  const ThreadRole role_;
   Mutex mutex_;
-  std::deque<std::function<void()>> calls_ GOAKT_GUARDED_BY(mutex_);
-  bool is_running_ GOAKT_GUARDED_BY(mutex_) = false;
+  CondVar done_;
+  // Not a deque, which allocates when it is created: each lookup of a route has such a queue.
+  std::vector<std::function<void()>> calls_ GOAKT_GUARDED_BY(mutex_);
+  // The thread that is running the calls, if any.
+  std::thread::id runner_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // Holds the mutex of an object while its state changes, then runs the calls that were added.
@@ -75,4 +72,4 @@ class GOAKT_SCOPED_CAPABILITY StateChange {
   SerialCalls& calls_;
 };
 
-}  // namespace goakt::cluster
+}  // namespace goakt

@@ -1,0 +1,15 @@
+#include "goakt/base/thread_role.h"
+
+#include <pthread.h>
+
+namespace goakt {
+
+constinit thread_local ThreadRole thread_role __attribute__((tls_model("initial-exec"))) =
+    ThreadRole::application;
+
+void name_thread(const char* name, ThreadRole role) {
+  ::pthread_setname_np(::pthread_self(), name);
+  thread_role = role;
+}
+
+}  // namespace goakt

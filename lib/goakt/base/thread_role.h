@@ -1,0 +1,42 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace goakt {
+
+// Limits what may run and wait on a thread (docs/threads.md). Each role has the limits of those
+// before it.
+enum class ThreadRole : std::uint8_t {
+  // The thread may wait for room in a mailbox, unless it runs an actor.
+  application,
+  // Unrelated work depends on the thread, so a send that would wait for room fails instead.
+  shared,
+  // The lease or the membership depends on the thread. It runs no handler, constructor or callback
+  // of an application, and waits for no actor.
+  control,
+};
+
+// The role of the calling thread. It is not exported, so only libgoakt can use it.
+extern constinit thread_local ThreadRole thread_role __attribute__((tls_model("initial-exec")));
+
+// Gives the calling thread its name, of at most 15 characters, and its role.
+void name_thread(const char* name, ThreadRole role);
+
+// While it exists, the calling thread has at least that role.
+class RoleScope {
+ public:
+  explicit RoleScope(ThreadRole role)
+      : outer_(std::exchange(thread_role, ThreadRole(std::max(thread_role, role)))) {}
+
+  RoleScope(const RoleScope&) = delete;
+  RoleScope& operator=(const RoleScope&) = delete;
+
+  ~RoleScope() { thread_role = outer_; }
+
+ private:
+  const ThreadRole outer_;
+};
+
+}  // namespace goakt

@@ -1,0 +1,76 @@
+// The actors of tests/integration/test_starvation.py.
+
+#include <goakt/goakt.h>
+
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <thread>
+
+namespace {
+
+using goakt::ReceiveContext;
+using google::protobuf::Empty;
+using google::protobuf::Int64Value;
+
+// Takes an hour for each message, without occupying a thread.
+class Slow final : public goakt::Actor {
+  goakt::Task<> work(const Empty&, ReceiveContext& ctx) {
+    static_cast<void>(co_await ctx.sleep(std::chrono::hours(1)));
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Slow::work);
+};
+
+// Sends bursts of tells to the names slow-0, slow-1 and so on. It is told their number.
+class Producer final : public goakt::Actor {
+  struct Tick {};
+
+  void set(const Int64Value& receivers, ReceiveContext& ctx) {
+    receivers_ = receivers.value();
+    ctx.schedule(Tick{}, std::chrono::milliseconds(100), "tick");
+  }
+
+  void tick(const Tick&, ReceiveContext& ctx) {
+    for (std::int64_t receiver = 0; receiver < receivers_; ++receiver)
+      for (int i = 0; i < 20; ++i) ctx.tell("slow-" + std::to_string(receiver), Empty());
+  }
+
+  std::int64_t receivers_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Producer::set, &Producer::tick);
+};
+
+std::atomic<std::int64_t> blocked_calls{0};
+
+// Begins so many blocking calls of an hour, and returns the number of those that have a thread.
+class Blocker final : public goakt::Actor {
+  Int64Value block(const Int64Value& calls, ReceiveContext& ctx) {
+    for (std::int64_t i = 0; i < calls.value(); ++i)
+      ctx.pipe_to(ctx.self(), [] {
+        ++blocked_calls;
+        std::this_thread::sleep_for(std::chrono::hours(1));
+        return Empty();
+      });
+    Int64Value reply;
+    reply.set_value(blocked_calls);
+    return reply;
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Blocker::block);
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("load", plugin) {
+  plugin.actor<Slow>("load.slow", {.mailbox = goakt::Mailbox::bounded(16)});
+  plugin.actor<Producer>("load.producer");
+  plugin.actor<Blocker>("load.blocker");
+}
