@@ -49,7 +49,7 @@ def test_a_frozen_node_starts_no_turn_after_its_lease_even_if_its_control_thread
         second.ctl("spawn", "counter", "--kind", "demo.counter")
         second.ctl("ask", "counter", "--int", "1")
         second.send(signal.SIGSTOP)
-        with held_thread(second, "goakt-timers"):
+        with held_thread(second, "goakt-control"):
             eventually("the relocation", lambda: actors_of(first) == ["counter"])
             second.send(signal.SIGCONT)
             assert second.try_ctl("ask", "counter", "--int", "1", "--timeout", "1s").returncode != 0, "the former actor has replied"

@@ -2,12 +2,15 @@
 
 #include "goakt/base/task_queue.h"
 
+#include <utility>
+
 namespace goakt {
 
 class TaskThread::Queue final : public TaskQueue {};
 
-TaskThread::TaskThread()
-    : queue_(std::make_shared<Queue>()), thread_([this] {
+TaskThread::TaskThread(const char* name, ThreadRole role)
+    : queue_(std::make_shared<Queue>()), thread_([this, name, role] {
+        name_thread(name, role);
         while (const auto task = queue_->take()) task();
       }) {}
 
@@ -22,6 +25,13 @@ PostTask TaskThread::poster() const {
 void TaskThread::stop() {
   queue_->stop();
   if (thread_.joinable()) thread_.join();
+}
+
+void post_repeatedly(PostTask post, Duration interval, std::function<void()> task) {
+  post(interval, [post, interval, task = std::move(task)] {
+    task();
+    post_repeatedly(post, interval, task);
+  });
 }
 
 }  // namespace goakt

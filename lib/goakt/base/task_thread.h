@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/thread_role.h"
 
 #include <functional>
 #include <memory>
@@ -12,10 +13,11 @@ namespace goakt {
 // same time in the order of the calls. Thread-safe.
 using PostTask = std::function<void(Duration delay, std::function<void()> task)>;
 
-// A thread for work that would take too long for the threads of the network and the actors.
+// An executor with one thread, which several strands can share.
 class TaskThread {
  public:
-  TaskThread();
+  // `name` must be a literal.
+  TaskThread(const char* name, ThreadRole role);
   // Calls stop().
   ~TaskThread();
   TaskThread(const TaskThread&) = delete;
@@ -32,5 +34,8 @@ class TaskThread {
   const std::shared_ptr<Queue> queue_;
   std::thread thread_;
 };
+
+// Calls `task` at that interval until `post` drops its tasks.
+void post_repeatedly(PostTask post, Duration interval, std::function<void()> task);
 
 }  // namespace goakt

@@ -8,6 +8,8 @@
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/log_output.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/io/go_successors.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -57,7 +59,7 @@ constexpr std::chrono::seconds kForwardingTimeout{6};
 constexpr std::chrono::seconds kLeaveTimeout{5};
 
 std::shared_ptr<cluster::ActorMover> make_mover(
-    ActorSystem& system, Remoting& remoting, const ActorNames& names,
+    ActorSystem& system, PostTask bulk, Remoting& remoting, const ActorNames& names,
     const std::weak_ptr<const cluster::Membership>& membership, EventLog& events) {
   cluster::ActorMover::Cluster parts;
   parts.client = remoting.shared_client();
@@ -70,7 +72,7 @@ std::shared_ptr<cluster::ActorMover> make_mover(
   parts.on_moved = [&events](const std::string& name, std::string text) {
     events.add({0, SystemClock::instance().wall(), "actor.moved", name, std::move(text)});
   };
-  return std::make_shared<cluster::ActorMover>(system, std::move(parts));
+  return std::make_shared<cluster::ActorMover>(system, std::move(bulk), std::move(parts));
 }
 
 // Requires a cluster with an actor registry.
@@ -276,7 +278,7 @@ Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
   if (maintenance_) maintenance_->shut_down();
   if (datacenters_) datacenters_->stop();
-  // Their threads report to the event log.
+  // They report to the event log.
   if (relocator_) relocator_->stop();
   mover_.reset();
   // The registry and the split-brain resolver report to the event log until then.
@@ -371,7 +373,8 @@ Status Node::join() {
                     return is_on && kinds_->find(kind) != nullptr;
                   }));
     store_->check_replica_count(settings, options_.log.named("cluster"));
-    mover_ = make_mover(*system_, *remoting_, *names_, cluster_, *events_);
+    bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
+    mover_ = make_mover(*system_, bulk_->poster(), *remoting_, *names_, cluster_, *events_);
   }
   cluster::ActorPlacer::Cluster places{cluster_, remoting_->shared_client(), nullptr};
   if (names_) {
@@ -426,7 +429,8 @@ void Node::start_relocator() {
     events_->add({0, SystemClock::instance().wall(), std::string(type), std::move(subject),
                   std::move(text)});
   };
-  relocator_ = std::make_unique<cluster::RelocationService>(*system_, std::move(options));
+  relocator_ =
+      std::make_unique<cluster::RelocationService>(*system_, bulk_->poster(), std::move(options));
   cluster_->on_change([this] { relocator_->wake(); });
 }
 

@@ -29,7 +29,8 @@
 
 namespace goakt {
 class LogOutput;
-}
+class TaskThread;
+}  // namespace goakt
 
 namespace goakt::cluster {
 class ActorMover;
@@ -344,6 +345,7 @@ class GOAKT_API Node {
   std::shared_ptr<cluster::Membership> cluster_;        // set by start()
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
   std::unique_ptr<ActorNames> names_;  // set by start() if the cluster has an actor registry
+  std::unique_ptr<TaskThread> bulk_;   // the same; runs the next two
   std::shared_ptr<cluster::ActorMover> mover_;             // the same
   std::unique_ptr<cluster::RelocationService> relocator_;  // the same
   std::atomic<bool> started_{false};

@@ -6,6 +6,8 @@
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/actor_queries.h"
 #include "goakt/remoting/client.h"
@@ -197,7 +199,8 @@ struct Member {
     directory->open(*system, client, registry,
                     {.is_relocatable = [](const auto&) { return true; }, .members = {present}});
     mover = std::make_unique<ActorMover>(
-        *system, ActorMover::Cluster{client, directory, store, [&members] { return members; }});
+        *system, bulk.poster(),
+        ActorMover::Cluster{client, directory, store, [&members] { return members; }});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }
 
@@ -255,6 +258,7 @@ struct Member {
   std::shared_ptr<remoting::Client> client;
   std::unique_ptr<remoting::Service> service;
   std::shared_ptr<Registry> registry;
+  TaskThread bulk{"bulk", ThreadRole::shared};
   std::unique_ptr<ActorMover> mover;
   Pid agent;
   std::int64_t sent = 0;

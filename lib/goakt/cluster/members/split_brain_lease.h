@@ -3,11 +3,9 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/store/closable_store.h"
 #include "goakt/cluster/store/store.h"
 
 #include <memory>
-#include <optional>
 #include <string>
 
 namespace goakt::cluster {
@@ -20,7 +18,6 @@ class GOAKT_API SplitBrainLease {
   // `store` must be linearizable. If it is shared, its calls must end before this object does.
   // `timeout` is that of the resolver.
   SplitBrainLease(std::shared_ptr<Store> store, Duration timeout);
-  ~SplitBrainLease();
 
   // Acquires or renews the lease, unless a request is in flight or was just made.
   void request(const std::string& member, TimePoint now);
@@ -30,16 +27,17 @@ class GOAKT_API SplitBrainLease {
   bool is_held(TimePoint now) const { return now < held_until(); }
 
  private:
-  void renew(TimePoint since);
+  // The store may call these while it is being destroyed, so they make no further request.
+  void on_earlier_entry();
   void finish(TimePoint since, bool is_own);
 
   const Duration timeout_;
   mutable Mutex mutex_;
   bool is_busy_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool has_earlier_entry_ GOAKT_GUARDED_BY(mutex_) = false;
   TimePoint next_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   TimePoint held_until_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
-  std::optional<ClosableStore> store_;
-  const std::shared_ptr<Store> engine_;  // last: its destructor completes the open calls
+  const std::shared_ptr<Store> store_;  // last: its destructor completes the open calls
 };
 
 }  // namespace goakt::cluster

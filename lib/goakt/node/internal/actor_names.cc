@@ -3,6 +3,7 @@
 #include "goakt/actor/remote.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/task_thread.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/hosting.h"
 #include "goakt/node/internal/split_brain.h"
@@ -10,6 +11,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <future>
 #include <string>
 #include <thread>
@@ -62,17 +64,12 @@ class StoreAnnouncer {
   std::atomic<bool> is_announced_{false};
 };
 
-// Calls tick() until the registry no longer exists.
-void schedule_tick(const RemoteAccess& runtime, const std::shared_ptr<Registry>& registry,
+void tick_registry(const std::weak_ptr<Registry>& weak,
                    const std::shared_ptr<StoreAnnouncer>& announcer) {
-  runtime.at(runtime.clock().now() + registry->tick_interval(),
-             [runtime, announcer, weak = std::weak_ptr(registry)] {
-               const auto existing = weak.lock();
-               if (!existing) return;
-               existing->tick();
-               if (!announcer->is_announced()) announcer->announce(*existing);
-               schedule_tick(runtime, existing, announcer);
-             });
+  const auto registry = weak.lock();
+  if (!registry) return;
+  registry->tick();
+  if (!announcer->is_announced()) announcer->announce(*registry);
 }
 
 void stop_duplicate(ActorSystem& system, EventLog& events, const Logger& log,
@@ -249,7 +246,8 @@ Result<std::unique_ptr<ActorNames>> ActorNames::open(
              std::bind_front(&ActorPause::set_deadline, pause, ActorPause::Reason::split_brain)});
     GOAKT_CHECK(wait_until_accepted(shared, log, keep_waiting));
   }
-  schedule_tick(runtime, names->registry_, announcer);
+  post_repeatedly(membership->control(), names->registry_->tick_interval(),
+                  std::bind_front(&tick_registry, std::weak_ptr(names->registry_), announcer));
   const auto outcome = std::make_shared<Outcome>();
   auto started = outcome->get_future();
   names->registry_->start([announcer, registry = std::weak_ptr(names->registry_),

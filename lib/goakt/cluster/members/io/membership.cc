@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/join_policy.h"
@@ -148,6 +149,8 @@ class Membership::Impl {
 
   const std::string& id() const { return id_; }
 
+  PostTask control() const { return control_.poster(); }
+
   std::size_t quorum() const { return options_.quorum; }
 
   SplitBrainResolver* resolver() const { return options_.resolver.get(); }
@@ -219,6 +222,7 @@ class Membership::Impl {
   const MembershipOptions options_;
   const std::string id_;
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
+  TaskThread control_{"goakt-control", ThreadRole::control};
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
   // Constant after open(). Null if partial failures are only reported.
@@ -282,7 +286,7 @@ Status Membership::Impl::start_service() {
       options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
   if (monitors_links) service.on_request = [this](const auto& request) { on_request(request); };
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
-  if (resolver_link_) resolver_link_->start(*service_);
+  if (resolver_link_) resolver_link_->start(*service_, control());
   if (monitors_links) start_link_monitor();
   return {};
 }
@@ -293,7 +297,7 @@ void Membership::Impl::start_link_monitor() {
                              .quorum = options_.quorum,
                              .view = [this] { return link_view(); }};
   MutexLock lock(mutex_);
-  links_ = std::make_unique<LinkService>(*service_, std::move(options),
+  links_ = std::make_unique<LinkService>(*service_, control(), std::move(options),
                                          [this](const auto& status) { on_link_status(status); });
   changed_.notify_all();
 }
@@ -609,6 +613,7 @@ void Membership::Impl::stop() {
   }
   changed_.notify_all();
   if (join_thread_.joinable()) join_thread_.join();
+  control_.stop();
   if (links_) links_->stop();
   if (resolver_link_) resolver_link_->stop();
   if (service_) service_->stop();
@@ -700,6 +705,10 @@ void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {
 
 void Membership::announce_store(std::string store) {
   impl_->announce_store(std::move(store));
+}
+
+PostTask Membership::control() const {
+  return impl_->control();
 }
 
 const std::string& Membership::id() const noexcept {

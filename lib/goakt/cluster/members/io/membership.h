@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/gossip/config.h"
@@ -170,6 +171,10 @@ class GOAKT_API Membership final : public MemberList {
   // map, which can have Go members: they close their connections to a member whose metadata
   // changes.
   void announce_store(std::string store);
+
+  // The control executor of this node, which runs the timers of the lease, the split-brain resolver
+  // and the link monitor until stop(). Its tasks must be short, and have ThreadRole::control.
+  PostTask control() const;
 
   const std::string& id() const noexcept;
 

@@ -62,15 +62,12 @@ Mover::Node node_of(ActorSystem& system, const ActorMover::Cluster& cluster) {
 
 }  // namespace
 
-ActorMover::ActorMover(ActorSystem& system, Cluster cluster)
+ActorMover::ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster)
     : system_(system),
       cluster_(std::move(cluster)),
       peers_(*cluster_.client),
-      mover_(thread_.poster(), *cluster_.store, peers_, node_of(system, cluster_)) {}
-
-ActorMover::~ActorMover() {
-  thread_.stop();
-}
+      bulk_(std::move(bulk)),
+      mover_(bulk_, *cluster_.store, peers_, node_of(system, cluster_)) {}
 
 std::vector<Status> ActorMover::move(const std::vector<std::string>& names, const NodeMeta& target,
                                      const MoveOptions& options) {
@@ -79,7 +76,7 @@ std::vector<Status> ActorMover::move(const std::vector<std::string>& names, cons
   ++running_;
   auto outcomes = await_call<std::vector<Status>>([&](auto done) {
     if (is_closed_) return done(fail(ErrorCode::system_shutting_down));
-    thread_.poster()(Duration::zero(), [&, done] { mover_.move(names, host, options, done); });
+    bulk_(Duration::zero(), [&, done] { mover_.move(names, host, options, done); });
   });
   --running_;
   if (outcomes) return *std::move(outcomes);

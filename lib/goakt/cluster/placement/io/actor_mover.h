@@ -22,8 +22,7 @@ namespace goakt::cluster {
 
 class ActorDirectory;
 
-// Connects the Mover of a node to its actors and the network, and runs it on a thread of its own.
-// Thread-safe.
+// Connects the Mover of a node to its actors and the network. Thread-safe.
 class GOAKT_API ActorMover {
  public:
   struct Cluster {
@@ -37,9 +36,8 @@ class GOAKT_API ActorMover {
         [](const std::string&, const std::string&) {};
   };
 
-  // `system` must outlive it. The directory must be open.
-  ActorMover(ActorSystem& system, Cluster cluster);
-  ~ActorMover();
+  // `system` and the executor `bulk` must outlive it. The directory must be open.
+  ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster);
 
   // As Mover::move(), but blocks.
   std::vector<Status> move(const std::vector<std::string>& names, const NodeMeta& target,
@@ -55,7 +53,7 @@ class GOAKT_API ActorMover {
   std::atomic<bool> is_closed_{false};
   std::atomic<int> running_{0};
   RemotePeers peers_;
-  TaskThread thread_;
+  const PostTask bulk_;
   Mover mover_;
 };
 

@@ -35,11 +35,11 @@ std::string describe_failures(const std::vector<Peers::Failure>& failures) {
 
 }  // namespace
 
-RelocationService::RelocationService(ActorSystem& system, Cluster cluster)
+RelocationService::RelocationService(ActorSystem& system, PostTask bulk, Cluster cluster)
     : system_(system),
       cluster_(std::move(cluster)),
       peers_(*cluster_.client),
-      relocator_(std::make_unique<Relocator>(SystemClock::instance(), thread_.poster(),
+      relocator_(std::make_unique<Relocator>(SystemClock::instance(), std::move(bulk),
                                              *cluster_.store, peers_, relocator_options())) {}
 
 RelocationService::~RelocationService() = default;

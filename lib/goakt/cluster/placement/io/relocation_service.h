@@ -32,7 +32,7 @@ class Relocator;
 class SharedRules;
 struct RelocatorOptions;
 
-// Runs the Relocator of a node on a thread of its own, and publishes what it does. Thread-safe.
+// Runs the Relocator of a node, and publishes what it does. Thread-safe.
 class GOAKT_API RelocationService {
  public:
   struct Cluster {
@@ -55,8 +55,8 @@ class GOAKT_API RelocationService {
     std::function<void(std::string_view type, std::string subject, std::string text)> on_event;
   };
 
-  // `system` must outlive it.
-  RelocationService(ActorSystem& system, Cluster cluster);
+  // `system` must outlive it. `bulk` runs the relocator.
+  RelocationService(ActorSystem& system, PostTask bulk, Cluster cluster);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.
@@ -101,7 +101,6 @@ class GOAKT_API RelocationService {
   std::atomic<std::uint64_t> lost_partitions_{0};
   std::atomic<WallTime> last_loss_{WallTime()};
   RemotePeers peers_;
-  TaskThread thread_;
   const std::unique_ptr<Relocator> relocator_;  // last: uses everything above
 };
 

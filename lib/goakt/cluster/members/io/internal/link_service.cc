@@ -7,16 +7,12 @@
 
 namespace goakt::cluster {
 
-LinkService::LinkService(gossip::MemberlistService& service, LinkMonitorOptions options,
+LinkService::LinkService(gossip::MemberlistService& service, PostTask control,
+                         LinkMonitorOptions options,
                          std::function<void(const LinkStatus&)> on_status)
     : service_(service),
       on_status_(std::move(on_status)),
-      monitor_(SystemClock::instance(), thread_.poster(), *this, std::move(options)) {}
-
-void LinkService::stop() {
-  monitor_.close();
-  thread_.stop();
-}
+      monitor_(SystemClock::instance(), std::move(control), *this, std::move(options)) {}
 
 void LinkService::probe(const std::string& host, std::uint16_t port, Duration timeout,
                         LinkMonitor::Done done) {

@@ -9,18 +9,18 @@
 
 namespace goakt::cluster {
 
-// Runs a link monitor on gossip, with a thread for its timers. The service must outlive it.
+// Runs a link monitor on gossip. The service must outlive it.
 class LinkService final : private LinkMonitor::Transport {
  public:
-  // `on_status` is called on that thread.
-  LinkService(gossip::MemberlistService& service, LinkMonitorOptions options,
+  // `control` runs the monitor and `on_status`. It must have stopped before stop().
+  LinkService(gossip::MemberlistService& service, PostTask control, LinkMonitorOptions options,
               std::function<void(const LinkStatus&)> on_status);
 
   ~LinkService() override { stop(); }
 
   LinkMonitor& monitor() { return monitor_; }
 
-  void stop();
+  void stop() { monitor_.close(); }
 
  private:
   void probe(const std::string& host, std::uint16_t port, Duration timeout,
@@ -35,7 +35,6 @@ class LinkService final : private LinkMonitor::Transport {
 
   gossip::MemberlistService& service_;
   const std::function<void(const LinkStatus&)> on_status_;
-  TaskThread thread_;
   LinkMonitor monitor_;
 };
 

@@ -7,7 +7,7 @@
 #include "goakt/gossip/stream_sessions.h"
 #include "goakt/net/connect.h"
 
-#include <pthread.h>
+#include <functional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -62,32 +62,17 @@ void ResolverLink::with_service(const std::string& address, const Send& send) {
   if (to && service_ != nullptr) send(*service_, *to);
 }
 
-void ResolverLink::start(gossip::MemberlistService& service) {
-  {
-    MutexLock lock(mutex_);
-    service_ = &service;
-  }
-  timer_ = std::thread([this] {
-    ::pthread_setname_np(::pthread_self(), "goakt-resolver");
-    while (wait()) resolver_->tick();
-  });
-}
-
-bool ResolverLink::wait() {
+void ResolverLink::start(gossip::MemberlistService& service, PostTask control) {
   MutexLock lock(mutex_);
-  if (service_ != nullptr)
-    stopped_.wait_until(lock, SystemClock::instance().now() + resolver_->tick_interval());
-  return service_ != nullptr;
+  service_ = &service;
+  post_repeatedly(std::move(control), resolver_->tick_interval(),
+                  std::bind_front(&SplitBrainResolver::tick, resolver_));
 }
 
 void ResolverLink::stop() {
   resolver_->close();
-  {
-    MutexLock lock(mutex_);
-    service_ = nullptr;
-  }
-  stopped_.notify_all();
-  if (timer_.joinable()) timer_.join();
+  MutexLock lock(mutex_);
+  service_ = nullptr;
 }
 
 void ResolverLink::on_event(const gossip::MemberEvent& event) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/gossip/io/memberlist_service.h"
 #include "goakt/gossip/outputs.h"
@@ -8,12 +9,10 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <thread>
 
 namespace goakt::cluster {
 
-// Runs a split-brain resolver on gossip. Its timer is a thread of its own, which busy actors cannot
-// delay. Thread-safe, except for start() and stop().
+// Runs a split-brain resolver on gossip. Thread-safe.
 class ResolverLink {
  public:
   ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self, bool has_tls);
@@ -23,8 +22,9 @@ class ResolverLink {
   ResolverLink(const ResolverLink&) = delete;
   ResolverLink& operator=(const ResolverLink&) = delete;
 
-  // Heartbeats are dropped until then. `service` must exist until stop().
-  void start(gossip::MemberlistService& service);
+  // Heartbeats are dropped until then. `service` must exist until stop(). `control` runs the ticks
+  // of the resolver.
+  void start(gossip::MemberlistService& service, PostTask control);
   // Closes the resolver.
   void stop();
 
@@ -35,15 +35,11 @@ class ResolverLink {
 
   void with_service(const std::string& address, const Send& send);
   void probe(const std::string& address, std::function<void()> on_refused);
-  // Waits for the next tick. Returns false after stop().
-  bool wait();
 
   const std::shared_ptr<SplitBrainResolver> resolver_;
   const std::string id_;
   Mutex mutex_;
-  CondVar stopped_;
   gossip::MemberlistService* service_ GOAKT_GUARDED_BY(mutex_) = nullptr;
-  std::thread timer_;
 };
 
 }  // namespace goakt::cluster
