@@ -136,15 +136,18 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // Runs on a worker, outside the strand.
   Result<Pid> activate_claimed(const GrainId& id) const {
-    // The wait for the worker may have been long, and the loss of a name stops only a running
-    // grain.
-    if (cluster.registry->use_of(id.path(), 0) != NameUse::held)
-      return fail(ErrorCode::relocation_in_progress);
+    // The loss of a name stops only a grain that exists. It can happen during the wait for the
+    // worker, and during the constructor.
+    const auto is_held = [&] { return cluster.registry->use_of(id.path(), 0) == NameUse::held; };
+    if (!is_held()) return fail(ErrorCode::relocation_in_progress);
     // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
     const Pid existing = grains_.find(id);
     Result<Pid> grain = existing ? unless_ending(existing)
                                  : check_can_run(id).and_then([&] { return grains_.activate(id); });
-    if (!grain) cluster.registry->release(id.path());
+    if (!grain)
+      cluster.registry->release(id.path());
+    else if (!is_held())
+      grains_.give_up(id);
     return grain;
   }
 
