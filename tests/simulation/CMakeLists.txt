@@ -7,7 +7,7 @@ target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJ
 target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_members)
 
 # The logic above the connections to etcd, which names/store.h replaces.
-set(etcd_logic cluster/store/io/etcd_store.cc backend/etcd/watch_cursor.cc)
+set(etcd_logic cluster/store/io/etcd_store.cc cluster/store/io/shared_leases.cc backend/etcd/watch_cursor.cc)
 list(TRANSFORM etcd_logic PREPEND ${PROJECT_SOURCE_DIR}/lib/goakt/ OUTPUT_VARIABLE sources)
 add_library(goakt_simulation_etcd STATIC ${sources})
 goakt_compile(goakt_simulation_etcd)
