@@ -51,10 +51,12 @@ class TellBatchDelivery {
       : node_(node), is_from_goaktd_(is_from_goaktd), context_(context), missing_(missing) {}
 
   // Delivers the messages from index `next` on. Returns the index of the first message that must
-  // wait for space in a blocking mailbox, or the number of messages.
-  std::size_t deliver(const wire::Batch& batch, std::size_t next) {
+  // wait for space in a blocking mailbox, or the number of messages. `waiting` keeps that message
+  // for the next call, so that it is decoded only once.
+  std::size_t deliver(const wire::Batch& batch, std::size_t next, Message& waiting) {
     const auto& messages = batch.messages;
-    while (next < messages.size() && deliver(messages[next], batch.headers_of(messages[next])))
+    while (next < messages.size() &&
+           deliver(messages[next], batch.headers_of(messages[next]), waiting))
       ++next;
     return next;
   }
@@ -67,7 +69,7 @@ class TellBatchDelivery {
       const wire::RemoteMessage& message = batch.messages[i];
       auto congested = stream.returned.find(message.receiver);
       if (congested == stream.returned.end()) {
-        if (deliver(message, batch.headers_of(message))) continue;
+        if (Message waiting; deliver(message, batch.headers_of(message), waiting)) continue;
         if (stream.returned.size() >= kMaxCongestedReceivers) {
           record_dead_letter(message, error_text(ErrorCode::mailbox_full));
           continue;
@@ -81,9 +83,13 @@ class TellBatchDelivery {
   }
 
  private:
-  // Returns false if the message must wait.
-  bool deliver(const wire::RemoteMessage& remote, std::span<const wire::Header> headers) {
-    auto message = decode(node_.serializers(), remote.payload, unknown_types(is_from_goaktd_));
+  // Returns false if the message must wait, and moves it to `waiting`.
+  bool deliver(const wire::RemoteMessage& remote, std::span<const wire::Header> headers,
+               Message& waiting) {
+    const bool has_waited = bool(waiting);
+    auto message =
+        has_waited ? Result<Message>(std::exchange(waiting, Message()))
+                   : decode(node_.serializers(), remote.payload, unknown_types(is_from_goaktd_));
     if (!message) return drop_undecodable(remote, message.error());
     ContextRef context = context_;
     if (!headers.empty()) {
@@ -105,7 +111,7 @@ class TellBatchDelivery {
              dead_letter(remote, *std::move(message),
                          Error(ErrorCode::invalid_message,
                                "asynchronous requests must come from remote actors"));
-    if (context) message = std::move(*message).with_context(std::move(context));
+    if (context && !has_waited) message = std::move(*message).with_context(std::move(context));
     if (auto* ended = message->as<Terminated>()) {
       for (const wire::Header& header : headers)
         if (header.key == kMovedToHeader) ended->moved_to = header.value;
@@ -125,7 +131,9 @@ class TellBatchDelivery {
     // In GoAkt, an actor that is suspended or restarting gets no messages from other nodes.
     if (!is_from_goaktd_ && !receiver_.accepts_messages())
       return dead_letter(remote, *std::move(message), Error(ErrorCode::dead));
-    return node_.runtime.tell_if_room(receiver_.pid, *message, sender_);
+    if (node_.runtime.tell_if_room(receiver_.pid, *message, sender_)) return true;
+    waiting = *std::move(message);
+    return false;
   }
 
   void note_missing(std::string_view receiver) {
@@ -226,7 +234,8 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
   static constexpr std::chrono::milliseconds kMaxPause{16};
 
   void deliver() {
-    next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_).deliver(batch_, next_);
+    next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_)
+                .deliver(batch_, next_, waiting_);
   }
 
   // Returns false if the sender has replaced the connection.
@@ -252,6 +261,7 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
   const TellSource source_;
   const ContextRef context_;
   std::size_t next_;
+  Message waiting_;  // the message with that index, if it has been decoded
   std::vector<std::string> missing_;
   Responder responder_;
   TimePoint last_progress_;
@@ -271,7 +281,8 @@ void tell(LocalNode& node, Tells tells, const Request& request, Responder respon
   std::size_t next = 0;
   if (request.source == nullptr) {
     if (tells == Tells::resent) return responder.abort();
-    next = delivery.deliver(batch, 0);
+    Message waiting;
+    next = delivery.deliver(batch, 0, waiting);
     if (next == batch.messages.size()) return acknowledge_tells(responder, missing);
   } else if (tells == Tells::first_sent) {
     TellStream& stream = *request.source->stream;

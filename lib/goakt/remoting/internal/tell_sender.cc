@@ -20,6 +20,9 @@ constexpr auto kExpiryInterval = std::chrono::milliseconds(250);
 // If all backlogs together have that many bytes, their receivers get no further tells. At twice as
 // many, no receiver does.
 constexpr std::size_t kMaxBacklogBytes = 128 * 1024 * 1024;
+// Beyond this sum, only short backlogs grow. When the connection ends, its thread makes dead
+// letters of all their tells.
+constexpr std::uint64_t kMaxBacklogTells = 131'072;
 
 // Bytes of a frame that the sender keeps while they are sent; see net::Bytes::own.
 struct SharedFrame {
@@ -212,6 +215,8 @@ void TellSender::continue_sending(ClientConnection& connection) {
 bool TellSender::admits(std::string_view receiver, std::size_t bytes) const {
   const auto backlog = backlogs_.find(receiver);
   if (backlog == backlogs_.end()) return backlog_bytes_ < 2 * kMaxBacklogBytes;
+  if (backlog_tells_ >= kMaxBacklogTells && backlog->second.pending() >= Backlog::kMessagesPerFrame)
+    return false;
   return backlog_bytes_ < kMaxBacklogBytes && backlog->second.has_room(bytes);
 }
 
@@ -233,6 +238,7 @@ void TellSender::take_back(const TellFrame& frame, const std::vector<std::uint32
     backlog_bytes_ -= backlog.bytes();
     backlog.add(message, batch.headers_of(message));
     backlog_bytes_ += backlog.bytes();
+    ++backlog_tells_;
   }
 }
 
@@ -258,7 +264,9 @@ void TellSender::on_resent(ClientConnection& connection, const std::string& rece
   const Status accepted = read_tell_response(runtime_, std::move(response));
   if (!accepted) {
     dead_letter(frame, accepted.error());
-    // The others must not arrive behind tells that take the next connection.
+    // The others must not arrive behind tells that take the next connection. If this one stays
+    // open, the peer goes on returning the receiver's tells. That is slower, whereas a reset would
+    // lose the tells of other receivers.
     std::vector<FramePtr> lost;
     {
       MutexLock lock(mutex_);
@@ -272,7 +280,9 @@ void TellSender::on_resent(ClientConnection& connection, const std::string& rece
   {
     MutexLock lock(mutex_);
     Backlog& backlog = backlogs_.at(receiver);
+    backlog_tells_ -= backlog.pending();
     backlog.finish_taken(runtime_.clock().now());
+    backlog_tells_ += backlog.pending();
     due = order_.finish_backlog(backlog.id(), backlog.finished());
   }
   // While the backlog exists, drain() waits, so these requests are sent before the links close.
@@ -398,10 +408,8 @@ void TellSender::add_stats(ClientStats& sums) {
   MutexLock lock(mutex_);
   sums.tells += order_.tells();
   sums.pending_tells += order_.pending_tells();
-  for (const auto& [receiver, backlog] : backlogs_) {
-    sums.pending_tells += backlog.pending();
-    sums.backlogged_tells += backlog.pending();
-  }
+  sums.pending_tells += backlog_tells_;
+  sums.backlogged_tells += backlog_tells_;
 }
 
 void TellSender::drain(TimePoint deadline) {

@@ -120,6 +120,7 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   std::map<std::string, Backlog, std::less<>> backlogs_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::string> resends_ GOAKT_GUARDED_BY(mutex_);
   std::size_t backlog_bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::uint64_t backlog_tells_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::uint64_t last_backlog_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool is_expiry_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
   // flush() is running or has been requested.
