@@ -383,7 +383,9 @@ TEST_CASE("the deadline of a node's actors precedes the expiry of its lease") {
   World world;
   Node a(world, "10.0.0.1:1");
   CHECK(a.deadline == world.clock.now() + 8s);
-  pass(world, 3500ms, {&a});
+  pass(world, 20s, {&a});
+  CHECK(a.deadline > world.clock.now() + 4s);
+  REQUIRE(a.claim("x") == "ok");  // It renews the lease.
   CHECK(a.deadline == world.clock.now() + 8s);
   a.link.state = Link::State::down;
   pass(world, 7s, {&a});
