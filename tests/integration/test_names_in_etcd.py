@@ -281,6 +281,6 @@ def test_actors_pause_while_the_store_of_names_does_not_respond(folder, etcd):
         etcd.process.send_signal(signal.SIGCONT)
         node.said("the store of names responds again; actors continue")
         node.ctl("wait", "actor/sum", "--for", "running")
-        assert node.ctl("ask", "sum", "--int", "1").strip() == '"9"', "waiting messages were handled"
+        assert node.ctl("ask", "sum", "--int", "1").strip() == '"8"', "the tell has waited, and the expired ask was dropped"
         check_says_healthy(other)
         assert "\nready:    yes\n" in node.ctl("status", "-o", "table")
