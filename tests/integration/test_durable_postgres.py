@@ -332,7 +332,8 @@ def test_a_publication_of_all_tables_stops_nothing(folder, database, bank):
         assert len(bank.audit(node, database)) == 1
 
 
-@pytest.mark.parametrize("fault", ["RAISE object_not_in_prerequisite_state", "PERFORM pg_sleep(3); RAISE 'late'"], ids=["error", "timeout"])
+# The slow poll outlasts its timeout and the delay of the retry, which therefore skips its rows and succeeds.
+@pytest.mark.parametrize("fault", ["RAISE object_not_in_prerequisite_state", "PERFORM pg_sleep(3.5); RAISE 'late'"], ids=["error", "timeout"])
 def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, fault):
     with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
         database.sql(f"CREATE FUNCTION fail() RETURNS trigger AS $$ BEGIN {fault}; END $$ LANGUAGE plpgsql",

@@ -180,11 +180,14 @@ void Client::record_background(BackgroundRequest& background, const Error* error
   background.began = began;
   if (error == nullptr) {
     last_success_ = now;
-    background.failing_since.reset();
+    // One success proves little: a poll skips the rows that a slow, failing one still has locked.
+    if (now >= time_after(background.last_failure, options_.timeout))
+      background.failing_since.reset();
     return;
   }
   // An outage is reported as such.
   if (!background.failing_since || !is_available()) background.failing_since = now;
+  background.last_failure = now;
   background.error = error->message();
   if (const Status health = health_of(background); !health && now >= background.next_warning) {
     background.next_warning = now + kWarningInterval;
@@ -195,7 +198,8 @@ void Client::record_background(BackgroundRequest& background, const Error* error
 
 Status Client::health_of(const BackgroundRequest& background) const {
   if (!background.failing_since ||
-      last_success_ < time_after(*background.failing_since, options_.timeout))
+      std::min(last_success_, background.last_failure) <
+          time_after(*background.failing_since, options_.timeout))
     return {};
   return fail(ErrorCode::state_unavailable,
               std::string(background.consequence) + ": " + background.error);

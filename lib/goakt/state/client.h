@@ -76,8 +76,8 @@ class GOAKT_API Client {
   // Like health(), but reports at once a database that has failed and never served this node.
   // Otherwise a rolling update would take a node with wrong settings for ready.
   Status readiness() const;
-  // Error: state_unavailable, if a background request has failed for Options::timeout while others
-  // have succeeded.
+  // Error: state_unavailable, if a background request has kept failing for Options::timeout while
+  // others have succeeded. The error lasts until it has not failed for as long.
   Status background_health() const;
 
   // Actors count the changes that they have not committed yet.
@@ -88,11 +88,12 @@ class GOAKT_API Client {
   ClientMetrics metrics() const;
 
  private:
-  // A background request, and its failures since its last success.
+  // A background request, and its current series of failures.
   struct BackgroundRequest {
     const char* const consequence;  // of a lasting failure
     TimePoint began = {};           // its last attempt that has ended
     std::optional<TimePoint> failing_since = {};
+    TimePoint last_failure = {};
     std::string error = {};
     TimePoint next_warning = {};
   };
