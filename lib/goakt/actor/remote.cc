@@ -16,6 +16,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/names.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <memory>
@@ -315,7 +316,12 @@ void RemoteAccess::run_in(ThreadPool pool, std::function<void()> task) const {
 
 void RemoteAccess::post(std::function<void()> task) const {
   // The pool destroys its job in any case: after its turn, or when it has stopped.
-  std::shared_ptr<void> finally(nullptr, [task = std::move(task)](void*) { task(); });
+  std::shared_ptr<void> finally(nullptr, [task = std::move(task)](void*) {
+    // In the latter case this may be a control thread, whose limits protect nothing any more.
+    const ThreadRole outer = std::exchange(thread_role, ThreadRole::shared);
+    task();
+    thread_role = outer;
+  });
   run_in(ThreadPool::delivery, [finally = std::move(finally)] {});
 }
 
