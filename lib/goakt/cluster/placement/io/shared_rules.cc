@@ -6,6 +6,7 @@
 #include "goakt/base/random.h"
 #include "goakt/cluster/store/store.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -121,11 +122,12 @@ Result<bool> SharedRules::update(const std::function<bool(PlacementRules&)>& cha
     PlacementRules rules = merged_with(entry);
     ++rules.revision;
     const std::size_t count = rules.policies.size() + rules.pins.size();
+    const std::size_t limit = std::max(kMaxRulesBytes, rules.encode().size());
     if (!change(rules)) return false;
     rules.stamp(writer_, wall_milliseconds());
     const std::string value = rules.encode();
-    // A merge may exceed the limit, and it must be possible to remove rules then.
-    if (value.size() > kMaxRulesBytes && rules.policies.size() + rules.pins.size() >= count)
+    // A merge may exceed the limit. It must still be possible to store it, and to remove rules.
+    if (value.size() > limit && rules.policies.size() + rules.pins.size() >= count)
       return unexpected(Error(ErrorCode::invalid_argument,
                               "the placement rules would have " + std::to_string(value.size()) +
                                   " bytes; the limit is " + std::to_string(kMaxRulesBytes))
