@@ -197,9 +197,8 @@ void Client::record_background(BackgroundRequest& background, const Error* error
 }
 
 Status Client::health_of(const BackgroundRequest& background) const {
-  if (!background.failing_since ||
-      std::min(last_success_, background.last_failure) <
-          time_after(*background.failing_since, options_.timeout))
+  if (!background.failing_since || std::min(last_success_, background.last_failure) <
+                                       time_after(*background.failing_since, options_.timeout))
     return {};
   return fail(ErrorCode::state_unavailable,
               std::string(background.consequence) + ": " + background.error);

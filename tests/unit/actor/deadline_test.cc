@@ -161,20 +161,21 @@ TEST_CASE("an ask that has timed out in the stash is dropped, unless it had its 
     int handled = 0;
     bool is_open = false;
     SeededSystem system;
-    const auto actor = system->spawn_function("actor",
-                                              [&](ReceiveContext& ctx) {
-                                                if (ctx.message<Watch>() != nullptr) {
-                                                  is_open = true;
-                                                  ctx.unstash_all();
-                                                } else if (ctx.message<Look>() != nullptr && is_open) {
-                                                  ++handled;
-                                                } else if (ctx.message<Look>() != nullptr) {
-                                                  if (replies) ctx.response(Look{});
-                                                  ctx.stash();
-                                                }
-                                                return Status();
-                                              },
-                                              {.stashing = true});
+    const auto actor =
+        system->spawn_function("actor",
+                               [&](ReceiveContext& ctx) {
+                                 if (ctx.message<Watch>() != nullptr) {
+                                   is_open = true;
+                                   ctx.unstash_all();
+                                 } else if (ctx.message<Look>() != nullptr && is_open) {
+                                   ++handled;
+                                 } else if (ctx.message<Look>() != nullptr) {
+                                   if (replies) ctx.response(Look{});
+                                   ctx.stash();
+                                 }
+                                 return Status();
+                               },
+                               {.stashing = true});
     REQUIRE(actor);
     CHECK(actor->ask(Look{}, 1s).has_value() == replies);
     REQUIRE(actor->tell(Watch{}));
