@@ -16,9 +16,9 @@ from support.waiting import eventually
 
 
 @contextlib.contextmanager
-def two_nodes(cluster):
-    """The first one is the leader."""
-    with cluster.start(0) as first:
+def two_nodes(cluster, **environment):
+    """The first one is the leader, and has the environment."""
+    with cluster.start(0, environment=environment) as first:
         first.ready()
         with cluster.start(1) as second:
             for node in (first, second):
@@ -43,6 +43,7 @@ def held_thread(node, name):
         ptrace(detach, thread, None, None)
 
 
+@pytest.mark.slow
 def test_a_frozen_node_starts_no_turn_after_its_lease_even_if_its_control_thread_is_stuck(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags, SHORT_LEASE)
     with two_nodes(cluster) as (first, second):
@@ -57,21 +58,25 @@ def test_a_frozen_node_starts_no_turn_after_its_lease_even_if_its_control_thread
         eventually("the former actor has stopped", lambda: not actors_of(second))
 
 
-def test_tells_by_name_to_full_mailboxes_do_not_stop_the_lease_during_a_failover(folder, etcd):
+@pytest.mark.slow
+def test_tells_by_name_to_full_mailboxes_survive_a_failover_and_do_not_stop_the_lease(folder, etcd):
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('load_plugin')}", "--demo.kinds=true", *etcd.store_flags, SHORT_LEASE)
     names = {f"slow-{number}" for number in range(90)}
     renewals = 'goakt_store_request_seconds_count{operation="renew"}'
-    with two_nodes(cluster) as (first, second):
+    gate = folder / "gate"
+    gate.mkdir()
+    with two_nodes(cluster, LOAD_GATE=str(gate)) as (first, second):
         for name in names:
             create_actor(second, {"name": name, "kind": "load.slow"})
         first.ctl("spawn", "bystander", "--kind", "demo.counter")
         first.ctl("spawn", "producer", "--kind", "load.producer")
         sessions = etcd.sessions(f"127.0.0.1:{cluster.remoting[0]}")
         second.kill()
-        # The routes hold these messages while the actors have no node, and then find full mailboxes on their own node.
-        first.ctl("send", "producer", "--int", str(len(names)))
-        eventually("the relocation", lambda: names <= set(actors_of(first)))
-        first.ctl("kill", "producer", "--yes")
+        eventually("all actors are starting", lambda: {path.name for path in gate.iterdir()} == names)
+        # The routes hold these messages, which exceed the capacity of the mailboxes. Each actor then takes one, and no other.
+        first.ctl("ask", "producer", "--int", str(len(names)))
+        (gate / "open").touch()
+        eventually("all messages have arrived", lambda: metric(first, "goakt_mailbox_depth_sum") == 19 * len(names))
         before = metric(first, renewals)
         eventually("further renewals", lambda: metric(first, renewals) >= before + 2)
         assert etcd.sessions(f"127.0.0.1:{cluster.remoting[0]}") == sessions

@@ -8,6 +8,9 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <string>
 #include <thread>
 
@@ -24,27 +27,30 @@ class Slow final : public goakt::Actor {
   }
 
  public:
+  // If $LOAD_GATE names a folder, creates a file there, and waits until it has the file "open".
+  goakt::Status pre_start(goakt::Context& context) override {
+    const char* const folder = std::getenv("LOAD_GATE");
+    if (folder == nullptr) return {};
+    const std::filesystem::path gate(folder);
+    std::ofstream(gate / std::string(context.actor_name())).close();
+    while (!std::filesystem::exists(gate / "open"))
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    return {};
+  }
+
   static constexpr auto handles = goakt::handlers(&Slow::work);
 };
 
-// Sends bursts of tells to the names slow-0, slow-1 and so on. It is told their number.
+// Sends 20 tells to each of the names slow-0, slow-1 and so on. It is told their number.
 class Producer final : public goakt::Actor {
-  struct Tick {};
-
-  void set(const Int64Value& receivers, ReceiveContext& ctx) {
-    receivers_ = receivers.value();
-    ctx.schedule(Tick{}, std::chrono::milliseconds(100), "tick");
-  }
-
-  void tick(const Tick&, ReceiveContext& ctx) {
-    for (std::int64_t receiver = 0; receiver < receivers_; ++receiver)
+  Empty produce(const Int64Value& receivers, ReceiveContext& ctx) {
+    for (std::int64_t receiver = 0; receiver < receivers.value(); ++receiver)
       for (int i = 0; i < 20; ++i) ctx.tell("slow-" + std::to_string(receiver), Empty());
+    return {};
   }
-
-  std::int64_t receivers_ = 0;
 
  public:
-  static constexpr auto handles = goakt::handlers(&Producer::set, &Producer::tick);
+  static constexpr auto handles = goakt::handlers(&Producer::produce);
 };
 
 std::atomic<std::int64_t> blocked_calls{0};
