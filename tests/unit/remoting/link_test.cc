@@ -1,5 +1,6 @@
 // What a node does with the links to its peers over time.
 
+#include "goakt/actor/internal/remote_watches.h"
 #include "goakt/remoting/peer.h"
 #include "tests/unit/remoting/sockets.h"
 
@@ -101,7 +102,7 @@ TEST_CASE("idle connections are closed, and an endpoint is removed unless a hand
   }
 }
 
-TEST_CASE("the watches of a node end an hour after it has left") {
+TEST_CASE("the watches of a node end an hour after it has left for the last time") {
   const auto clock = std::make_shared<FakeClock>();
   const SocketNode node({}, {}, {.clock = clock, .seed = 1});
   const auto echo = node.system->spawn<Echo>("echo");
@@ -117,10 +118,25 @@ TEST_CASE("the watches of a node end an hour after it has left") {
   runtime.watch(*echo, node.pid(2, "watcher"));
   CHECK(watchers_after(0s) == 2);
   runtime.node_left("127.0.0.1:1");
+  CHECK(watchers_after(30min) == 2);
+  runtime.node_left("127.0.0.1:1");
   CHECK(watchers_after(59min) == 2);
   CHECK(watchers_after(2min) == 1);
   runtime.unwatch(*echo, node.pid(2, "watcher"));
   CHECK(watchers_after(0s) == 0);
+}
+
+TEST_CASE("one node cannot take all the room for remote watchers") {
+  using goakt::internal::RemoteWatches;
+  RemoteWatches watches;
+  const Pid actor;
+  while (watches.add_remote_watcher(actor, "a:1")) continue;
+  CHECK(watches.remote_watchers() == RemoteWatches::kMaxWatchersPerNode);
+  CHECK(watches.add_remote_watcher(actor, "b:1"));
+  watches.remove_remote_watcher(actor, "b:1");
+  CHECK(!watches.add_remote_watcher(actor, "a:1"));
+  watches.remove_remote_watcher(actor, "a:1");
+  CHECK(watches.add_remote_watcher(actor, "a:1"));
 }
 
 }  // namespace link_test

@@ -255,7 +255,8 @@ void add_watcher(Cell& cell, const Pid& watcher) {
                              new_address_of(cell));
   PidSet& watchers = extension_of(cell).watchers;
   if (watchers.contains(watcher)) return;
-  if (!watcher.is_local() && !system.remote_watches.add_remote_watcher(pid_of(cell))) {
+  if (!watcher.is_local() &&
+      !system.remote_watches.add_remote_watcher(pid_of(cell), remote_node_of(watcher))) {
     system.options.logger.warn("refused a watch, because this node has too many remote watchers",
                                {{"actor", path_of(cell)}, {"watcher", watcher.path()}});
     return notify_terminated({watcher}, pid_of(cell), path_of(cell), system.clock.wall());

@@ -79,20 +79,27 @@ void RemoteWatches::end(const std::string& node, WallTime at) const {
   }
 }
 
-bool RemoteWatches::add_remote_watcher(const Pid& actor) {
+bool RemoteWatches::add_remote_watcher(const Pid& actor, const std::string& node) {
   MutexLock lock(mutex_);
   if (remote_watchers_ == kMaxRemoteWatchers) return false;
+  NodeWatchers& watchers = by_node_[node];
+  if (watchers.sum == kMaxWatchersPerNode) return false;
   ++remote_watchers_;
-  ++watched_[actor];
+  ++watchers.sum;
+  ++watchers.by_actor[actor];
   return true;
 }
 
-void RemoteWatches::remove_remote_watcher(const Pid& actor) {
+void RemoteWatches::remove_remote_watcher(const Pid& actor, const std::string& node) {
   MutexLock lock(mutex_);
-  const auto entry = watched_.find(actor);
-  if (entry == watched_.end()) return;
+  const auto watchers = by_node_.find(node);
+  if (watchers == by_node_.end()) return;
+  auto& [by_actor, sum] = watchers->second;
+  const auto entry = by_actor.find(actor);
+  if (entry == by_actor.end()) return;
   --remote_watchers_;
-  if (--entry->second == 0) watched_.erase(entry);
+  if (--entry->second == 0) by_actor.erase(entry);
+  if (--sum == 0) by_node_.erase(watchers);
 }
 
 std::size_t RemoteWatches::remote_watchers() const {
@@ -104,23 +111,42 @@ void RemoteWatches::drop_watchers_of(const std::string& node) const {
   std::vector<Pid> actors;
   {
     MutexLock lock(mutex_);
-    for (const auto& [actor, watchers] : watched_) actors.push_back(actor);
+    const auto watchers = by_node_.find(node);
+    if (watchers == by_node_.end()) return;
+    for (const auto& [actor, count] : watchers->second.by_actor) actors.push_back(actor);
   }
   for (const Pid& actor : actors) {
     post(actor, [node](Cell& cell) {
       CellExtension* x = extension_or_null(cell);
       if (x == nullptr) return;
-      for (const Pid& watcher : x->watchers.list()) {
-        const auto remote = remote_actor(watcher);
-        if (remote && remote->address.host_port() == node && x->watchers.erase(watcher))
+      for (const Pid& watcher : x->watchers.list())
+        if (remote_node_of(watcher) == node && x->watchers.erase(watcher))
           release_watcher(cell, watcher);
-      }
     });
   }
 }
 
+void RemoteWatches::note_departure(const std::string& node, TimePoint time) {
+  MutexLock lock(mutex_);
+  departures_[node] = time;
+}
+
+bool RemoteWatches::take_departure(const std::string& node, TimePoint time) {
+  MutexLock lock(mutex_);
+  const auto latest = departures_.find(node);
+  if (latest == departures_.end() || latest->second != time) return false;
+  departures_.erase(latest);
+  return true;
+}
+
+std::string remote_node_of(const Pid& actor) {
+  const auto remote = remote_actor(actor);
+  return remote ? std::string(remote->address.host_port()) : std::string();
+}
+
 void release_watcher(Cell& cell, const Pid& watcher) {
-  if (!watcher.is_local()) cell.system->remote_watches.remove_remote_watcher(pid_of(cell));
+  if (!watcher.is_local())
+    cell.system->remote_watches.remove_remote_watcher(pid_of(cell), remote_node_of(watcher));
   uncount_watch(watcher);
 }
 

@@ -18,8 +18,9 @@ struct Cell;
 // Thread-safe.
 class RemoteWatches {
  public:
-  // The limit of remote_watchers().
+  // The limit of remote_watchers(), and the part of it that one node can take.
   static constexpr std::size_t kMaxRemoteWatchers = 1'000'000;
+  static constexpr std::size_t kMaxWatchersPerNode = 250'000;
 
   void add(const Pid& watcher);
   // Call it when the watcher has ended.
@@ -28,20 +29,34 @@ class RemoteWatches {
   // Notifies all watchers of actors at that node, HOST:PORT, that these have ended.
   void end(const std::string& node, WallTime at) const;
 
-  // Count a watcher on another node for an actor of this one. The first returns false at the limit.
-  [[nodiscard]] bool add_remote_watcher(const Pid& actor);
-  void remove_remote_watcher(const Pid& actor);
+  // Count a watcher on that node for an actor of this one. The first returns false at a limit.
+  [[nodiscard]] bool add_remote_watcher(const Pid& actor, const std::string& node);
+  void remove_remote_watcher(const Pid& actor, const std::string& node);
   std::size_t remote_watchers() const;
   // Ends the watches that the actors of that node have begun here, without a notification.
   void drop_watchers_of(const std::string& node) const;
 
+  void note_departure(const std::string& node, TimePoint time);
+  // Forgets the departure and returns true, unless the node has left again since.
+  bool take_departure(const std::string& node, TimePoint time);
+
  private:
+  // The number of watchers on one node by actor, and their sum.
+  struct NodeWatchers {
+    std::unordered_map<Pid, std::size_t> by_actor;
+    std::size_t sum = 0;
+  };
+
   mutable Mutex mutex_;
   PidSet watchers_ GOAKT_GUARDED_BY(mutex_);
-  // The number of remote watchers by actor, and their sum.
-  std::unordered_map<Pid, std::size_t> watched_ GOAKT_GUARDED_BY(mutex_);
+  std::unordered_map<std::string, NodeWatchers> by_node_ GOAKT_GUARDED_BY(mutex_);
   std::size_t remote_watchers_ GOAKT_GUARDED_BY(mutex_) = 0;
+  // The latest departure of each node that has left within kDeathWatchLifetime.
+  std::unordered_map<std::string, TimePoint> departures_ GOAKT_GUARDED_BY(mutex_);
 };
+
+// Returns HOST:PORT of an actor on another node, or an empty string for any other handle.
+std::string remote_node_of(const Pid& actor);
 
 // Register and deregister `watcher` with an actor on any node. If the watch cannot begin, the
 // watcher gets Terminated.
