@@ -392,6 +392,31 @@ TEST_CASE("requests that wait for tells are limited by their size, and expire") 
   CHECK(!order.has_pending_tell(2));
 }
 
+TEST_CASE("the requests behind a backlog leave room for those to other actors") {
+  TellOrder order;
+  const auto hold = [&](std::uint64_t backlog, int count, bool is_limited = true) {
+    for (int i = 0; i < count; ++i)
+      order.hold_behind_backlog(backlog, 1,
+                                {.bytes = 1, .expiry = {}, .resume = {}, .is_limited = is_limited});
+  };
+  hold(1, 16'384, false);
+  CHECK(!order.is_full(1));
+  hold(1, 16'384);
+  CHECK(order.is_full(1));
+  CHECK(!order.is_full(2));
+
+  // These were accepted while they waited behind the outbox.
+  hold(1, 65'536);
+  CHECK(order.is_full(2));
+  CHECK(!order.is_full());
+  hold(2, 49'152);
+  CHECK(order.is_full());
+
+  CHECK(order.finish_backlog(1, 1).size() == 98'304);
+  CHECK(!order.is_full(1));
+  CHECK(order.is_full(2));
+}
+
 TEST_CASE("the time for which an ask waits behind tells counts towards its deadline") {
   std::promise<void> acknowledge;
   std::promise<Duration> remaining;

@@ -11,6 +11,8 @@ namespace goakt::remoting {
 namespace {
 
 constexpr std::size_t kMaxQueuedWork = 65'536;
+// A search for expired work visits the whole queue, so deadlines that are close share one.
+constexpr auto kDeadlineScanInterval = std::chrono::milliseconds(50);
 
 // Returns the pause after a failed dial. Work waits for the next dial instead of failing, and the
 // pause is short, so that a caller does not notice it when the peer is back.
@@ -74,9 +76,13 @@ void Link::call_legacy(Work work) {
 
 void Link::reject(Work& work, const Error& why) {
   if (work.task) return work.task(unexpected(why.clone()));
+  fail_call(work.on_response, why.clone());
+}
+
+void Link::fail_call(ClientConnection::ResponseHandler& on_response, Error why) {
   ++requests_;
   ++failed_requests_;
-  work.on_response(unexpected(why.clone()));
+  on_response(unexpected(std::move(why)));
 }
 
 void Link::advance() {
@@ -113,8 +119,14 @@ bool Link::waits_for_backoff() {
   const TimePoint end = std::min(next_dial_, now + (deadline - now) / 2);
   if (end < backoff_timer_) {
     backoff_timer_ = end;
-    runtime_.at(end, [weak = weak_from_this()] {
-      if (const auto self = weak.lock()) self->end_backoff();
+    runtime_.at(end, [weak = weak_from_this(), end] {
+      const auto self = weak.lock();
+      if (!self) return;
+      {
+        MutexLock lock(self->mutex_);
+        if (self->backoff_timer_ != end) return;
+      }
+      self->end_backoff();
     });
   }
   return true;
@@ -217,17 +229,22 @@ void Link::flush(ClientConnection& connection) {
 }
 
 void Link::watch_deadline(TimePoint deadline) {
+  deadline = std::max(deadline, next_scan_);
   if (deadline >= deadline_timer_) return;
   deadline_timer_ = deadline;
   runtime_.at(deadline, [weak = weak_from_this(), deadline] {
     const auto self = weak.lock();
     if (!self) return;
     const TimePoint now = std::max(deadline, self->runtime_.clock().now());
+    {
+      MutexLock lock(self->mutex_);
+      if (self->deadline_timer_ != deadline) return;
+      self->deadline_timer_ = TimePoint::max();
+      self->next_scan_ = now + kDeadlineScanInterval;
+    }
     self->fail_queued(Error(ErrorCode::request_timeout),
                       [now](const Work& work) { return work.deadline <= now; });
     MutexLock lock(self->mutex_);
-    if (self->deadline_timer_ != deadline) return;
-    self->deadline_timer_ = TimePoint::max();
     for (const Work& work : self->queued_) self->watch_deadline(work.deadline);
   });
 }

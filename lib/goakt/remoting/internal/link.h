@@ -38,6 +38,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   // See ConnectionPool::call. Error: also remote_send_backpressure if too many calls wait.
   void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response,
             Audience audience = Audience::any);
+  // Ends a call that has not reached a connection, and counts it as failed.
+  void fail_call(ClientConnection::ResponseHandler& on_response, Error why);
   // Calls the task once, possibly before it returns. Only for the link of tells.
   void run(Task task);
   // Closes the connection, so that further work gets a new one. Call it on its thread.
@@ -112,6 +114,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   // When the timers for the backoff and for the deadlines fire next.
   TimePoint backoff_timer_ GOAKT_GUARDED_BY(mutex_) = TimePoint::max();
   TimePoint deadline_timer_ GOAKT_GUARDED_BY(mutex_) = TimePoint::max();
+  // The queue is not searched for expired work before this time.
+  TimePoint next_scan_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

@@ -45,7 +45,8 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   const RemoteAccess runtime;
   const ServiceOptions options;
   TellStreams tell_streams{runtime};
-  // The tells of the requests that wait for room in a mailbox.
+  // The requests that wait for room in a mailbox, and their tells.
+  std::atomic<std::size_t> parked_frames{0};
   std::atomic<std::size_t> parked_tells{0};
 
   // Returns goakt://SYSTEM@HOST:PORT/NAME.

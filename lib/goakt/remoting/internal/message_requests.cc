@@ -203,10 +203,14 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
         responder_(std::move(responder)),
         last_progress_(node.runtime.clock().now()) {
     static_cast<void>(wire::parse_tell(body_, batch_));
+    ++node_->parked_frames;
     node_->parked_tells += batch_.messages.size();
   }
 
-  ~ParkedTells() { node_->parked_tells -= batch_.messages.size(); }
+  ~ParkedTells() {
+    --node_->parked_frames;
+    node_->parked_tells -= batch_.messages.size();
+  }
 
   ParkedTells(const ParkedTells&) = delete;
   ParkedTells& operator=(const ParkedTells&) = delete;
@@ -224,14 +228,18 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
     if (next_ == batch_.messages.size()) return acknowledge_tells(responder_, missing_);
     const TimePoint now = node_->runtime.clock().now();
     if (next_ != before) last_progress_ = now;
-    // Many stalled mailboxes must not keep the timer thread busy.
-    const Duration pause = std::clamp<Duration>((now - last_progress_) / 2, kMinPause, kMaxPause);
+    // Stalled mailboxes share a fixed rate of attempts, so that they cannot keep the timer thread
+    // busy. One that makes progress is tried again soon, however many others there are.
+    const auto frames = static_cast<Duration::rep>(node_->parked_frames.load());
+    const Duration longest = std::max<Duration>(kStalledPause, frames * kPausePerFrame);
+    const Duration pause = std::clamp<Duration>((now - last_progress_) / 2, kMinPause, longest);
     node_->runtime.at(now + pause, [self = shared_from_this()] { self->attempt(); });
   }
 
  private:
   static constexpr std::chrono::milliseconds kMinPause{1};
-  static constexpr std::chrono::milliseconds kMaxPause{16};
+  static constexpr std::chrono::milliseconds kStalledPause{16};
+  static constexpr std::chrono::microseconds kPausePerFrame{50};
 
   void deliver() {
     next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_)

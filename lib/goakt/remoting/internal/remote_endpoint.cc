@@ -128,7 +128,8 @@ Status RemoteEndpoint::send_terminated(const Address& watcher, const std::string
   tells_->after_tells(watcher, {.bytes = frame.size(),
                                 .expiry = TimePoint::max(),
                                 .resume = std::move(send),
-                                .sender = ended});
+                                .sender = ended,
+                                .is_limited = false});
   return {};
 }
 
@@ -185,13 +186,13 @@ void RemoteEndpoint::call_after_tells(const std::shared_ptr<Link>& link, const A
   const TimePoint limit = time_after(deadline, kGracePeriod);
   if (!tells_->has_pending_tells(actor))
     return link->call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
-  if (tells_->holds_too_many_requests())
-    return on_response(fail(ErrorCode::remote_send_backpressure));
+  if (tells_->holds_too_many_requests(actor))
+    return link->fail_call(on_response, Error(ErrorCode::remote_send_backpressure));
   const std::size_t bytes = frame.size();
   auto resume = [runtime = runtime_, link, frame = std::move(frame), deadline, limit,
                  on_response = std::move(on_response)]() mutable {
     const TimePoint now = runtime.clock().now();
-    if (now >= limit) return on_response(fail(ErrorCode::request_timeout));
+    if (now >= limit) return link->fail_call(on_response, Error(ErrorCode::request_timeout));
     set_remaining(frame, deadline - now);
     link->call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
   };

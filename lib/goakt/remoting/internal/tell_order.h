@@ -27,6 +27,8 @@ class TellOrder {
     // The address of the actor, and the only sender whose tells in a backlog count, if any.
     std::string receiver = {};
     std::string sender = {};
+    // False for one that is never refused. It must not take the room of others.
+    bool is_limited = true;
   };
 
   // Receivers share a fixed number of slots, so a request may also wait for tells to others.
@@ -58,7 +60,17 @@ class TellOrder {
 
   bool holds_requests() const { return !held_.empty(); }
 
-  bool is_full() const { return held_.size() >= kMaxHeld || held_bytes_ >= kMaxHeldBytes; }
+  // Returns true if requests for the actors without a backlog should fail. Backlogs matter only at
+  // a sum that a single one cannot reach, even if all requests behind the outbox move to it.
+  bool is_full() const {
+    return load_of(kOutbox).reaches(kMaxLoad) || behind_backlogs_.reaches(kMaxLoadWithOverflow);
+  }
+
+  // The same for the actor that has this backlog.
+  bool is_full(std::uint64_t backlog) const {
+    return is_full() || load_of(backlog).reaches(kMaxBacklogLoad) ||
+           behind_backlogs_.reaches(kMaxLoad);
+  }
 
   // Notes that tells have been acknowledged or lost. Returns the requests that may now be sent.
   std::vector<Request> finish(std::size_t tells) {
@@ -81,13 +93,41 @@ class TellOrder {
   using Position = std::pair<std::uint64_t, std::uint64_t>;  // a queue, and a tell in it
   using Requests = std::multimap<Position, Request>;         // by the tell for which they wait
 
+  struct Load {
+    std::ptrdiff_t requests;
+    std::ptrdiff_t bytes;
+
+    bool reaches(Load limit) const { return requests >= limit.requests || bytes >= limit.bytes; }
+
+    void add(Load other) {
+      requests += other.requests;
+      bytes += other.bytes;
+    }
+  };
+
   static constexpr std::uint64_t kOutbox = 0;
   static constexpr std::size_t kSlots = 1024;
-  static constexpr std::size_t kMaxHeld = 65'536;
-  static constexpr std::size_t kMaxHeldBytes = 256 * 1024 * 1024;
+  static constexpr Load kMaxLoad{65'536, 256 * 1024 * 1024};
+  static constexpr Load kMaxBacklogLoad{kMaxLoad.requests / 4, kMaxLoad.bytes / 4};
+  static constexpr Load kMaxLoadWithOverflow{kMaxLoad.requests * 2, kMaxLoad.bytes * 2};
+
+  Load load_of(std::uint64_t queue) const {
+    const auto load = loads_.find(queue);
+    return load == loads_.end() ? Load{} : load->second;
+  }
+
+  // `sign` is 1 for a request that begins to wait behind the queue, and -1 for one that ends.
+  void account(std::uint64_t queue, const Request& request, std::ptrdiff_t sign) {
+    if (!request.is_limited) return;
+    const Load change{sign, sign * static_cast<std::ptrdiff_t>(request.bytes)};
+    if (queue != kOutbox) behind_backlogs_.add(change);
+    Load& load = loads_[queue];
+    load.add(change);
+    if (load.requests == 0) loads_.erase(queue);
+  }
 
   void hold_at(Position position, Request request) {
-    held_bytes_ += request.bytes;
+    account(position.first, request, 1);
     held_.emplace(position, std::move(request));
   }
 
@@ -102,7 +142,7 @@ class TellOrder {
     while (next != end) {
       const auto entry = next++;
       if (entry->second.expiry > time) continue;
-      held_bytes_ -= entry->second.bytes;
+      account(entry->first.first, entry->second, -1);
       taken.push_back(std::move(held_.extract(entry).mapped()));
     }
     return taken;
@@ -112,7 +152,8 @@ class TellOrder {
   std::uint64_t finished_ = 0;
   std::vector<std::uint64_t> last_tell_;  // by slot; empty while the peer is idle
   Requests held_;
-  std::size_t held_bytes_ = 0;
+  std::map<std::uint64_t, Load> loads_;  // by queue
+  Load behind_backlogs_ = {};
 };
 
 }  // namespace goakt::remoting

@@ -327,9 +327,10 @@ bool TellSender::has_pending_tells(const Address& receiver) {
   return order_.has_pending_tell(slot) || backlogs_.contains(receiver.text());
 }
 
-bool TellSender::holds_too_many_requests() {
+bool TellSender::holds_too_many_requests(const Address& receiver) {
   MutexLock lock(mutex_);
-  return order_.is_full();
+  const auto backlog = backlogs_.find(receiver.text());
+  return backlog == backlogs_.end() ? order_.is_full() : order_.is_full(backlog->second.id());
 }
 
 void TellSender::after_tells(const Address& receiver, TellOrder::Request request) {

@@ -51,8 +51,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   // Resumes the request when the earlier tells for that actor are in its mailbox or have become
   // dead letters, or at its expiry; possibly before it returns.
   void after_tells(const Address& receiver, TellOrder::Request request);
-  // Returns true if so many requests wait that further ones should fail.
-  bool holds_too_many_requests();
+  // Returns true if so many requests wait that further ones for that actor should fail.
+  bool holds_too_many_requests(const Address& receiver);
 
   // Returns true if nothing is queued or in flight, and frees the buffers then.
   bool release_if_idle();
