@@ -79,6 +79,16 @@ def test_an_actor_that_does_not_end_makes_an_unclean_stop(folder):
         assert node.lines("goaktd stopped uncleanly")[0]["actorsLeft"] == 1, "actors left"
 
 
+def test_a_blocking_call_does_not_outlast_the_shutdown_timeout(folder):
+    with Node(folder, f"--plugin={build.plugin('load_plugin')}", "--system.shutdown-timeout=1s") as node:
+        node.ready().ctl("spawn", "blocker", "--kind", "load.blocker")
+        node.ctl("ask", "blocker", "--int", "1")
+        eventually("the call has begun", lambda: node.ctl("ask", "blocker", "--int", "0").strip() == '"1"')
+        node.send(signal.SIGTERM)
+        node.ends(80)
+        assert "a blocking call has not returned" in node.lines("goaktd stopped uncleanly")[0]["error"]
+
+
 def test_a_stopping_node_refuses_calls_to_grains_so_that_they_can_be_retried(folder):
     with with_stuck_actor(folder, f"--plugin={build.plugin('grain_plugin')}") as node:
         node.ready()

@@ -302,8 +302,13 @@ Status System::stop() {
   timers.stop();
   if (state_client) state_client->close();
   watchdog.stop();
-  // If a handler does not return, its thread cannot end. Only the destructor waits for it.
-  if (all_stopped) dispatcher.stop(std::chrono::steady_clock::time_point::max());
+  // A thread cannot end until its handler or blocking call returns. After the deadline, only the
+  // destructor waits for it. Idle threads need a moment even if no time is left.
+  const Duration patience = std::max<Duration>(deadline - clock.now(), std::chrono::seconds(1));
+  if (all_stopped && !dispatcher.stop(time_after(SystemClock::instance().now(), patience)))
+    shutdown.add(unexpected(
+        Error(ErrorCode::request_timeout)
+            .while_doing("stopping the actor system: a blocking call has not returned")));
   events.close();
   options.logger.flush();
   state.store(State::stopped, std::memory_order_release);
