@@ -215,6 +215,15 @@ groups:
           description: No actor can be placed or relocated. Uncordon a member, or add a node.
           runbook_url: docs/operations/troubleshooting.md#cordoned
 
+      - alert: GoaktActorCongested
+        expr: count by (job) (goakt_findings{check="congested"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Tells between nodes of {{ $labels.job }} wait for a full mailbox."
+          description: Run goaktctl cluster check for the actor. Make it faster, or its senders slower.
+          runbook_url: docs/operations/troubleshooting.md#congested
+
       - alert: GoaktPlacementRuleConflict
         expr: count by (job) (goakt_findings{check="rule-conflict"} > 0)
         for: 5m
