@@ -11,7 +11,7 @@ namespace goakt::internal {
 
 namespace {
 
-// Returns false if there is no free place, even with so many more than the capacity.
+// Returns false if the mailbox has no room. It may exceed its capacity by `excess` messages.
 bool take_place(Admission& admission, std::int64_t excess = 0) {
   std::int64_t room = admission.room.load(std::memory_order_relaxed);
   while (room > -excess)
