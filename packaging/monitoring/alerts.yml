@@ -67,6 +67,15 @@ groups:
           description: The collector is unreachable, or rejects them.
           runbook_url: docs/operations/troubleshooting.md#log-lines-or-spans-are-lost
 
+      - alert: GoaktLimitReached
+        expr: sum by (job, instance, limit) (rate(goakt_limit_reached_total{effect="refused"}[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing work at the limit {{ $labels.limit }}."
+          description: docs/operations/limits.md says which queue or table is full, and what is refused.
+          runbook_url: docs/operations/troubleshooting.md#a-limit-is-reached
+
   # One alert for each kind of finding that nodes check periodically. Where a finding has a metric of its own, the rule
   # uses it, because nodes without a cluster export no goakt_findings.
   - name: goakt-findings

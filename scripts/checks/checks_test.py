@@ -2,6 +2,7 @@
 
 import coroutines
 import layers
+import limits
 
 
 class TestCoroutines:
@@ -82,3 +83,21 @@ class TestLayers:
                 ("discovery/etcd/etcd.cc", "goakt/net/loop.h"),
                 ("lib/goakt/remoting/server.cc", "discovery/etcd/etcd.h")):
             assert self.problems(path, header), f"{path} -> {header}"
+
+
+class TestLimits:
+    def problems(self, metrics="`queue`, `goakt_depth`", code='at_limit(Limit::queue, is_full); out.gauge("goakt_depth");'):
+        page = f"| Part | Queue | Bound | Metric | When |\n| - | - | - | - | - |\n| actors | A queue | 1 | {metrics} | It fails. |\n"
+        return limits.find_problems("  X(queue, refused)\n", page, code)
+
+    def test_accepts_a_limit_that_is_counted_and_documented(self):
+        assert self.problems() == []
+
+    def test_refuses_a_row_without_a_metric_and_a_limit_without_a_row(self):
+        assert len(self.problems(metrics="–")) == 2
+
+    def test_refuses_unknown_names(self):
+        assert len(self.problems(metrics="`queue`, `table`, `goakt_size`")) == 2
+
+    def test_refuses_a_limit_that_nothing_counts(self):
+        assert len(self.problems(code='out.gauge("goakt_depth");')) == 1

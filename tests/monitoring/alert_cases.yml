@@ -77,6 +77,10 @@ tests:
       - {series: 'goakt_log_lines_lost_total{job="goakt", instance="a", log="audit", reason="write"}', values: 0x14 3x5}
       - {series: 'goakt_spans_total{job="goakt", instance="a", result="dropped"}', values: 0+60x20}
       - {series: 'goakt_spans_total{job="goakt", instance="a", result="exported"}', values: 0+60x20}
+      - {series: 'goakt_limit_reached_total{job="goakt", instance="a", limit="api_calls", effect="refused"}', values: 0x10 60+60x10}
+      # Neither a single burst nor a cache that evicts fires an alert.
+      - {series: 'goakt_limit_reached_total{job="goakt", instance="a", limit="operations", effect="refused"}', values: 0x10 60x10}
+      - {series: 'goakt_limit_reached_total{job="goakt", instance="a", limit="name_cache", effect="evicted"}', values: 0+60x20}
     promql_expr_test:
       - expr: *firing
         eval_time: 14m
@@ -88,6 +92,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktCertificateExpiring", severity="warning", job="goakt", certificate="node", instance="a"}'}
           - {value: 1, labels: '{alertname="GoaktLogLinesLost", severity="warning", job="goakt", log="audit", instance="a"}'}
           - {value: 1, labels: '{alertname="GoaktSpansDropped", severity="warning", job="goakt", result="dropped", instance="a"}'}
+          - {value: 1, labels: '{alertname="GoaktLimitReached", severity="warning", job="goakt", limit="api_calls", instance="a"}'}
 
   - name: Each finding fires one alert, however many members report it, until it ends
     interval: 1m

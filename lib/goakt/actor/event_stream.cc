@@ -1,5 +1,6 @@
 #include "goakt/actor/event_stream.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>
@@ -29,7 +30,8 @@ bool Subscriber::push(const Shared& event) {
   bool call;
   {
     MutexLock lock(mutex_);
-    if (queue_.size() >= std::max<std::size_t>(options_.capacity, 1)) {
+    if (at_limit(Limit::subscriber_events,
+                 queue_.size() >= std::max<std::size_t>(options_.capacity, 1))) {
       queue_.pop_front();
       dropped_.fetch_add(1, std::memory_order_relaxed);
     }

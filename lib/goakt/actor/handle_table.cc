@@ -1,6 +1,7 @@
 #include "goakt/actor/handle_table.h"
 
 #include "goakt/actor/internal/remote.h"
+#include "goakt/base/limits.h"
 
 #include <utility>
 
@@ -17,7 +18,7 @@ Result<Pid> HandleTable::find_or_add(const std::string& key,
   evict(now);
   // Handles that are pinned or in use cannot be evicted, and a peer can ask for any number of them.
   constexpr std::size_t kMaxExcess = 1'000'000;
-  if (handles_.size() >= capacity_ + kMaxExcess)
+  if (at_limit(Limit::handles, handles_.size() >= capacity_ + kMaxExcess))
     return fail(ErrorCode::invalid_argument, "too many handles of remote actors are in use");
   GOAKT_TRY(RemoteActor actor, make());
   GOAKT_TRY(const Pid handle, runtime_.make_pid(std::move(actor.address), std::move(actor.route)));
@@ -32,7 +33,7 @@ void HandleTable::evict(TimePoint now) {
     if (now - queue_.front().queued < kMinIdleTime) return;
     const auto oldest = handles_.find(*queue_.front().key);
     queue_.pop_front();
-    if (internal::release_if_unused(oldest->second))
+    if (at_limit(Limit::unused_handles, internal::release_if_unused(oldest->second)))
       handles_.erase(oldest);
     else
       queue_.push_back({&oldest->first, now});

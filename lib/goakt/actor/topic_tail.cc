@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/uuid.h"
 
@@ -27,7 +28,7 @@ struct TopicRecord {
   void add(Message message) {
     {
       MutexLock lock(mutex);
-      if (messages.size() >= kKept) {
+      if (at_limit(Limit::topic_tail, messages.size() >= kKept)) {
         messages.pop_front();
         ++dropped;
       }

@@ -6,6 +6,7 @@
 #include "goakt/admin/ask_problem.h"
 #include "goakt/admin/router.h"
 #include "goakt/api/body.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/names.h"
 #include "goakt/message/idempotency_key.h"
 #include "goakt/node/node.h"
@@ -151,7 +152,7 @@ Calls::Calls(node::Node& node, std::size_t max_calls)
 void Calls::start(Exchange exchange, Target target) const {
   begin_span(exchange, node_.system());
   auto call = std::make_unique<Call>(std::move(exchange), std::move(target), node_.types());
-  if (!call->in_flight->fits(max_calls_))
+  if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
     return call->finish(
         problem(ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
                     .with_hint("api.max-calls sets the limit")));

@@ -3,6 +3,7 @@
 #include "goakt/actor/state_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"
+#include "goakt/base/limits.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 #include "goakt/state/client.h"
@@ -63,7 +64,7 @@ void Feed::serve(Exchange exchange, admin::Grant grant) {
   if (!query) return exchange.fail(query.error());
   if (const Status health = database_health(); !health)
     return exchange.fail(ProblemDetails::from_error(health.error()));
-  if (++waiting_ > kMaxWaiting) {
+  if (at_limit(Limit::feed_requests, ++waiting_ > kMaxWaiting)) {
     --waiting_;
     return exchange.fail({Problem::rate_limited, "too many requests wait for the feed"});
   }
@@ -78,7 +79,7 @@ void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
   // The requests that were queued before the database failed do not wait for it one by one.
   if (const Status health = database_health(); !health)
     return exchange.fail(ProblemDetails::from_error(health.error()));
-  if (query.follows && followers_.size() == kMaxFollowers)
+  if (query.follows && at_limit(Limit::feed_requests, followers_.size() == kMaxFollowers))
     return exchange.fail({Problem::too_many_streams,
                           "this node has " + std::to_string(kMaxFollowers) + " followers already"});
   const auto events = read(query.after, query.follows ? 1 : query.limit, true);

@@ -1,5 +1,6 @@
 #include "goakt/api/remote_kinds.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
@@ -31,7 +32,7 @@ const Kind* RemoteKinds::remember(const std::string& name, const std::string& re
   MutexLock lock(mutex_);
   kinds_.erase(name);
   if (!actor) return nullptr;
-  if (kinds_.size() >= kMaxNames) kinds_.clear();
+  if (at_limit(Limit::remote_kinds, kinds_.size() >= kMaxNames)) kinds_.clear();
   return kinds_[name] = node_.kinds().find(actor->kind);
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/dmap/session.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/base/text.h"
 #include "goakt/dmap/resp.h"
 
@@ -64,8 +65,9 @@ std::size_t Session::receive(std::string_view bytes) {
 
 // Commands about the connection are handled after the replies to all earlier requests.
 bool Session::must_wait(bool is_about_connection) const noexcept {
-  return !open_.empty() &&
-         (is_about_connection || unanswered_ >= kMaxRequests || held_bytes_ >= kMaxReplies);
+  return !open_.empty() && (is_about_connection ||
+                            at_limit(Limit::map_open_requests,
+                                     unanswered_ >= kMaxRequests || held_bytes_ >= kMaxReplies));
 }
 
 void Session::execute() {
@@ -158,7 +160,8 @@ void Session::subscribe(const std::string& command, bool is_pattern) {
     const std::string name(arguments_[i]);
     if (name.size() > kMaxChannel)
       return append_error(replies_, "ERR the channel name is too long");
-    if (names.size() == kMaxSubscriptions && !names.contains(name))
+    if (at_limit(Limit::map_subscriptions,
+                 names.size() == kMaxSubscriptions && !names.contains(name)))
       return append_error(replies_, "ERR too many subscriptions");
     if (is_pattern)
       member_.subscriptions().subscribe_pattern(name, &send_);

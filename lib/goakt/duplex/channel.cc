@@ -1,5 +1,6 @@
 #include "goakt/duplex/channel.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/duplex/internal/cursor.h"
 
 #include <algorithm>
@@ -138,7 +139,7 @@ Status Channel::send(const Message& message, net::Bytes owner, Order order) {
     return fail(ErrorCode::invalid_message,
                 "invalid message: it has " + std::to_string(item.size()) +
                     " bytes, more than the peer's limit of " + std::to_string(limit));
-  if (queue_.bytes() + item.size() > kMaxQueuedBytes)
+  if (at_limit(Limit::unwritten_messages, queue_.bytes() + item.size() > kMaxQueuedBytes))
     return fail(ErrorCode::remote_send_backpressure);
   queue_.push(std::move(item), order);
   return {};

@@ -1,5 +1,6 @@
 #include "goakt/duplex/reassembler.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/duplex/internal/cursor.h"
 
 #include <utility>
@@ -15,7 +16,8 @@ Result<Reassembler::Outcome> Reassembler::add(const Frame& chunk) {
     if (total == 0 || index != 0 || groups_.contains(chunk.correlation))
       return malformed("invalid first chunk");
     if (total > max_message_size_) return Outcome{.refusal = "the message is too large"};
-    if (groups_.size() >= max_groups_) return Outcome{.refusal = "too many large transfers"};
+    if (at_limit(Limit::large_transfers, groups_.size() >= max_groups_))
+      return Outcome{.refusal = "too many large transfers"};
     groups_.emplace(chunk.correlation, Group{.total = total});
   }
   const auto found = groups_.find(chunk.correlation);

@@ -1,5 +1,6 @@
 #include "goakt/net/listener.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/net/internal/connection_core.h"
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/readiness.h"
@@ -72,7 +73,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   void accept_all() {
     for (int i = 0; i < kMaxAcceptedAtOnce; ++i) {
       if (is_closed_) return;
-      if (count >= options_.max_connections) {
+      if (at_limit(Limit::inbound_connections, count >= options_.max_connections)) {
         is_full_ = true;  // on_connection_closed() continues
         // A connection may have been closed before the flag was set.
         if (count < options_.max_connections && is_full_.exchange(false)) continue;

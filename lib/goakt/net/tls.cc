@@ -1,5 +1,6 @@
 #include "goakt/net/tls.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/internal/tls_state.h"
 
@@ -39,7 +40,8 @@ bool TlsState::is_guest(const SSL* ssl) const {
 
 void TlsState::remember(const std::string& peer, TlsPtr<SSL_SESSION> session) {
   MutexLock lock(sessions_mutex);
-  if (sessions.size() >= kMaxSessions && !sessions.contains(peer)) sessions.erase(sessions.begin());
+  if (at_limit(Limit::tls_sessions, sessions.size() >= kMaxSessions && !sessions.contains(peer)))
+    sessions.erase(sessions.begin());
   sessions[peer] = std::move(session);
 }
 

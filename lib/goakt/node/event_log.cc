@@ -1,6 +1,7 @@
 #include "goakt/node/event_log.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <charconv>
@@ -84,7 +85,7 @@ struct ToRecord {
 void EventLog::append(EventRecord record) {
   record.id = next_id_++;
   records_.push_back(std::move(record));
-  if (records_.size() > kKept) records_.pop_front();
+  if (at_limit(Limit::event_log, records_.size() > kKept)) records_.pop_front();
 }
 
 void EventLog::drain_source() {

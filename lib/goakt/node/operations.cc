@@ -1,6 +1,7 @@
 #include "goakt/node/operations.h"
 
 #include "goakt/base/hash.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/ulid.h"
 
 #include <algorithm>
@@ -184,7 +185,7 @@ Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
     if (stopping_) return fail(ErrorCode::system_shutting_down);
     if (const auto same = std::ranges::find(kept_, request.id, &Operation::id); same != kept_.end())
       return *same;
-    if (queue_.size() >= kMaxQueued)
+    if (at_limit(Limit::operations, queue_.size() >= kMaxQueued))
       return fail(ErrorCode::mailbox_full, "too many operations are queued");
     forget_old();
     kept_.push_back(operation);

@@ -1,5 +1,6 @@
 #include "goakt/observe/log_ring.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/base/log_format.h"
 
 #include <algorithm>
@@ -13,7 +14,7 @@ void LogRing::write(const LogRecord& record) noexcept {
     MutexLock lock(mutex_);
     line.id = ++last_id_;
     lines_.push_back(std::move(line));
-    if (lines_.size() > capacity_) lines_.pop_front();
+    if (at_limit(Limit::recent_log_lines, lines_.size() > capacity_)) lines_.pop_front();
   } catch (const std::bad_alloc&) {
     // The line is missing here, but the next sink still gets it.
   }

@@ -1,5 +1,6 @@
 #include "goakt/observe/metrics.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
 #include "goakt/observe/exposition.h"
@@ -42,7 +43,7 @@ struct Metric::Series {
 struct Metric::Family {
   Series& series_of(std::vector<std::string> values) {
     MutexLock lock(mutex);
-    if (series.size() >= kMaxSeries && !series.contains(values))
+    if (at_limit(Limit::metric_series, series.size() >= kMaxSeries && !series.contains(values)))
       values.assign(labels.size(), std::string(kOverflow));
     return series.try_emplace(std::move(values), type == Type::histogram ? bounds.size() + 1 : 0)
         .first->second;

@@ -4,6 +4,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/payloads.h"
@@ -44,7 +45,8 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
       return {};
     }
     MutexLock lock(mutex_);
-    if (held_ == kMaxHeldForGo) return fail(ErrorCode::remote_send_backpressure);
+    if (at_limit(Limit::go_grain_tells, held_ == kMaxHeldForGo))
+      return fail(ErrorCode::remote_send_backpressure);
     ++held_;
     const auto [queue, was_idle] = queues_.try_emplace(to.text());
     queue->second.push_back(std::move(message));

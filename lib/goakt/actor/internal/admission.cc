@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
 
 // Bounded mailboxes and their overflow policies.
@@ -98,7 +99,7 @@ Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, boo
 }
 
 bool take_place_for_held(Admission& admission) {
-  return take_place(admission, Admission::kMaxExcess);
+  return !at_limit(Limit::held_messages, !take_place(admission, Admission::kMaxExcess));
 }
 
 void free_places(Admission& admission, std::int64_t places) {

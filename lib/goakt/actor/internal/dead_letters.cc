@@ -8,6 +8,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 
@@ -53,7 +54,7 @@ void DeadLetters::add(Deadletter letter) {
   ++by_cause_[cause_of(letter.reason)];
   if (const auto it = by_receiver_.find(letter.receiver); it != by_receiver_.end())
     ++it->second;
-  else if (by_receiver_.size() < kMaxReceivers)
+  else if (!at_limit(Limit::dead_letter_receivers, by_receiver_.size() >= kMaxReceivers))
     by_receiver_.emplace(letter.receiver, 1);
   keep(std::move(letter));
 }
@@ -65,7 +66,7 @@ void DeadLetters::put_back(Deadletter letter) {
 
 void DeadLetters::keep(Deadletter letter) {
   if (capacity_ == 0) return;
-  if (ring_.size() >= capacity_) ring_.pop_front();
+  if (at_limit(Limit::dead_letters, ring_.size() >= capacity_)) ring_.pop_front();
   ring_.push_back(std::move(letter));
 }
 

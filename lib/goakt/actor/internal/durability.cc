@@ -16,6 +16,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/handler_error.h"
+#include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
 
 #include <chrono>
@@ -257,8 +258,8 @@ void Durability::advance() {
   const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
   // Later messages must not overtake one that waits for a lookup. During an outage they are taken,
   // because asks then fail at once.
-  if (waiting >= kMaxUnconfirmed || (waiting != 0 && client_->is_congested()) ||
-      (is_looking_up() && client_->is_available()))
+  if (at_limit(Limit::unconfirmed_steps, waiting >= kMaxUnconfirmed) ||
+      (waiting != 0 && client_->is_congested()) || (is_looking_up() && client_->is_available()))
     cell_.masked |= kMaskUnconfirmed;
   else
     cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);

@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/turn.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <chrono>
@@ -119,7 +120,7 @@ void Forwarders::convert(Cell& cell, const std::string& address,
     Pid& named = by_name_[std::string(cell.name())];
     if (!named.is_running()) named = pid_of(cell);
     all_.push_back(pid_of(cell));
-    if (all_.size() > kMaxForwarders) {
+    if (at_limit(Limit::forwarders, all_.size() > kMaxForwarders)) {
       oldest = all_.front();
       all_.pop_front();
       const auto entry = by_name_.find(oldest.name());

@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <chrono>
@@ -75,7 +76,7 @@ void deactivate_least_recent(const GrainKind& kind) {
     return true;
   });
   const std::size_t limit = kind.recipe.options.max_active;
-  if (staying <= limit) return;
+  if (!at_limit(Limit::active_grains, staying > limit)) return;
   const auto count =
       static_cast<std::ptrdiff_t>(std::min(staying - limit + limit / 16, idle.size()));
   std::ranges::nth_element(idle, idle.begin() + count, {},

@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -165,7 +166,7 @@ Status Grains::route(const GrainId& id, Message message) {
       if (const auto owner = directory->cached(id))
         return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
                                     false);
-    } else if (waiting_ >= kMaxWaiting) {
+    } else if (at_limit(Limit::grain_messages, waiting_ >= kMaxWaiting)) {
       lock.unlock();
       return reject(id, std::move(message),
                     Error(ErrorCode::mailbox_full).with_hint("too many messages wait for grains"));
@@ -243,7 +244,7 @@ Pid Grains::worker_of(const GrainId& id) const {
 void Grains::locate_more() {
   for (;;) {
     MutexLock lock(backlog_mutex_);
-    if (backlog_.empty() || locating_ == kMaxLocating) return;
+    if (backlog_.empty() || at_limit(Limit::grain_lookups, locating_ == kMaxLocating)) return;
     ++locating_;
     const GrainId id = std::move(backlog_.front());
     backlog_.pop_front();

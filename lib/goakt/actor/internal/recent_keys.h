@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/limits.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +21,7 @@ class RecentKeys {
   bool add(std::uint64_t key, TimePoint now) {
     while (!by_age_.empty() && now - by_age_.front().added >= retention_) forget_oldest();
     if (!keys_.insert(key).second) return false;
-    if (by_age_.size() >= capacity_) forget_oldest();
+    if (at_limit(Limit::publication_ids, by_age_.size() >= capacity_)) forget_oldest();
     by_age_.push_back({key, now});
     return true;
   }

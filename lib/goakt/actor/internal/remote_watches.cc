@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/limits.h"
 
 #include <utility>
 #include <vector>
@@ -81,9 +82,9 @@ void RemoteWatches::end(const std::string& node, WallTime at) const {
 
 bool RemoteWatches::add_remote_watcher(const Pid& actor, const std::string& node) {
   MutexLock lock(mutex_);
-  if (remote_watchers_ == kMaxRemoteWatchers) return false;
+  if (at_limit(Limit::remote_watches, remote_watchers_ == kMaxRemoteWatchers)) return false;
   NodeWatchers& watchers = by_node_[node];
-  if (watchers.sum == kMaxWatchersPerNode) return false;
+  if (at_limit(Limit::remote_watches, watchers.sum == kMaxWatchersPerNode)) return false;
   ++remote_watchers_;
   ++watchers.sum;
   ++watchers.by_actor[actor];

@@ -1,5 +1,7 @@
 #include "goakt/admin/api/rates.h"
 
+#include "goakt/base/limits.h"
+
 #include <algorithm>
 
 namespace goakt::admin {
@@ -32,7 +34,7 @@ Rates::Rate Rates::of(const Pid& pid, Clock::time_point now) {
   if (found == samples_.end() && samples_.size() >= kMaxSamples)
     std::erase_if(samples_,
                   [&](const auto& entry) { return now - entry.second.at > kLongestWindow; });
-  if (found != samples_.end() || samples_.size() < kMaxSamples)
+  if (found != samples_.end() || !at_limit(Limit::rate_samples, samples_.size() >= kMaxSamples))
     samples_.insert_or_assign(pid, Sample{now, processed, rate});
   return rate;
 }

@@ -1,6 +1,7 @@
 #include "goakt/admin/pipeline/idempotency.h"
 
 #include "goakt/admin/auth/access.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <charconv>
@@ -41,7 +42,8 @@ void IdempotencyStore::erase(List::iterator entry) {
 void IdempotencyStore::shrink(TimePoint now) {
   for (auto it = entries_.begin(); it != entries_.end();) {
     const auto entry = it++;
-    const bool full = entries_.size() > kEntries || bytes_ > kBytes;
+    const bool full =
+        at_limit(Limit::idempotent_responses, entries_.size() > kEntries || bytes_ > kBytes);
     if (entry->at + kKept > now && !full) return;
     if (!entry->running) erase(entry);
   }

@@ -1,5 +1,7 @@
 #include "goakt/admin/pipeline/rate_limit.h"
 
+#include "goakt/base/limits.h"
+
 #include <algorithm>
 
 namespace goakt::admin {
@@ -18,7 +20,7 @@ Duration RateLimit::take(std::string_view caller, bool is_write) {
   MutexLock lock(mutex_);
   auto it = callers_.find(caller);
   if (it == callers_.end()) {
-    if (callers_.size() >= kCallers) {
+    if (at_limit(Limit::admin_callers, callers_.size() >= kCallers)) {
       callers_.erase(std::min_element(
           callers_.begin(), callers_.end(),
           [](const auto& a, const auto& b) { return a.second.all.at < b.second.all.at; }));

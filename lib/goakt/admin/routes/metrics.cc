@@ -10,6 +10,7 @@
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/cpu_time.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
@@ -472,6 +473,15 @@ void administration(Exposition& out, node::Node& node, const AdminMetrics& admin
   if (admin_metrics.write_others) admin_metrics.write_others(out);
 }
 
+void limits_reached(Exposition& out) {
+  out.family("goakt_limit_reached_total", Type::counter,
+             "How often a queue or table was full, and whether work was refused or delayed, or "
+             "data was evicted.");
+  for (const LimitInfo& info : all_limits())
+    out.sample({{"limit", info.name}, {"effect", info.effect}},
+               static_cast<double>(times_reached(info.limit)));
+}
+
 void application(Exposition& out, node::Node& node) {
   if (const observe::TraceExporter* const exporter = node.trace_exporter())
     out.family("goakt_spans_total", Type::counter,
@@ -542,6 +552,7 @@ std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics,
   discovery_providers(out, node);
   add_datacenter_metrics(out, node);
   administration(out, node, admin_metrics);
+  limits_reached(out);
   certificates(out, node, admin_metrics);
   process(out, node);
   application(out, node);

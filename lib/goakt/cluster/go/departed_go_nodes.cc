@@ -1,5 +1,6 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
@@ -71,7 +72,7 @@ void DepartedGoNodes::add(const NodeAddress& node, const std::vector<std::string
   for (const StoreEntry& entry : entries_of(actors, grains))
     if (Change change = release(entry); !change.value.empty()) changes.push_back(std::move(change));
   MutexLock lock(mutex_);
-  if (leaving_.size() >= kMaxLeaving) leaving_.clear();
+  if (at_limit(Limit::leaving_go_nodes, leaving_.size() >= kMaxLeaving)) leaving_.clear();
   leaving_[node] = std::move(changes);
 }
 

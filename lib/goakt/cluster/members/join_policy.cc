@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/join_policy.h"
 
 #include "goakt/base/backoff.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <chrono>
@@ -46,7 +47,7 @@ void JoinPolicy::member_left(TimePoint now, const std::string& address, bool fai
   if (const auto one = present_.find(address); one != present_.end()) present_.erase(one);
   auto target = targets_.find(address);
   if (target == targets_.end()) {
-    if (!failed || targets_.size() >= kMaxTargets) return;
+    if (!failed || at_limit(Limit::failed_members, targets_.size() >= kMaxTargets)) return;
     target = targets_.try_emplace(address).first;
   }
   if (failed) target->second.forget_at = now + kForgetAfter;

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/link_monitor.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
@@ -126,7 +127,7 @@ coro::Task<Result<std::optional<LinkMessage>>> LinkMonitor::ask(std::string addr
 void LinkMonitor::on_request(std::string bytes, std::function<void(std::string)> respond) {
   strand_->after(Duration::zero(), [this, bytes = std::move(bytes), respond = std::move(respond)] {
     auto request = LinkMessage::decode(bytes);
-    if (request && served_checks_ < kMaxServedChecks)
+    if (request && !at_limit(Limit::link_checks, served_checks_ >= kMaxServedChecks))
       strand_->start(serve(*std::move(request), respond));
   });
 }
@@ -170,7 +171,7 @@ void LinkMonitor::remember(const LinkMessage& message) {
   };
   const auto keep = [&](Heard heard) {
     const auto known = heard_.find(heard.node.id);
-    if (known == heard_.end() ? heard_.size() < kMaxHeardNodes
+    if (known == heard_.end() ? !at_limit(Limit::link_reports, heard_.size() >= kMaxHeardNodes)
                               : order(known->second) < order(heard))
       heard_[heard.node.id] = heard;
   };

@@ -1,5 +1,7 @@
 #include "goakt/cluster/members/voter_table.h"
 
+#include "goakt/base/limits.h"
+
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -29,7 +31,7 @@ Voter* VoterTable::add(const MemberProcess& process, TimePoint now) {
     if (process.birthdate > voter.process.birthdate) replace(voter, process, now);
     return &voter;
   }
-  if (voters_.size() >= kMaxVoters) return nullptr;
+  if (at_limit(Limit::voters, voters_.size() >= kMaxVoters)) return nullptr;
   replace(voters_.emplace_back(), process, now);
   return &voters_.back();
 }

@@ -2,6 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/limits.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -39,7 +40,7 @@ class NameCache {
   // Adds or replaces an entry.
   const Entry& insert(const std::string& name, Entry entry) {
     // The names that were not used since the last exchange are dropped.
-    if (recent_.size() >= half_) older_ = std::exchange(recent_, {});
+    if (at_limit(Limit::name_cache, recent_.size() >= half_)) older_ = std::exchange(recent_, {});
     older_.erase(name);
     return recent_.insert_or_assign(name, std::move(entry)).first->second;
   }

@@ -3,6 +3,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/strand.h"
@@ -56,7 +57,8 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       --sending_;
       return {};
     }
-    if (!was_held && waiting_.size() >= kMaxWaiting) return fail(ErrorCode::mailbox_full);
+    if (!was_held && at_limit(Limit::name_messages, waiting_.size() >= kMaxWaiting))
+      return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
     if (state_ == State::holding) return {};
     enter(State::holding);

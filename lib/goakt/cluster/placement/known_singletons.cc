@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/known_singletons.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
@@ -60,7 +61,8 @@ void KnownSingletons::receive(const std::string& encoded) {
   MutexLock lock(mutex_);
   const std::pair<NodeAddress, std::int64_t> process(sender->node, sender->birthdate);
   // Every restart of a member adds an entry. The oldest process has most likely ended.
-  if (received_.size() == kMaxReportingProcesses && !received_.contains(process))
+  if (at_limit(Limit::singleton_reporters,
+               received_.size() == kMaxReportingProcesses && !received_.contains(process)))
     received_.erase(
         std::ranges::min_element(received_, {}, [](const auto& one) { return one.first.second; }));
   std::uint64_t& last = received_[process];
@@ -72,7 +74,9 @@ void KnownSingletons::receive(const std::string& encoded) {
     const auto record = ActorRecord::decode(singleton.record());
     if (!record || !record->owner.is_same_process(*sender)) continue;
     const std::string key = actor_key(std::string(record->address.name()));
-    if (others_.size() == kMaxKnownSingletons && !others_.contains(key)) continue;
+    if (at_limit(Limit::known_singletons,
+                 others_.size() == kMaxKnownSingletons && !others_.contains(key)))
+      continue;
     // A member that was cut off reports a singleton until it notices that another one runs it.
     auto& known = others_[key];
     if (singleton.version() >= known.first.version)

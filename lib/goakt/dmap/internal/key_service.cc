@@ -1,5 +1,6 @@
 #include "goakt/dmap/internal/key_service.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/internal/replies.h"
 
@@ -231,7 +232,7 @@ Task<std::string> KeyService::forward_to_go_member(const KeyCommand& command, st
   };
 
   const Counted counted(forwarded_, hash);
-  if (counted.count > kMaxForwarded)
+  if (at_limit(Limit::map_key_requests, counted.count > kMaxForwarded))
     co_return error_reply("ERR too many requests for this key wait for the owner of its partition");
   const bool depends_on_entry = command.is_private() || command.kind == Kind::remove ||
                                 command.condition != KeyCommand::Condition::none;

@@ -1,5 +1,7 @@
 #include "goakt/httpd/internal/session.h"
 
+#include "goakt/base/limits.h"
+
 #include <exception>
 
 namespace goakt::httpd::internal {
@@ -156,7 +158,7 @@ void Session::begin_stream(Response head, net::Function<void()> canceled) {
 }
 
 void Session::write(std::string piece, net::Function<void()> ready) {
-  if (connection_.unsent() > kMaxStreamBacklog) drop();
+  if (at_limit(Limit::http_stream_backlog, connection_.unsent() > kMaxStreamBacklog)) drop();
   // An empty chunk would end the body.
   if (state_ == State::streaming && sends_body_ && !piece.empty()) {
     if (has_chunks_) send(chunk_header(piece.size()));

@@ -1,5 +1,6 @@
 #include "goakt/httpd/internal/session_table.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/httpd/internal/session.h"
 
 #include <algorithm>
@@ -26,7 +27,8 @@ SessionTable::SessionTable(Shared& of_server, net::Loop& own_loop)
     : shared(of_server), loop(own_loop), timer_(own_loop) {}
 
 void SessionTable::accept(net::Connection connection) {
-  if (shared.connections.fetch_add(1) >= shared.options.limits.connections) {
+  if (at_limit(Limit::http_connections,
+               shared.connections.fetch_add(1) >= shared.options.limits.connections)) {
     if (waiting_.empty()) {
       --shared.connections;
       return;
@@ -55,7 +57,8 @@ void SessionTable::update(Session& session) {
 void SessionTable::hold(Session& session, std::size_t bytes) {
   held_ = held_ - std::exchange(session.entry.held, bytes) + bytes;
   const auto holds_less = [](Session* a, Session* b) { return a->entry.held < b->entry.held; };
-  while (held_ > shared.options.limits.unfinished / shared.options.loops)
+  while (at_limit(Limit::http_incomplete_requests,
+                  held_ > shared.options.limits.unfinished / shared.options.loops))
     (*std::max_element(waiting_.begin(), waiting_.end(), holds_less))->drop();
 }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/limits.h"
 #include "goakt/remoting/internal/call_at.h"
 #include "goakt/remoting/internal/duplex_stream.h"
 #include "goakt/wire/payload.h"
@@ -169,7 +170,8 @@ void DuplexSession::handle(std::string_view type, std::string_view metadata, std
   ++open_requests_;
   open_bytes_ += origin.size;
   if (origin.kind != Kind::tells &&
-      (open_requests_ > kMaxOpenRequests || open_bytes_ > kMaxOpenBytes))
+      at_limit(Limit::open_requests,
+               open_requests_ > kMaxOpenRequests || open_bytes_ > kMaxOpenBytes))
     return reject(origin, resource_exhausted, "too many requests are in flight");
   const Handler* handler = handlers_->find(type);
   if (handler == nullptr) return reject(origin, invalid_argument, "unknown request type");

@@ -1,6 +1,7 @@
 #include "goakt/remoting/internal/endpoints.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/base/limits.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 
 #include <utility>
@@ -16,7 +17,7 @@ std::shared_ptr<RemoteEndpoint> Endpoints::find_or_add(const std::string& host, 
   std::string node = host + ':' + std::to_string(port);
   MutexLock lock(mutex_);
   if (const auto known = by_node_.find(node); known != by_node_.end()) return known->second;
-  if (by_node_.size() >= limit) return nullptr;
+  if (at_limit(Limit::endpoints, by_node_.size() >= limit)) return nullptr;
   auto added = std::make_shared<RemoteEndpoint>(runtime_, dialer_, options_, host, port);
   by_node_.emplace(std::move(node), added);
   if (is_closed_) added->close(runtime_.clock().now());

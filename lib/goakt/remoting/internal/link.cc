@@ -1,6 +1,7 @@
 #include "goakt/remoting/internal/link.h"
 
 #include "goakt/actor/system.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <chrono>
@@ -48,7 +49,7 @@ void Link::run(Task task) {
 void Link::submit(Work work) {
   {
     MutexLock lock(mutex_);
-    if (is_closed_ || queued_.size() >= kMaxQueuedWork) {
+    if (is_closed_ || at_limit(Limit::requests_for_link, queued_.size() >= kMaxQueuedWork)) {
       const auto why =
           is_closed_ ? ErrorCode::remoting_disabled : ErrorCode::remote_send_backpressure;
       lock.unlock();

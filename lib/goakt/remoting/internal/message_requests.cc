@@ -1,5 +1,6 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/message/context.h"
 #include "goakt/remoting/internal/ask_batch.h"
@@ -70,7 +71,7 @@ class TellBatchDelivery {
       auto congested = stream.returned.find(message.receiver);
       if (congested == stream.returned.end()) {
         if (Message waiting; deliver(message, batch.headers_of(message), waiting)) continue;
-        if (stream.returned.size() >= kMaxCongestedReceivers) {
+        if (at_limit(Limit::parked_tells, stream.returned.size() >= kMaxCongestedReceivers)) {
           record_dead_letter(message, error_text(ErrorCode::mailbox_full));
           continue;
         }

@@ -1,5 +1,6 @@
 #include "goakt/remoting/internal/outbox.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/wire/payload.h"
 
 #include <utility>
@@ -9,7 +10,8 @@ namespace goakt::remoting {
 Status Outbox::add(std::string_view sender, std::string_view receiver,
                    const wire::OutgoingPayload& payload, std::span<const wire::Header> headers,
                    bool is_limited) {
-  if (is_limited && !has_room(payload.size())) return fail(ErrorCode::remote_send_backpressure);
+  if (is_limited && at_limit(Limit::tells_for_node, !has_room(payload.size())))
+    return fail(ErrorCode::remote_send_backpressure);
   for (;;) {
     const bool is_new = !partial_;
     if (is_new) partial_.emplace(empty_frame(), type_, limits_.max_frame_size);

@@ -6,6 +6,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/limits.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
@@ -186,7 +187,7 @@ void RemoteEndpoint::call_after_tells(const std::shared_ptr<Link>& link, const A
   const TimePoint limit = time_after(deadline, kGracePeriod);
   if (!tells_->has_pending_tells(actor))
     return link->call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
-  if (tells_->holds_too_many_requests(actor))
+  if (at_limit(Limit::requests_after_tells, tells_->holds_too_many_requests(actor)))
     return link->fail_call(on_response, Error(ErrorCode::remote_send_backpressure));
   const std::size_t bytes = frame.size();
   auto resume = [runtime = runtime_, link, frame = std::move(frame), deadline, limit,

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/directory.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/random.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
@@ -49,7 +50,7 @@ void SystemMessages::send(std::string frame, Duration lifetime,
                           ClientConnection::ResponseHandler on_response) {
   {
     MutexLock lock(mutex_);
-    if (is_closed_ || queued_.size() >= kMaxPending) {
+    if (is_closed_ || at_limit(Limit::system_messages, queued_.size() >= kMaxPending)) {
       const auto why =
           is_closed_ ? ErrorCode::remoting_disabled : ErrorCode::remote_send_backpressure;
       lock.unlock();

@@ -1,3 +1,4 @@
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remoting/internal/system_messages.h"
 #include "goakt/remoting/internal/typed_handlers.h"
@@ -87,7 +88,7 @@ class SystemInbox {
   };
 
   Sender& sender_of(std::uint64_t id) GOAKT_REQUIRES(mutex_) {
-    if (senders_.size() >= kMaxSenders && !senders_.contains(id))
+    if (at_limit(Limit::system_senders, senders_.size() >= kMaxSenders && !senders_.contains(id)))
       senders_.erase(std::ranges::min_element(
           senders_, {}, [](const auto& entry) { return entry.second.last_use; }));
     Sender& sender = senders_[id];

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/directory.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/limits.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
 
@@ -93,7 +94,8 @@ Status TellSender::tell(const Address& to, const Pid& sender, const wire::Outgoi
     lock_with_yield(mutex_);
     const MutexLock lock(mutex_, std::adopt_lock);
     if (is_draining_) return fail(ErrorCode::remoting_disabled);
-    if (!backlogs_.empty() && is_limited && !admits(to.text(), payload.size()))
+    if (!backlogs_.empty() && is_limited &&
+        at_limit(Limit::tell_backlogs, !admits(to.text(), payload.size())))
       return fail(ErrorCode::remote_send_backpressure);
     if (sender != last_sender_) {
       last_sender_ = sender;

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/io/member_states.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/placement_requests.h"
@@ -54,7 +55,9 @@ bool MemberStates::any_other(const std::function<bool(const MemberStatus&)>& mat
 
 void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged) {
   MutexLock lock(mutex_);
-  if (others_.size() >= kMaxStatuses && !others_.contains(status.id)) return;
+  if (at_limit(Limit::member_states,
+               others_.size() >= kMaxStatuses && !others_.contains(status.id)))
+    return;
   Other& other = others_[status.id];
   if (other.status.birthdate != status.birthdate) other = {};
   other.acknowledged = std::max(other.acknowledged, acknowledged);

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/base/random.h"
@@ -127,7 +128,8 @@ Result<bool> SharedRules::update(const std::function<bool(PlacementRules&)>& cha
     rules.stamp(writer_, wall_milliseconds());
     const std::string value = rules.encode();
     // A merge may exceed the limit. It must still be possible to store it, and to remove rules.
-    if (value.size() > limit && rules.policies.size() + rules.pins.size() >= count)
+    if (at_limit(Limit::placement_rules,
+                 value.size() > limit && rules.policies.size() + rules.pins.size() >= count))
       return unexpected(Error(ErrorCode::invalid_argument,
                               "the placement rules would have " + std::to_string(value.size()) +
                                   " bytes; the limit is " + std::to_string(kMaxRulesBytes))

@@ -1,5 +1,6 @@
 #include "goakt/dmap/io/internal/client_connection.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/dmap/resp.h"
 
 #include <algorithm>
@@ -40,7 +41,7 @@ void ClientConnection::finish_connect(Result<net::Connection> connection) {
 }
 
 void ClientConnection::call(std::string request, TimePoint deadline, Peers::Done done) {
-  if (calls_.size() < kMaxCalls && send(std::move(request))) {
+  if (!at_limit(Limit::map_calls, calls_.size() >= kMaxCalls) && send(std::move(request))) {
     calls_.push_back({deadline, std::move(done)});
   } else {
     fail_calls({std::move(done)}, ErrorCode::unreachable,
@@ -50,7 +51,7 @@ void ClientConnection::call(std::string request, TimePoint deadline, Peers::Done
 
 bool ClientConnection::send(std::string request) {
   if (state_ == State::connecting) {
-    if (unsent_.size() + request.size() > kMaxUnsent) return false;
+    if (at_limit(Limit::map_calls, unsent_.size() + request.size() > kMaxUnsent)) return false;
     unsent_ += request;
     return true;
   }

@@ -1,6 +1,7 @@
 #include "goakt/dmap/io/internal/server.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/base/limits.h"
 #include "goakt/dmap/session.h"
 
 #include <algorithm>
@@ -127,12 +128,13 @@ void Server::serve(Member& member) {
 
 void Server::accept(net::Connection connection) {
   if (member_ != nullptr) return start(std::move(connection));
-  if (waiting_.size() == max_connections_) waiting_.erase(waiting_.begin());
+  if (at_limit(Limit::map_connections, waiting_.size() == max_connections_))
+    waiting_.erase(waiting_.begin());
   waiting_.push_back(std::move(connection));
 }
 
 void Server::start(net::Connection connection) {
-  if (connections_.size() >= max_connections_) {
+  if (at_limit(Limit::map_connections, connections_.size() >= max_connections_)) {
     // It stays in the list until it has been closed, and must not be selected again.
     connections_.splice(connections_.end(), connections_, connections_.begin());
     connections_.back()->connection().abort();
@@ -143,7 +145,7 @@ void Server::start(net::Connection connection) {
 }
 
 void Server::limit_incomplete_requests() {
-  if (incomplete_bytes_ <= kMaxIncompleteBytes) return;
+  if (!at_limit(Limit::map_incomplete_requests, incomplete_bytes_ > kMaxIncompleteBytes)) return;
   const auto largest = std::max_element(
       connections_.begin(), connections_.end(),
       [](const auto& a, const auto& b) { return a->incomplete_bytes() < b->incomplete_bytes(); });

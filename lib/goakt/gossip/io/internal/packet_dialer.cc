@@ -1,5 +1,7 @@
 #include "goakt/gossip/io/internal/packet_dialer.h"
 
+#include "goakt/base/limits.h"
+
 #include <memory>
 #include <string_view>
 
@@ -25,7 +27,7 @@ class PacketWrite final : public net::ConnectionHandler {
 }  // namespace
 
 void PacketDialer::send(const net::Endpoint& to, std::string frame) {
-  if (pending_.size() >= kMaxPending) return;
+  if (at_limit(Limit::gossip_packets, pending_.size() >= kMaxPending)) return;
   const auto id = ++last_id_;
   pending_[id] = net::connect(
       loop_, to, options_,

@@ -1,5 +1,6 @@
 #include "goakt/gossip/io/internal/packet_links.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/gossip/tcp_frame.h"
 
 #include <chrono>
@@ -27,7 +28,8 @@ class PacketLinks::Link final : public net::ConnectionHandler,
   void send(std::string_view bytes) {
     if (is_connected_) return write(bytes);
     if (waiting_.empty()) connect();
-    if (waiting_.size() < kMaxLinkBacklog) waiting_.append(bytes);
+    if (!at_limit(Limit::gossip_packets, waiting_.size() >= kMaxLinkBacklog))
+      waiting_.append(bytes);
   }
 
   void stop() {
@@ -53,7 +55,8 @@ class PacketLinks::Link final : public net::ConnectionHandler,
   }
 
   void write(std::string_view bytes) {
-    if (connection_.unsent() < kMaxLinkBacklog && !connection_.send(bytes)) connection_.abort();
+    if (at_limit(Limit::gossip_packets, connection_.unsent() >= kMaxLinkBacklog)) return;
+    if (!connection_.send(bytes)) connection_.abort();
   }
 
   const PacketLinks& links_;

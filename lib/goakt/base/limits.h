@@ -1,0 +1,105 @@
+#pragma once
+
+#include "goakt/base/export.h"
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+// The bounds of the queues and tables that have no counter of their own, each with its effect:
+// work is `refused`, work is `delayed`, or old or dispensable data is `evicted`. Only the first
+// raises an alert. Each needs a row in docs/operations/limits.md, which scripts/check verifies.
+// clang-format off
+#define GOAKT_LIMITS(X) \
+  X(dead_letters, evicted) \
+  X(dead_letter_receivers, evicted) \
+  X(subscriber_events, evicted) \
+  X(forwarders, evicted) \
+  X(unused_handles, evicted) \
+  X(handles, refused) \
+  X(active_grains, evicted) \
+  X(grain_messages, refused) \
+  X(grain_lookups, delayed) \
+  X(publication_ids, evicted) \
+  X(topic_tail, evicted) \
+  X(unconfirmed_steps, delayed) \
+  X(tells_for_node, refused) \
+  X(tell_backlogs, refused) \
+  X(parked_tells, refused) \
+  X(requests_after_tells, refused) \
+  X(requests_for_link, refused) \
+  X(unwritten_messages, refused) \
+  X(large_transfers, refused) \
+  X(open_requests, refused) \
+  X(system_messages, refused) \
+  X(system_senders, evicted) \
+  X(remote_watches, refused) \
+  X(endpoints, refused) \
+  X(inbound_connections, refused) \
+  X(tls_sessions, evicted) \
+  X(go_grain_tells, refused) \
+  X(name_cache, evicted) \
+  X(name_messages, refused) \
+  X(held_messages, refused) \
+  X(placement_rules, refused) \
+  X(known_singletons, refused) \
+  X(singleton_reporters, evicted) \
+  X(leaving_go_nodes, evicted) \
+  X(member_states, refused) \
+  X(voters, refused) \
+  X(link_reports, refused) \
+  X(link_checks, refused) \
+  X(failed_members, evicted) \
+  X(gossip_packets, refused) \
+  X(map_connections, refused) \
+  X(map_open_requests, delayed) \
+  X(map_incomplete_requests, refused) \
+  X(map_subscriptions, refused) \
+  X(map_key_requests, refused) \
+  X(map_calls, refused) \
+  X(http_connections, refused) \
+  X(http_incomplete_requests, refused) \
+  X(http_stream_backlog, refused) \
+  X(api_calls, refused) \
+  X(feed_requests, refused) \
+  X(remote_kinds, evicted) \
+  X(admin_slots, refused) \
+  X(admin_callers, evicted) \
+  X(idempotent_responses, evicted) \
+  X(rate_samples, evicted) \
+  X(operations, refused) \
+  X(event_log, evicted) \
+  X(recent_log_lines, evicted) \
+  X(metric_series, evicted)
+
+// clang-format on
+
+namespace goakt {
+
+enum class Limit : std::uint8_t {
+#define GOAKT_LIMIT_NAME(name, effect) name,
+  GOAKT_LIMITS(GOAKT_LIMIT_NAME)
+#undef GOAKT_LIMIT_NAME
+};
+
+// Adds one to goakt_limit_reached_total. The counters belong to the process, so that protocol cores
+// need no reference to them; nothing but metrics and tests may read them. Thread-safe.
+[[gnu::cold]] GOAKT_API void count_limit(Limit limit) noexcept;
+
+// Returns `is_reached`, and counts it if it is true.
+[[nodiscard]] inline bool at_limit(Limit limit, bool is_reached) noexcept {
+  if (is_reached) count_limit(limit);
+  return is_reached;
+}
+
+GOAKT_API std::uint64_t times_reached(Limit limit) noexcept;
+
+struct LimitInfo {
+  Limit limit;
+  std::string_view name;
+  std::string_view effect;
+};
+
+GOAKT_API std::vector<LimitInfo> all_limits();
+
+}  // namespace goakt
