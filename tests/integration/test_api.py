@@ -95,6 +95,17 @@ def test_bodies_and_replies(folder):
         node.stop()
 
 
+def test_large_bodies_wait_only_for_each_other(folder):
+    body = b'{"parts":[' + b"{}," * 300_000 + b"1]}"
+    with serving(folder) as (node, api), concurrent.futures.ThreadPoolExecutor(8) as clients:
+        def call(_):
+            return api.post("/v1/grains/tally/a/ask/api.Sample", body, {"Request-Timeout": "1"}).problem()
+        # The thread of the connections takes the other calls while one body is parsed, so they expire unparsed.
+        assert (429, "rate-limited") in list(clients.map(call, range(8)))
+        assert api.post("/v1/grains/tally/a/ask/api.Sample", body).problem() == (400, "invalid-message")
+        node.stop()
+
+
 def test_bad_input(folder):
     with serving(folder, "--api.max-body=4KiB") as (node, api):
         good = {"type": "api.Add", "message": {"amount": 1}}

@@ -149,7 +149,17 @@ Calls::Calls(node::Node& node, std::size_t max_calls)
       max_calls_(max_calls),
       remote_kinds_(std::make_shared<RemoteKinds>(node)) {}
 
-void Calls::start(Exchange exchange, Target target) const {
+template <class Step>
+void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
+  if (call->exchange.request.body.size() <= kMaxSmallBody) return step(std::move(call));
+  large_bodies_.post([this, call = std::move(call), step]() mutable {
+    if (runtime_.clock().now() < call->deadline) return step(std::move(call));
+    call->finish(
+        problem(Problem::rate_limited, "the call has waited too long behind other large bodies"));
+  });
+}
+
+void Calls::start(Exchange exchange, Target target) {
   begin_span(exchange, node_.system());
   auto call = std::make_unique<Call>(std::move(exchange), std::move(target), node_.types());
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
@@ -165,7 +175,11 @@ void Calls::start(Exchange exchange, Target target) const {
   call->deadline = runtime_.clock().now() +
                    (call->headers.timeout ? Duration(*call->headers.timeout)
                                           : std::min<Duration>(node_.ask_timeout(), kMaxTimeout));
+  continue_parsing(std::move(call), std::bind_front(&Calls::send_if_kind_is_known, this));
+}
 
+void Calls::send_if_kind_is_known(std::unique_ptr<Call> call) {
+  const Target& to = call->target;
   const bool is_remote = is_on_another_node(to);
   const auto kind = is_remote ? remote_kinds_->cached(to.actor) : local_kind_of(to);
   if (!kind) return send_after_lookup(std::move(call));
@@ -182,7 +196,7 @@ bool Calls::is_on_another_node(const Target& target) const {
 
 // The first of the result and the deadline takes the call. Both do so on the connection's loop,
 // because the threads of the cluster must not parse messages.
-void Calls::send_after_lookup(std::unique_ptr<Call> call) const {
+void Calls::send_after_lookup(std::unique_ptr<Call> call) {
   const std::string name = call->target.actor;
   const TimePoint deadline = call->deadline;
   auto post = call->exchange.responder().executor();
@@ -200,12 +214,14 @@ void Calls::send_after_lookup(std::unique_ptr<Call> call) const {
   remote_kinds_->read(name, [resume](Result<const Kind*> kind) { (*resume)(std::move(kind)); });
 }
 
-void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind) const {
+void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind) {
   if (!kind)
     return call->finish(problem(Problem::cluster_unavailable,
                                 "the actor registry does not respond: " + kind.error().message()));
-  auto body = call->parse_for(*kind);
-  send(std::move(call), *kind, std::move(body));
+  continue_parsing(std::move(call), [this, kind = *kind](std::unique_ptr<Call> ready) {
+    auto body = ready->parse_for(kind);
+    send(std::move(ready), kind, std::move(body));
+  });
 }
 
 void Calls::send(std::unique_ptr<Call> call, const Kind* kind, OrProblem<Body> body) const {

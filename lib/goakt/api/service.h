@@ -71,7 +71,7 @@ class Service {
   std::unique_ptr<admin::Access> access_;
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_ = std::make_shared<Counters>();
-  const Calls calls_;
+  Calls calls_;
   Feed feed_;
   // For what would delay calls: readiness and the OpenAPI document.
   net::Loop helper_{{.name = "goakt-api-slow"}};
