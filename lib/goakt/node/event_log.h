@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,9 @@ struct EventRecord {
   std::string reason;
   std::string data{};  // further details as a JSON object, or empty
 };
+
+// Adds an event that has just happened to the log of a node. Thread-safe.
+using AddEvent = std::function<void(std::string_view type, std::string actor, std::string reason)>;
 
 // The most recent events of a node, which readers can list and follow. Thread-safe.
 //

@@ -4,11 +4,14 @@
 #include "goakt/actor/move.h"
 #include "goakt/actor/publish.h"
 #include "goakt/actor/remote.h"
+#include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/remoting.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace goakt::node {
 
@@ -41,6 +44,24 @@ Status register_grains(ActorSystem& system, const Kinds& kinds) {
   for (const Kind* kind : kinds.all())
     if (kind->grain) GOAKT_CHECK(system.register_grain_recipe(*kind->grain));
   return {};
+}
+
+Result<const Kind*> find_kind(const Kinds& kinds, const std::string& name) {
+  if (const Kind* const kind = kinds.find(name)) return kind;
+  const std::string near = nearest(name, kinds.names());
+  return unexpected(
+      Error(ErrorCode::type_not_registered, "no kind \"" + name + "\" is registered here")
+          .with_hint(near.empty() ? "goaktctl kind list" : "did you mean " + near + "?"));
+}
+
+Result<PreparedSpawn> prepare_actor(const Kinds& kinds, const std::string& kind,
+                                    const KindOptions& options) {
+  GOAKT_CHECK(find_kind(kinds, kind));
+  SpawnOptions defaults;
+  GOAKT_TRY(auto recipe, make_actor(kinds, kind, defaults));
+  PreparedSpawn spawn = prepare_spawn(std::move(recipe), std::move(defaults), options);
+  spawn.options.unique = true;
+  return spawn;
 }
 
 Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view name,
@@ -92,6 +113,13 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
     case Kind::leader_changed:
       return publish(system, LeaderChanged{event.node, now});
   }
+}
+
+void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
+                  const Logger& log) {
+  auto& topics = static_cast<cluster::RemoteTopics&>(*client.runtime().ports().topic_relay);
+  if (const Status set = topics.set_peers(client, peers); !set)
+    log.log(LogLevel::warn, "a member gets no published messages", set.error());
 }
 
 }  // namespace goakt::node

@@ -1,9 +1,5 @@
 #include "goakt/node/maintenance.h"
 
-#include "goakt/actor/remote.h"
-#include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
-
 #include <utility>
 
 namespace goakt::node {
@@ -15,14 +11,12 @@ constexpr std::chrono::seconds kMaintenanceInterval{1};
 }  // namespace
 
 Maintenance::Maintenance(Node& node, cluster::PlacementService& placement,
-                         std::shared_ptr<cluster::Store> store, Logger log,
+                         std::shared_ptr<cluster::SharedRules> rules, Logger log,
                          std::function<void()> on_leave)
     : placement_(placement),
-      rules_(std::make_shared<cluster::SharedRules>(store)),
+      rules_(std::move(rules)),
       drainer_(node, placement, *rules_, std::move(log), std::move(on_leave)),
       rebalancer_(node, placement, *rules_) {
-  placement_.open({*node.cluster(), node.remoting()->client(), *store, *rules_,
-                   *RemoteAccess(node.system()).ports().directory, *node.mover()});
   // The first spawns already need both. After a failure, the thread tries again.
   static_cast<void>(rules_->read());
   placement_.announce();
@@ -65,7 +59,6 @@ void Maintenance::close() {
   }
   closed_.notify_all();
   if (thread_.joinable()) thread_.join();
-  placement_.close();
 }
 
 }  // namespace goakt::node

@@ -18,10 +18,11 @@ namespace goakt::node {
 // of its own keeps states and rules current. Thread-safe, except for shut_down().
 class GOAKT_API Maintenance {
  public:
-  // Opens `placement`. The node must have joined a cluster with an actor registry; it and
-  // `placement` must outlive this object. For `on_leave`, see Drainer.
+  // Reads the rules and the states of the members. `placement` must be open; it and the node must
+  // outlive this object. For `on_leave`, see Drainer.
   Maintenance(Node& node, cluster::PlacementService& placement,
-              std::shared_ptr<cluster::Store> store, Logger log, std::function<void()> on_leave);
+              std::shared_ptr<cluster::SharedRules> rules, Logger log,
+              std::function<void()> on_leave);
   ~Maintenance();
   Maintenance(const Maintenance&) = delete;
   Maintenance& operator=(const Maintenance&) = delete;

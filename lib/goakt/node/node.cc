@@ -10,33 +10,25 @@
 #include "goakt/base/log_output.h"
 #include "goakt/base/task_thread.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/cluster/go/departed_go_nodes.h"
-#include "goakt/cluster/go/io/go_successors.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
-#include "goakt/cluster/placement/io/grain_placer.h"
-#include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/cluster/store/io/map_store.h"
-#include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/remoting.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/application.h"
 #include "goakt/node/audit_log.h"
+#include "goakt/node/cluster_services.h"
 #include "goakt/node/hosting.h"
-#include "goakt/node/internal/actor_names.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/database_agreement.h"
 #include "goakt/node/internal/datacenter_setup.h"
-#include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/internal/timed_call.h"
 #include "goakt/node/internal/tracing_setup.h"
+#include "goakt/node/keep_waiting.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
@@ -52,33 +44,8 @@ namespace {
 
 // How long frames that are in flight to other nodes may take when the node stops.
 constexpr std::chrono::seconds kRemotingCloseTimeout{5};
-// How long a node that stops forwards messages to the actors that have moved away. Longer than
-// other nodes cache a name of the distributed map.
-constexpr std::chrono::seconds kForwardingTimeout{6};
 // Same as GoAkt's cluster engine.
 constexpr std::chrono::seconds kLeaveTimeout{5};
-
-std::shared_ptr<cluster::ActorMover> make_mover(
-    ActorSystem& system, PostTask bulk, Remoting& remoting, const ActorNames& names,
-    const std::weak_ptr<const cluster::Membership>& membership, EventLog& events) {
-  cluster::ActorMover::Cluster parts;
-  parts.client = remoting.shared_client();
-  parts.directory = names.directory();
-  parts.store = names.store();
-  parts.peers = [membership] {
-    const auto existing = membership.lock();
-    return existing ? existing->peers() : std::vector<cluster::NodeMeta>();
-  };
-  parts.on_moved = [&events](const std::string& name, std::string text) {
-    events.add({0, SystemClock::instance().wall(), "actor.moved", name, std::move(text)});
-  };
-  return std::make_shared<cluster::ActorMover>(system, std::move(bulk), std::move(parts));
-}
-
-// Requires a cluster with an actor registry.
-cluster::GrainPlacer& grain_placer(ActorSystem& system) {
-  return static_cast<cluster::GrainPlacer&>(*RemoteAccess(system).ports().grains);
-}
 
 // Grains and their children come and go so often that they would displace all other events.
 bool is_worth_recording(const Event& event) {
@@ -133,7 +100,8 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
               open_state_engine(settings, [url] { return url->get(); }));
   }
   const auto agreement = std::make_shared<DatabaseAgreement>(options.log.named("cluster"));
-  if (has_cluster_names(settings))
+  const ClusterMode mode = cluster_mode(settings);
+  if (mode == ClusterMode::registry)
     system_options.state.admit = std::bind_front(&DatabaseAgreement::admit, agreement);
   auto shutdown = std::make_shared<ShutdownState>();
   shutdown->on_failure = options.on_failure;
@@ -160,15 +128,9 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                                                static_cast<std::uint16_t>(system_options.port)),
                                 options.log.named("tracing")));
   system_options.tracer = exporter;
-  ClusterPorts ports;
-  if (has_cluster_names(settings)) {
-    ports.directory = std::make_shared<cluster::ActorDirectory>();
-    ports.grains = std::make_shared<cluster::GrainPlacer>();
-  }
-  if (settings.flag("cluster.enabled"))
-    ports.topic_relay = std::make_shared<cluster::RemoteTopics>(kinds.serializers());
-  GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
-                                                     std::move(system_options), std::move(ports)));
+  GOAKT_TRY(auto system,
+            RemoteAccess::create_system(settings.text("system.name"), std::move(system_options),
+                                        cluster_ports(mode, kinds)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
   std::unique_ptr<Node> node(new Node(
       settings, std::move(kept), std::move(application), std::move(system), std::move(remoting),
@@ -200,35 +162,25 @@ Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
       audit_log_(std::move(audit_log)),
       system_(std::move(system)),
       remoting_(std::move(remoting)),
-      placer_(std::make_shared<cluster::ActorPlacer>(
-          [this](std::string_view name, std::string_view kind, const KindOptions& chosen) {
-            return spawn_here(
-                {.name = std::string(name), .kind = std::string(kind), .options = chosen});
-          })),
       ask_timeout_(settings.duration("system.ask-timeout")),
       birthdate_(SystemClock::instance().wall()),
       reloader_(settings, options_.types,
                 {options_.load_settings, options_.before_reload, options_.after_reload}) {
   register_types(*system_, *kinds_);
-  if (remoting_) {
-    if (has_cluster_names(settings)) {
-      departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
-      placement_ = std::make_shared<cluster::PlacementService>();
-      placement_->states()->change_own([&](cluster::MemberStatus& status) {
-        const auto self = describe_node(settings, remoting_->host(), remoting_->port());
-        status = {.id = self.peers_address(),
-                  .remoting = self.remoting_address(),
-                  .birthdate = birthdate_.time_since_epoch().count(),
-                  .app_version = settings.text("cluster.app-version")};
+  services_ = std::make_unique<ClusterServices>(
+      *system_, *kinds_, settings, birthdate_, options_.log.named("cluster"),
+      [this](std::string_view type, std::string actor, std::string reason) {
+        events_->add({0, SystemClock::instance().wall(), std::string(type), std::move(actor),
+                      std::move(reason)});
       });
-    }
-    remoting_->serve(*system_, *kinds_, *audit_log_, departed_go_nodes_, placement_);
+  if (remoting_) {
+    remoting_->serve(*system_, services_->service_options(), *audit_log_);
     reloader_.set_hook("remoting", [this](const config::Settings&) -> Result<PreparedReload> {
       return remoting_->tls().prepare_reload();
     });
   }
-  datacenters_ =
-      set_up_datacenters(*this, std::move(control_plane), placer_, options_.log.named("dc"));
+  datacenters_ = set_up_datacenters(*this, std::move(control_plane), services_->placer(),
+                                    options_.log.named("dc"));
   if (datacenters_)
     reloader_.set_hook("datacenters",
                        control_plane_reload(*this, kinds_->adapters(), options_.log.named("dc")));
@@ -278,14 +230,9 @@ Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
   if (maintenance_) maintenance_->shut_down();
   if (datacenters_) datacenters_->stop();
-  // They report to the event log.
-  if (relocator_) relocator_->stop();
-  mover_.reset();
-  // The registry and the split-brain resolver report to the event log until then.
-  if (names_) {
-    grain_placer(*system_).close();
-    names_->close();
-  }
+  // The services and the split-brain resolver report to the event log until then.
+  services_->close();
+  if (control_) control_->stop();
   if (cluster_) cluster_->stop();
 }
 
@@ -360,34 +307,31 @@ Status Node::join() {
   GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_->adapters(), *remoting_, *system_,
                                                birthdate_, *store_, options_.log, keep_waiting));
   cluster_ = std::move(joined.membership);
+  control_ = std::move(joined.control);
   peer_finder_ = std::move(joined.peer_finder);
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {
-    database_agreement_->open(cluster_, placement_->states(), remoting_->shared_client());
-    GOAKT_TRY(names_,
-              ActorNames::open(
-                  *store_, *system_, *remoting_, cluster_, birthdate_, placement_->singletons(),
-                  *events_, options_.log.named("cluster"), keep_waiting,
-                  [this, is_on = settings.flag("system.relocation")](const std::string& kind) {
-                    return is_on && kinds_->find(kind) != nullptr;
-                  }));
-    store_->check_replica_count(settings, options_.log.named("cluster"));
+    database_agreement_->open(cluster_, services_->placement().states(),
+                              remoting_->shared_client());
     bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
-    mover_ = make_mover(*system_, bulk_->poster(), *remoting_, *names_, cluster_, *events_);
   }
-  cluster::ActorPlacer::Cluster places{cluster_, remoting_->shared_client(), nullptr};
-  if (names_) {
-    maintenance_ = std::make_unique<Maintenance>(*this, *placement_, names_->store(),
-                                                 options_.log.named("cluster"), options_.on_leave);
-    grain_placer(*system_).open({cluster_, remoting_->shared_client(), names_->store(),
-                                 names_->registry(), placement_->states(), maintenance_->rules()});
-    start_relocator();
-    places.store = names_->store();
-    places.states = placement_->states();
-    places.rules = maintenance_->rules();
+  GOAKT_CHECK(services_->open({.members = cluster_,
+                               .client = remoting_->shared_client(),
+                               .store = store_->store,
+                               .session_ttl = store_->session_ttl,
+                               .resolver = store_->resolver,
+                               .control = control_->poster(),
+                               .bulk = bulk_ ? bulk_->poster() : PostTask(),
+                               .keep_waiting = keep_waiting,
+                               .check_store = [this] { return store_->check_partitions(); }}));
+  if (services_->has_names()) {
+    const Logger log = options_.log.named("cluster");
+    store_->check_replica_count(settings, log);
+    maintenance_ = std::make_unique<Maintenance>(*this, services_->placement(), services_->rules(),
+                                                 log, options_.on_leave);
   }
-  placer_->open(std::move(places));
+  services_->start_placement();
   return {};
 }
 
@@ -409,55 +353,17 @@ Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
                         }};
 }
 
-void Node::start_relocator() {
-  cluster::RelocationService::Cluster options;
-  options.membership = cluster_;
-  options.client = remoting_->shared_client();
-  options.store = names_->store();
-  options.trusts_gossip = store_->map != nullptr;
-  options.directory = names_->directory();
-  options.states = placement_->states();
-  options.rules = maintenance_->rules();
-  options.departed_go_nodes = departed_go_nodes_;
-  if (store_->map) {
-    const auto count = static_cast<std::size_t>(settings().number("cluster.partition-count"));
-    options.partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
-  }
-  options.singletons = placement_->singletons();
-  options.log = options_.log.named("cluster");
-  options.on_event = [this](std::string_view type, std::string subject, std::string text) {
-    events_->add({0, SystemClock::instance().wall(), std::string(type), std::move(subject),
-                  std::move(text)});
-  };
-  relocator_ =
-      std::make_unique<cluster::RelocationService>(*system_, bulk_->poster(), std::move(options));
-  cluster_->on_change([this] { relocator_->wake(); });
-}
-
 Status Node::stop() {
   shutdown_->requested = true;
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();
-  if (relocator_) {
-    relocator_->stop();
-    relocator_->hand_over_singletons();
-  }
-  if (names_)
-    cluster::hand_over_to_go_members(*cluster_, remoting_->client(), *names_->store(),
-                                     options_.log.named("cluster"));
-  if (mover_ && !mover_->close(kForwardingTimeout))
-    options_.log.named("cluster").warn(
-        "this node still forwards messages to actors that have moved; some may be lost");
-  add_error(stopped, system_->stop());
-  placer_->close();
-  if (names_) {
-    grain_placer(*system_).close();
-    names_->close();
-  }
+  services_->hand_over();
+  add_error(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();
   // Same order as GoAkt: the node stays a member until its actors have stopped.
   if (cluster_) cluster_->leave(kLeaveTimeout);
+  if (control_) control_->stop();
   if (store_ && store_->map) store_->map->stop();
   if (remoting_) remoting_->close(kRemotingCloseTimeout);
   add_error(stopped, application_->stop(HookTime::after_actors, *system_));
@@ -489,6 +395,10 @@ bool Node::is_alive() {
   return answer || !answer.error().is(ErrorCode::request_timeout);
 }
 
+cluster::RelocationService* Node::relocator() const {
+  return services_->relocator();
+}
+
 MeteredStore* Node::store() const {
   return store_ ? store_->store.get() : nullptr;
 }
@@ -498,11 +408,11 @@ dmap::MapService* Node::map() const {
 }
 
 std::vector<Pid> Node::singletons() const {
-  return names_ ? names_->directory()->singletons() : std::vector<Pid>();
+  return services_->singletons();
 }
 
 std::uint64_t Node::stopped_duplicates() const {
-  return names_ ? names_->stopped_duplicates() : 0;
+  return services_->stopped_duplicates();
 }
 
 bool Node::is_paused() const {
@@ -511,7 +421,7 @@ bool Node::is_paused() const {
 
 bool Node::is_paused(std::string_view remoting_address) const {
   // Only the users of etcd announce whether they have a session.
-  if (!names_ || store_->map) return false;
+  if (!services_->has_names() || store_->map) return false;
   const auto members = cluster_->members();
   return std::any_of(members.begin(), members.end(), [&](const cluster::MemberInfo& member) {
     return member.node && member.node->remoting_address().text() == remoting_address &&

@@ -33,11 +33,7 @@ class TaskThread;
 }  // namespace goakt
 
 namespace goakt::cluster {
-class ActorMover;
-class ActorPlacer;
-class DepartedGoNodes;
 class Membership;
-class PlacementService;
 class RelocationService;
 }  // namespace goakt::cluster
 
@@ -59,9 +55,9 @@ class TraceExporter;
 
 namespace goakt::node {
 
-class ActorNames;
 class Application;
 class AuditLog;
+class ClusterServices;
 class DatabaseAgreement;
 class Maintenance;
 class MeteredStore;
@@ -212,13 +208,10 @@ class GOAKT_API Node {
   discovery::PeerFinder* peer_finder() const { return peer_finder_.get(); }
 
   // Starts the actors of nodes that have left again. Null if the cluster has no actor registry.
-  cluster::RelocationService* relocator() const { return relocator_.get(); }
+  cluster::RelocationService* relocator() const;
 
   // The connection to the clusters of other datacenters. Null unless datacenter.enabled is set.
   datacenter::Datacenters* datacenters() const { return datacenters_.get(); }
-
-  // Moves running actors to other members. Null if the cluster has no actor registry.
-  cluster::ActorMover* mover() const { return mover_.get(); }
 
   // Cordons, drains and rebalances. Null if the cluster has no actor registry.
   Maintenance* maintenance() const { return maintenance_.get(); }
@@ -310,7 +303,6 @@ class GOAKT_API Node {
   class ShutdownStateHook;
 
   Status join();
-  void start_relocator();
   Result<PreparedReload> prepare_servers(const config::Settings& fresh);
   Result<Pid> spawn_here(const SpawnRequest& request);
   // Finds the actor that has the name of the request, on any node if the cluster has an actor
@@ -338,16 +330,11 @@ class GOAKT_API Node {
   std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;   // set by create()
   std::shared_ptr<DatabaseAgreement> database_agreement_;  // the same
-  const std::shared_ptr<cluster::ActorPlacer> placer_;
-  std::shared_ptr<cluster::DepartedGoNodes>
-      departed_go_nodes_;                               // if the cluster has an actor registry
-  std::unique_ptr<SharedStore> store_;                  // set by start() in a cluster
-  std::shared_ptr<cluster::Membership> cluster_;        // set by start()
-  std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
-  std::unique_ptr<ActorNames> names_;  // set by start() if the cluster has an actor registry
-  std::unique_ptr<TaskThread> bulk_;   // the same; runs the next two
-  std::shared_ptr<cluster::ActorMover> mover_;             // the same
-  std::unique_ptr<cluster::RelocationService> relocator_;  // the same
+  std::unique_ptr<SharedStore> store_;                     // set by start() in a cluster
+  std::shared_ptr<cluster::Membership> cluster_;           // set by start()
+  std::unique_ptr<discovery::PeerFinder> peer_finder_;     // set by start(), reports to cluster_
+  std::unique_ptr<TaskThread> control_;                    // set by start() in a cluster
+  std::unique_ptr<TaskThread> bulk_;  // set by start() if the cluster has an actor registry
   std::atomic<bool> started_{false};
   std::chrono::nanoseconds ask_timeout_;
   const WallTime birthdate_;
@@ -358,9 +345,9 @@ class GOAKT_API Node {
   Attributes attributes_ GOAKT_GUARDED_BY(mutex_);
   std::string awaited_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::shared_ptr<const LogOutput>> logs_ GOAKT_GUARDED_BY(mutex_);
-  std::shared_ptr<cluster::PlacementService> placement_;  // if the cluster has an actor registry
-  std::unique_ptr<Maintenance> maintenance_;              // the same, set by start()
-  std::unique_ptr<Operations> operations_;  // last: running operations use everything above
+  std::unique_ptr<ClusterServices> services_;
+  std::unique_ptr<Maintenance> maintenance_;  // set by start() if the cluster has an actor registry
+  std::unique_ptr<Operations> operations_;    // last: running operations use everything above
 };
 
 }  // namespace goakt::node

@@ -4,12 +4,12 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/store/cluster_name.h"
 #include "goakt/datacenter/datacenters.h"
-#include "goakt/node/internal/actor_names.h"
+#include "goakt/node/cluster_services.h"
+#include "goakt/node/hosting.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
@@ -32,14 +32,6 @@ constexpr std::chrono::milliseconds kNameReleaseTimeout{1'000};
 bool is_no_response(const Error& error) {
   return error.is(ErrorCode::unreachable) || error.is(ErrorCode::connection_lost) ||
          error.is(ErrorCode::request_timeout);
-}
-
-Result<const Kind*> find_kind(const Kinds& kinds, const std::string& name) {
-  if (const Kind* const kind = kinds.find(name)) return kind;
-  const std::string near = nearest(name, kinds.names());
-  return unexpected(
-      Error(ErrorCode::type_not_registered, "no kind \"" + name + "\" is registered here")
-          .with_hint(near.empty() ? "goaktctl kind list" : "did you mean " + near + "?"));
 }
 
 Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
@@ -76,9 +68,11 @@ bool may_exist(const SpawnRequest& request, const Error& error) {
 Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
   GOAKT_CHECK(check_is_no_grain(*kinds_, request));
   GOAKT_CHECK(names::check_user_actor(request.name));
-  if (names_ && request.parent.empty()) GOAKT_CHECK(cluster::check_cluster_name(request.name));
+  if (services_->has_names() && request.parent.empty())
+    GOAKT_CHECK(cluster::check_cluster_name(request.name));
   if (is_bound_here(request)) GOAKT_CHECK(find_kind(*kinds_, request.kind));
-  Status has_place = is_bound_here(request) ? Status() : placer_->check(choice_of(request));
+  Status has_place =
+      is_bound_here(request) ? Status() : services_->placer()->check(choice_of(request));
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
   if (!request.parent.empty()) GOAKT_CHECK(find(request.parent));
@@ -95,10 +89,8 @@ Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
 }
 
 Result<Pid> Node::spawn_here(const SpawnRequest& request) {
-  GOAKT_TRY(const Kind* const kind, find_kind(*kinds_, request.kind));
-  auto [recipe, options] =
-      prepare_spawn(kind->make(kind->defaults), kind->defaults, request.options);
-  options.unique = true;
+  GOAKT_TRY(PreparedSpawn spawn, prepare_actor(*kinds_, request.kind, request.options));
+  auto& [recipe, options] = spawn;
   if (request.parent.empty())
     return system_->spawn_recipe(request.name, std::move(recipe), std::move(options));
   GOAKT_TRY(const Pid parent, find(request.parent));
@@ -124,7 +116,7 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
     if (!existing && !existing.error().is(ErrorCode::actor_not_found)) return pid;
     if (existing) existing = accept_existing(request, *existing);
     if (existing || !existing.error().is(ErrorCode::actor_not_found)) return existing;
-    if (!names_ || !pid.error().is(ErrorCode::actor_already_exists) ||
+    if (!services_->has_names() || !pid.error().is(ErrorCode::actor_already_exists) ||
         SystemClock::instance().now() >= deadline)
       return pid;
   }
@@ -141,9 +133,10 @@ Result<Pid> Node::find_existing(const SpawnRequest& request) {
     return system_->actor_of(request.name + "@" + places->front().id);
   }
   auto here = find(request.full_name());
-  if (here || !names_ || !request.parent.empty() || !here.error().is(ErrorCode::actor_not_found))
+  if (here || !services_->has_names() || !request.parent.empty() ||
+      !here.error().is(ErrorCode::actor_not_found))
     return here;
-  return names_->resolve(request.name, ask_timeout_);
+  return services_->resolve(request.name, ask_timeout_);
 }
 
 Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existing) const {
@@ -184,9 +177,9 @@ Result<Pid> Node::find(std::string_view name, NameMatch match) {
 }
 
 Result<std::optional<std::string>> Node::find_other_node(std::string_view actor) {
-  if (!names_ || names::is_reserved(actor) || find(actor)) return std::nullopt;
+  if (!services_->has_names() || names::is_reserved(actor) || find(actor)) return std::nullopt;
   if (!system_->is_running()) return fail(ErrorCode::actor_system_not_started);
-  auto found = names_->resolve(actor, ask_timeout_);
+  auto found = services_->resolve(actor, ask_timeout_);
   if (!found && found.error().is(ErrorCode::actor_not_found)) return std::nullopt;
   if (!found)
     return unexpected(std::move(found).error().while_doing("finding the node of the actor"));

@@ -1,12 +1,7 @@
 #include "goakt/node/remoting.h"
 
-#include "goakt/actor/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/run_blocking.h"
-#include "goakt/cluster/go/departed_go_nodes.h"
-#include "goakt/cluster/go/go_records.h"
-#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
@@ -164,49 +159,22 @@ std::shared_ptr<Extension> Remoting::extension() const {
   return parts_->for_actors;
 }
 
-void Remoting::serve(ActorSystem& system, const Kinds& kinds, const AuditLog& audit_log,
-                     std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes,
-                     std::shared_ptr<remoting::PlacementHandler> placement) {
+void Remoting::serve(ActorSystem& system, remoting::ServiceOptions options,
+                     const AuditLog& audit_log) {
   const auto dialer = std::make_shared<remoting::SocketDialer>(
       parts_->loops, dialer_options(parts_->settings, parts_->tls));
   remoting::ClientOptions client = client_options(parts_->settings);
-  client.serializers = kinds.serializers();
+  client.serializers = options.serializers;
   parts_->client = std::make_shared<remoting::Client>(system, dialer, client);
   client.max_idle_connections = 0;
   if (client.protocols.protocol == remoting::Protocol::automatic)
     client.protocols.protocol = remoting::Protocol::legacy;
   parts_->unpooled_client = std::make_shared<remoting::Client>(system, dialer, client);
-  remoting::ServiceOptions options;
-  options.serializers = kinds.serializers();
-  options.protocols = client_options(parts_->settings).protocols;
   options.datacenter = datacenter_id(parts_->settings);
-  options.make_actor = std::bind_front(&make_actor, std::cref(kinds));
-  if (parts_->settings.flag("cluster.enabled")) options.kinds = [&kinds] { return kinds.names(); };
-  if (departed_go_nodes)
-    options.on_leaving = [nodes = std::move(departed_go_nodes)](
-                             const auto& node, const auto& actors, const auto& grains) {
-      nodes->add(cluster::NodeAddress(node), actors, grains);
-    };
-  if (auto directory = std::static_pointer_cast<cluster::ActorDirectory>(
-          RemoteAccess(system).ports().directory)) {
-    options.has_joined = [directory] { return directory->store() != nullptr; };
-    options.release_go_records = [directory](const auto& node, const auto& actors,
-                                             const auto& grains) -> Status {
-      const auto store = directory->store();
-      if (!store) return fail(ErrorCode::cluster_quorum, "this node has not joined the cluster");
-      return coro::run_blocking<void>([&](coro::Strand& strand) {
-        return cluster::release_go_records({strand, *store}, cluster::NodeAddress(node), actors,
-                                           grains);
-      });
-    };
-  }
   options.on_change = [&audit_log](const remoting::ChangeRecord& change) {
     write_audit_line(audit_log, change);
   };
   options.client = parts_->client;
-  options.placement = std::move(placement);
-  options.max_frame_size =
-      static_cast<std::uint32_t>(parts_->settings.number("remoting.max-frame-size"));
   parts_->service = std::make_shared<remoting::Service>(system, std::move(options));
   remoting::handle_admin_requests(
       parts_->service->handlers(),

@@ -6,7 +6,6 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/kinds.h"
 #include "goakt/remoting/admin_request.h"
 
 #include <chrono>
@@ -21,13 +20,9 @@ namespace goakt {
 class Extension;
 }
 
-namespace goakt::cluster {
-class DepartedGoNodes;
-}
-
 namespace goakt::remoting {
 class Client;
-class PlacementHandler;
+struct ServiceOptions;
 }  // namespace goakt::remoting
 
 namespace goakt::node {
@@ -56,11 +51,10 @@ class GOAKT_API Remoting {
   // the system that is passed to serve().
   std::shared_ptr<Extension> extension() const;
 
-  // Starts to answer requests of other nodes. Requests that change this node are recorded in
-  // `audit_log`. All arguments must outlive this object. Call it once.
-  void serve(ActorSystem& system, const Kinds& kinds, const AuditLog& audit_log,
-             std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes,
-             std::shared_ptr<remoting::PlacementHandler> placement);
+  // Starts to answer requests of other nodes, with its own client in `options`. Requests that
+  // change this node are recorded in `audit_log`. The references must outlive this object. Call it
+  // once.
+  void serve(ActorSystem& system, remoting::ServiceOptions options, const AuditLog& audit_log);
 
   // Sets the handler of requests that other nodes forward to the admin API of this one. An empty
   // handler removes it; after that, no call of it is running. Without a handler, such a request

@@ -31,7 +31,7 @@ inline constexpr MachineId kEtcd = 0;
 inline constexpr std::chrono::seconds kEtcdLease{10};
 
 // A node with the real cores of gossip, the map, the split-brain resolver, the registry, the
-// placer, the mover and the relocator. It connects them as node::Node and node::ActorNames do.
+// placer, the mover and the relocator. It connects them as node::ClusterServices does.
 class Node final : public Machine {
  public:
   struct Options {
@@ -110,7 +110,7 @@ class Node final : public Machine {
   void on_event(const goakt::gossip::MemberEvent& event);
   void on_resolver_state(const cluster::SplitBrainStatus& status);
 
-  // As node::ActorNames does, through the metadata of gossip.
+  // As node::ClusterServices does, through the metadata of gossip.
   void announce_store();
 
   void start_relocator();

@@ -199,6 +199,17 @@ TEST_CASE("the actors and singletons of a crashed node start on other nodes") {
   });
 }
 
+TEST_CASE("a test cluster publishes the start of a relocation, as goaktd does") {
+  TestCluster cluster(1, {}, box_office);
+  spawn_echo(cluster, 2);
+  const auto events = cluster.node(0).system().subscribe(
+      {.filter = goakt::only_events<goakt::RelocationStarted>()});
+  REQUIRE(events);
+  cluster.crash(2);
+  cluster.run_until([&] { return cluster.node_of("echo").has_value(); });
+  CHECK((*events)->next().has_value());
+}
+
 TEST_CASE("a partition separates nodes, which keep their actors, until it is healed") {
   TestCluster cluster(1, {}, box_office);
   spawn_echo(cluster, 0);

@@ -1,10 +1,9 @@
 #include "goakt/node/internal/clustering.h"
 
-#include "goakt/actor/remote.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/topics/remote_topics.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/node/hosting.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
@@ -79,7 +78,10 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
                                    Remoting& remoting, ActorSystem& system, WallTime birthdate,
                                    const SharedStore& store, const Logger& log,
                                    KeepWaiting keep_waiting) {
+  JoinedCluster joined;
+  joined.control = std::make_unique<TaskThread>("goakt-control", ThreadRole::control);
   cluster::MembershipOptions options;
+  options.control = joined.control->poster();
   options.node = describe_node(settings, remoting.host(), remoting.port());
   options.birthdate = birthdate;
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
@@ -94,17 +96,14 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.keep_waiting = std::move(keep_waiting);
   options.on_event = std::bind_front(&report_membership, std::ref(system));
   const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
-  options.on_peers =
-      [client = remoting.shared_client(), log = options.log, is_go,
-       warnings = warnings_beside_go(settings, options.server_tls != nullptr),
-       has_warned = std::make_shared<std::atomic<bool>>(false),
-       topics = std::static_pointer_cast<cluster::RemoteTopics>(
-           RemoteAccess(system).ports().topic_relay)](const std::vector<cluster::NodeMeta>& peers) {
-        if (const Status set = topics->set_peers(*client, peers); !set)
-          log.log(LogLevel::warn, "a member gets no published messages", set.error());
-        if (std::ranges::none_of(peers, is_go) || has_warned->exchange(true)) return;
-        for (const std::string& remedy : warnings) log.warn("a member runs GoAkt (Go); " + remedy);
-      };
+  options.on_peers = [client = remoting.shared_client(), log = options.log, is_go,
+                      warnings = warnings_beside_go(settings, options.server_tls != nullptr),
+                      has_warned = std::make_shared<std::atomic<bool>>(false)](
+                         const std::vector<cluster::NodeMeta>& peers) {
+    report_peers(*client, peers, log);
+    if (std::ranges::none_of(peers, is_go) || has_warned->exchange(true)) return;
+    for (const std::string& remedy : warnings) log.warn("a member runs GoAkt (Go); " + remedy);
+  };
   auto opened = cluster::Membership::open(std::move(options));
   if (!opened && opened.error().is(ErrorCode::address_in_use)) {
     return unexpected(
@@ -112,7 +111,6 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
             .with_hint("other members expect this port, so no other one is taken: "
                        "configure a free port, or stop the program that uses this one"));
   }
-  JoinedCluster joined;
   GOAKT_TRY(joined.membership, std::move(opened));
   GOAKT_TRY(joined.peer_finder,
             find_peers(settings, adapters, remoting.host(), log, *joined.membership));

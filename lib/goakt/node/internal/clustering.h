@@ -4,12 +4,13 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/adapters.h"
-#include "goakt/node/internal/keep_waiting.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/keep_waiting.h"
 #include "goakt/node/remoting.h"
 
 #include <cstdint>
@@ -24,7 +25,8 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
 
 struct JoinedCluster {
   std::unique_ptr<cluster::Membership> membership;
-  // Reports to `membership`, so it must be destroyed first.
+  // These use `membership`, so they must be destroyed first.
+  std::unique_ptr<TaskThread> control;  // the control executor of the node
   std::unique_ptr<discovery::PeerFinder> peer_finder;
 };
 

@@ -129,6 +129,15 @@ void SharedStore::check_replica_count(const config::Settings& settings, const Lo
            {{"configured", wanted}, {"leader", status.coordinator}, {"copies", copies}});
 }
 
+Status SharedStore::check_partitions() const {
+  const dmap::MapStatus status = map ? map->status() : dmap::MapStatus();
+  if (status.other_partitions == 0) return {};
+  const std::string number = std::to_string(status.other_partitions);
+  return unexpected(Error(ErrorCode::invalid_argument,
+                          "cluster.partition-count: the other members have " + number)
+                        .with_hint("set cluster.partition-count = " + number + " on this node"));
+}
+
 Status SharedStore::check(const config::Settings& settings) {
   if (!uses_etcd(settings)) return {};
   const EtcdCredentials credentials(settings);

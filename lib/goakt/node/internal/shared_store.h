@@ -43,6 +43,9 @@ struct SharedStore {
   // far as the number of members shows that. Call it when the node has its partitions. Blocks.
   void check_replica_count(const config::Settings& settings, const Logger& log) const;
 
+  // Fails if this node cannot take part in the distributed map of the other members.
+  [[nodiscard]] Status check_partitions() const;
+
   // Reads from the server of the store, if it has one.
   [[nodiscard]] static Status check(const config::Settings& settings);
 };

@@ -32,7 +32,7 @@ void give_up_actors(ActorSystem& system) {
 void ActorPause::set_deadline(Reason reason, TimePoint deadline) {
   MutexLock lock(mutex_);
   deadlines_[static_cast<std::size_t>(reason)] = deadline;
-  RemoteAccess(system_).pause_actors_at(std::min(deadlines_[0], deadlines_[1]));
+  RemoteAccess(system_).pause_actors_at(std::ranges::min(deadlines_));
 }
 
 cluster::SplitBrainOptions split_brain_options(const config::Settings& settings) {
@@ -49,13 +49,14 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings)
 }
 
 std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    EventLog& events, Logger log) {
-  return [&system, &events, is_paused = std::make_shared<bool>(false),
+                                                                    AddEvent add_event,
+                                                                    Logger log) {
+  return [&system, add_event = std::move(add_event), is_paused = std::make_shared<bool>(false),
           log = std::move(log)](const cluster::SplitBrainStatus& status) {
     const bool was_paused = std::exchange(*is_paused, !status.runs_actors());
     const auto report = [&](LogLevel level, const char* type, const char* text) {
       log.log(level, text, {{"detail", status.describe()}});
-      events.add({0, SystemClock::instance().wall(), type, "", status.describe()});
+      add_event(type, "", status.describe());
     };
     if (status.state == cluster::ResolverState::paused) {
       report(LogLevel::error, "split-brain.paused", "the cluster is split; actors are paused");

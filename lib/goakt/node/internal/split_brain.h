@@ -14,10 +14,10 @@
 
 namespace goakt::node {
 
-// Pauses the actors of a node at the earlier of two deadlines. Thread-safe.
+// Pauses the actors of a node at the earliest of several deadlines. Thread-safe.
 class ActorPause {
  public:
-  enum class Reason : std::uint8_t { store, split_brain };
+  enum class Reason : std::uint8_t { store, split_brain, halted };
 
   explicit ActorPause(ActorSystem& system) : system_(system) {}
 
@@ -26,16 +26,16 @@ class ActorPause {
  private:
   ActorSystem& system_;
   Mutex mutex_;
-  std::array<TimePoint, 2> deadlines_ GOAKT_GUARDED_BY(mutex_) = {TimePoint::max(),
-                                                                  TimePoint::max()};
+  std::array<TimePoint, 3> deadlines_ GOAKT_GUARDED_BY(mutex_) = {
+      TimePoint::max(), TimePoint::max(), TimePoint::max()};
 };
 
 // Reads cluster.split-brain.*.
 cluster::SplitBrainOptions split_brain_options(const config::Settings& settings);
 
 // Returns the function that reports the decisions of the resolver, and stops the actors of a side
-// that has lost. `system` and `events` must exist until the resolver has been left.
+// that has lost. `system` must exist until the resolver has been left.
 std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    EventLog& events, Logger log);
+                                                                    AddEvent add_event, Logger log);
 
 }  // namespace goakt::node

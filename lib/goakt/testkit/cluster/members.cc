@@ -45,6 +45,8 @@ std::vector<cluster::MembershipEvent> Members::update() {
       std::ranges::find(all, cluster::MemberHealth::working, &cluster::MemberInfo::health);
   if (oldest != all.end() && std::exchange(leader_, oldest->id) != oldest->id)
     events.push_back({Kind::leader_changed, leader_});
+  if (!events.empty())
+    for (const auto& listener : listeners_) listener();
   return events;
 }
 
@@ -55,10 +57,11 @@ std::vector<cluster::NodeMeta> Members::peers() const {
   return nodes;
 }
 
-std::vector<cluster::NodeAddress> Members::peer_addresses() const {
-  std::vector<cluster::NodeAddress> addresses;
-  for (const cluster::NodeMeta& peer : peers()) addresses.push_back(peer.remoting_address());
-  return addresses;
+void Members::announce_store(std::string store) {
+  const auto own = running_.find(self_);
+  if (own == running_.end()) return;  // It has crashed.
+  own->second.node->goaktd->store = std::move(store);
+  known_.at(self_).info.node = own->second.node;
 }
 
 std::vector<cluster::MemberInfo> Members::members() const {

@@ -4,8 +4,10 @@
 #include "goakt/testkit/cluster/world.h"
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace goakt::testkit {
@@ -18,19 +20,22 @@ class Members final : public cluster::MemberList {
   using Running = std::map<Machine, cluster::MemberInfo>;
 
   // `world` and `running` must outlive it.
-  Members(const World& world, const Running& running, Machine self, std::size_t quorum)
+  Members(const World& world, Running& running, Machine self, std::size_t quorum)
       : world_(world), running_(running), self_(self), quorum_(quorum) {}
 
   // Returns what has changed since the last call.
   std::vector<cluster::MembershipEvent> update();
 
-  // Returns the other members that are present.
-  std::vector<cluster::NodeMeta> peers() const;
-  std::vector<cluster::NodeAddress> peer_addresses() const;
-
+  std::vector<cluster::NodeMeta> peers() const override;
   std::vector<cluster::MemberInfo> members() const override;
 
   bool has_quorum() const override { return peers().size() + 1 >= quorum_; }
+
+  void on_change(std::function<void()> listener) override {
+    listeners_.push_back(std::move(listener));
+  }
+
+  void announce_store(std::string store) override;
 
  private:
   struct Member {
@@ -39,11 +44,12 @@ class Members final : public cluster::MemberList {
   };
 
   const World& world_;
-  const Running& running_;
+  Running& running_;
   const Machine self_;
   const std::size_t quorum_;
   std::map<Machine, Member> known_;
   std::string leader_;
+  std::vector<std::function<void()>> listeners_;
 };
 
 }  // namespace goakt::testkit

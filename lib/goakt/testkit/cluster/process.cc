@@ -1,18 +1,14 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/actor/prepared_spawn.h"
 #include "goakt/actor/remote.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/base/host_port.h"
-#include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
-#include "goakt/cluster/placement/io/grain_placer.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
-#include "goakt/cluster/placement/relocator.h"
-#include "goakt/cluster/topics/remote_topics.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/application.h"
+#include "goakt/node/cluster_services.h"
 #include "goakt/node/hosting.h"
 #include "goakt/node/system_options.h"
 #include "goakt/remoting/client.h"
@@ -29,25 +25,11 @@ namespace goakt::testkit {
 namespace {
 
 constexpr std::uint16_t kRemotingPort = 50052;
-constexpr std::uint16_t kPeersPort = 3320;
-// What a member announces while it has a session.
-constexpr const char* kStoreName = "etcd";
+// The time in which gossip spreads a change.
+constexpr std::chrono::milliseconds kGossipInterval{500};
 
 std::string host_of(Machine machine) {
   return "10.0.0." + std::to_string(machine + 1);
-}
-
-cluster::MemberInfo describe_member(Machine machine, const config::Settings& settings,
-                                    WallTime birthdate) {
-  cluster::NodeMeta node{.system = settings.text("system.name"),
-                         .host = host_of(machine),
-                         .peers_port = kPeersPort,
-                         .remoting_port = kRemotingPort,
-                         .roles = settings.list("cluster.roles"),
-                         .goaktd = cluster::NodeMeta::Mark()};
-  node.goaktd->store = kStoreName;
-  std::ranges::sort(node.roles);
-  return {.id = node.peers_address(), .since = birthdate, .node = node, .birthdate = birthdate};
 }
 
 }  // namespace
@@ -82,10 +64,7 @@ Process::Process(Site& site, Machine machine)
       machine_(machine),
       log_(site.options.log.named("node-" + std::to_string(machine))),
       birthdate_(site.world.clock().wall()),
-      to_servers_(std::make_shared<Channel>(site.world, machine, kServers)),
-      store_(site.servers.connect_store(to_servers_)),
-      directory_(std::make_shared<cluster::ActorDirectory>()),
-      grains_(std::make_shared<cluster::GrainPlacer>()) {}
+      to_servers_(std::make_shared<Channel>(site.world, machine, kServers)) {}
 
 Process::~Process() = default;
 
@@ -107,12 +86,7 @@ Status Process::start() {
   GOAKT_CHECK(load_plugin());
   GOAKT_CHECK(create_system());
   open_remoting();
-  GOAKT_CHECK(open_registry());
-  site_.running[machine_] = describe_member(machine_, settings_, birthdate_);
-  update_members();
-  open_placement();
-  sockets_->listen(address_of(machine_),
-                   [this](auto transport) { service_->accept(std::move(transport)); });
+  GOAKT_CHECK(join());
   if (std::ranges::any_of(kinds_.all(), [](const Kind* kind) { return kind->durable.has_value(); }))
     state_client(kit_->system())->start_polling();
   return {};
@@ -139,18 +113,6 @@ Status Process::load_plugin() {
 }
 
 Status Process::create_system() {
-  const auto quorum = static_cast<std::size_t>(settings_.number("cluster.minimum-peers-quorum"));
-  members_ = std::make_shared<Members>(site_.world, site_.running, machine_, quorum);
-  topics_ = std::make_shared<cluster::RemoteTopics>(kinds_.serializers());
-  placer_ =
-      std::make_shared<cluster::ActorPlacer>([this](std::string_view name, std::string_view kind,
-                                                    const KindOptions& requested) -> Result<Pid> {
-        SpawnOptions defaults;
-        GOAKT_TRY(auto recipe, node::make_actor(kinds_, kind, defaults));
-        PreparedSpawn spawn = prepare_spawn(std::move(recipe), std::move(defaults), requested);
-        spawn.options.unique = true;
-        return kit_->system().spawn_recipe(name, std::move(spawn.recipe), std::move(spawn.options));
-      });
   GOAKT_TRY(SystemOptions options, node::system_options(settings_));
   options.logger = log_;
   options.host = host_of(machine_);
@@ -164,13 +126,15 @@ Status Process::create_system() {
     of_kit.on_failure = [this, report = of_kit.on_failure](const Pid& actor, const Error& error) {
       if (is_up()) report(actor, error);
     };
-    ClusterPorts ports;
-    ports.directory = directory_;
-    ports.grains = grains_;
-    ports.topic_relay = topics_;
+    ClusterPorts ports = node::cluster_ports(node::ClusterMode::registry, kinds_);
     GOAKT_TRY(auto system, RemoteAccess::create_system(settings_.text("system.name"),
                                                        std::move(of_kit), std::move(ports)));
-    RemoteAccess(*system).set_placer(placer_);
+    services_ = std::make_unique<node::ClusterServices>(
+        *system, kinds_, settings_, birthdate_, log_,
+        [this](std::string_view type, const std::string& actor, const std::string& reason) {
+          log_.debug(type, {{"actor", actor}, {"reason", reason}});
+        });
+    RemoteAccess(*system).set_placer(services_->placer());
     node::register_types(*system, kinds_);
     return system;
   };
@@ -185,74 +149,32 @@ void Process::open_remoting() {
   remoting::ClientOptions client = node::client_options(settings_);
   client.serializers = kinds_.serializers();
   client_ = std::make_shared<remoting::Client>(kit_->system(), sockets_, client);
-  remoting::ServiceOptions options;
-  options.serializers = client.serializers;
-  options.make_actor = std::bind_front(&node::make_actor, std::cref(kinds_));
-  options.kinds = [this] { return kinds_.names(); };
+  remoting::ServiceOptions options = services_->service_options();
   options.client = client_;
-  options.max_frame_size = client.max_frame_size;
-  options.protocols = client.protocols;
   service_ = std::make_unique<remoting::Service>(kit_->system(), std::move(options));
+  sockets_->listen(address_of(machine_),
+                   [this](auto transport) { service_->accept(std::move(transport)); });
 }
 
-Status Process::open_registry() {
-  cluster::RegistryOptions options;
-  options.node = cluster::NodeAddress(address_of(machine_));
-  options.birthdate = birthdate_;
-  options.ttl = settings_.duration("cluster.etcd.ttl");
-  options.members = [this] { return members_->peer_addresses(); };
-  options.on_deadline = [this](TimePoint deadline) {
-    if (!is_halted_) RemoteAccess(kit_->system()).pause_actors_at(deadline);
-  };
-  options.on_suspended = [this] { announce_session(false); };
-  options.on_resumed = [this] { announce_session(true); };
-  options.on_lost = [this](const std::string& name) { node::give_up_name(kit_->system(), name); };
-  registry_ = cluster::Registry::create(*store_, RemoteAccess(kit_->system()).clock(), options);
-  const auto started = std::make_shared<std::optional<Status>>();
-  registry_->start([started](Status status) { started->emplace(std::move(status)); });
-  tick();
-  // The registry has a timeout of its own.
-  site_.world.run_until([&] { return started->has_value(); }, Duration::max());
-  GOAKT_CHECK(std::move(**started));
-  cluster::ActorDirectory::Options names;
-  names.has_quorum = [this] { return members_->has_quorum(); };
-  names.is_relocatable = [this](const std::string& kind) {
-    return settings_.flag("system.relocation") && kinds_.find(kind) != nullptr;
-  };
-  names.store = store_;
-  names.members.present = [this, self = options.node] {
-    std::vector<cluster::NodeAddress> nodes = members_->peer_addresses();
-    nodes.push_back(self);
-    return nodes;
-  };
-  directory_->open(kit_->system(), client_, registry_, std::move(names));
+Status Process::join() {
+  // It takes time, so that no two processes have the same birthdate.
+  site_.world.run_until([] { return false; }, site_.world.latency());
+  const cluster::NodeMeta& self = services_->self();
+  site_.running[machine_] = {
+      .id = self.peers_address(), .since = birthdate_, .node = self, .birthdate = birthdate_};
+  const auto quorum = static_cast<std::size_t>(settings_.number("cluster.minimum-peers-quorum"));
+  members_ = std::make_shared<Members>(site_.world, site_.running, machine_, quorum);
+  update_members();
+  const PostTask executor = std::bind_front(&Process::post, this);
+  post_repeatedly(executor, kGossipInterval, [this] { update_members(); });
+  GOAKT_CHECK(services_->open({.members = members_,
+                               .client = client_,
+                               .store = site_.servers.connect_store(to_servers_),
+                               .session_ttl = settings_.duration("cluster.etcd.ttl"),
+                               .control = executor,
+                               .bulk = executor}));
+  services_->start_placement();
   return {};
-}
-
-void Process::open_placement() {
-  const auto states = std::make_shared<cluster::MemberStates>();
-  states->change_own([this](cluster::MemberStatus& own) {
-    own.id = site_.running.at(machine_).id;
-    own.remoting = cluster::NodeAddress(address_of(machine_));
-  });
-  const auto rules = std::make_shared<cluster::SharedRules>(store_);
-  grains_->open({members_, client_, store_, registry_, states, rules});
-  placer_->open({members_, client_, store_, states, rules});
-  cluster::RelocatorOptions options;
-  options.view = [this, states] {
-    return cluster::ClusterView{cluster::known_members(*members_, states.get()),
-                                members_->has_quorum()};
-  };
-  options.rules = std::bind_front(&cluster::SharedRules::cached, rules);
-  options.max_batch_bytes = client_->max_batch_bytes();
-  options.activate_grain = [this](const GrainId& id) {
-    client_->runtime().tell(id, Message::make<ActivateGrain>(), {});
-  };
-  options.log = log_;
-  peers_ = std::make_unique<cluster::RemotePeers>(*client_);
-  relocator_ = std::make_unique<cluster::Relocator>(client_->runtime().clock(),
-                                                    std::bind_front(&World::after, &site_.world),
-                                                    *store_, *peers_, std::move(options));
 }
 
 Status Process::run_start_hooks() {
@@ -261,24 +183,22 @@ Status Process::run_start_hooks() {
 
 // -- While it runs
 
-void Process::tick() {
-  if (!is_up()) return;
-  update_members();
-  registry_->tick();
-  site_.world.after(registry_->tick_interval(), [this] { tick(); });
+void Process::post(Duration delay, std::function<void()> task) {
+  site_.world.after(delay, [this, task = std::move(task)] {
+    if (is_up()) task();
+  });
 }
 
 void Process::update_members() {
   const std::vector<cluster::MembershipEvent> events = members_->update();
-  if (events.empty()) return;
-  static_cast<void>(topics_->set_peers(*client_, members_->peers()));  // All addresses are valid.
+  if (!events.empty()) node::report_peers(*client_, members_->peers(), log_);
   for (const auto& event : events) node::report_membership(kit_->system(), event);
-  if (relocator_) relocator_->wake();
 }
 
-void Process::announce_session(bool has_session) {
-  if (const auto own = site_.running.find(machine_); own != site_.running.end())
-    own->second.node->goaktd->store = has_session ? kStoreName : "";
+void Process::move(std::vector<std::string> names, Machine target,
+                   std::function<void(Result<std::vector<Status>>)> done) {
+  services_->mover().begin_move(std::move(names), *site_.running.at(target).node, {},
+                                std::move(done));
 }
 
 bool Process::is_paused() const {
@@ -286,20 +206,18 @@ bool Process::is_paused() const {
 }
 
 void Process::halt() {
-  is_halted_ = true;
-  RemoteAccess(kit_->system()).pause_actors_at(TimePoint::min());
+  services_->halt();
 }
 
 // -- End
 
 Status Process::prepare_stop() {
-  relocator_->close();
+  services_->relocator()->stop();
   return application_->stop(HookTime::before_drain, kit_->system());
 }
 
 Status Process::stop() {
-  placer_->close();
-  Status stopped = kit_->system().stop().and_then(
+  Status stopped = services_->stop().and_then(
       [this] { return application_->stop(HookTime::after_actors, kit_->system()); });
   crash();
   return stopped;
@@ -315,13 +233,8 @@ void Process::crash() {
   site_.world.remove(system);
   if (system.is_running()) halt();  // Otherwise some would handle further messages.
   if (sockets_) sockets_->close();
-  if (relocator_) relocator_->close();
-  placer_->close();
-  // The actors cannot simply be dropped, because they own memory.
-  static_cast<void>(system.stop());
-  grains_->close();
-  directory_->close();
-  if (registry_) registry_->close();
+  // The actors cannot simply be dropped, because they own memory. None of this leaves the process.
+  static_cast<void>(services_->stop());
   if (service_) service_->close();
   if (client_) client_->close(Duration::zero());
 }

@@ -11,24 +11,17 @@
 #include "goakt/testkit/test_run.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
-
-namespace goakt::cluster {
-class ActorDirectory;
-class ActorPlacer;
-class GrainPlacer;
-class Registry;
-class Relocator;
-class RemotePeers;
-class RemoteTopics;
-}  // namespace goakt::cluster
+#include <vector>
 
 namespace goakt::node {
 class Application;
-}
+class ClusterServices;
+}  // namespace goakt::node
 
 namespace goakt::remoting {
 class Client;
@@ -58,7 +51,8 @@ struct Site {
 // Returns HOST:PORT of the node's remoting.
 std::string address_of(Machine machine);
 
-// A node from one start to its crash or stop. It connects the same parts as node::Node does.
+// A node from one start to its crash or stop. It runs the node::ClusterServices of goaktd on the
+// simulated network, servers, membership and clock.
 //
 // It must exist until the world is closed: events refer to it, and the test may keep its handles.
 // The functions that return a Status run the world while they wait.
@@ -80,8 +74,14 @@ class Process {
   // Notices members that have joined or failed.
   void update_members();
 
-  // Requires that start() has succeeded.
+  // These three require that start() has succeeded.
   TestKit& kit() { return *kit_; }
+
+  node::ClusterServices& services() { return *services_; }
+
+  // Begins a live move of top-level actors to a node that is up. See cluster::Mover::move().
+  void move(std::vector<std::string> names, Machine target,
+            std::function<void(Result<std::vector<Status>>)> done);
 
   bool is_up() const { return !time_since_crash_; }
 
@@ -96,10 +96,9 @@ class Process {
   [[nodiscard]] Status load_plugin();
   [[nodiscard]] Status create_system();
   void open_remoting();
-  [[nodiscard]] Status open_registry();
-  void open_placement();
-  void announce_session(bool has_session);
-  void tick();
+  [[nodiscard]] Status join();
+  // Both executors of the cluster.
+  void post(Duration delay, std::function<void()> task);
   void sleep(Duration duration);
 
   Site& site_;
@@ -107,26 +106,18 @@ class Process {
   const Logger log_;
   const WallTime birthdate_;
   const std::shared_ptr<Channel> to_servers_;
-  const std::shared_ptr<cluster::Store> store_;
-  const std::shared_ptr<cluster::ActorDirectory> directory_;
-  const std::shared_ptr<cluster::GrainPlacer> grains_;
   // The system of a crashed process stops in a time of its own, without the world.
   std::optional<Duration> time_since_crash_;
-  bool is_halted_ = false;
   Kinds kinds_;
   config::Settings settings_;
   std::unique_ptr<node::Application> application_;
   std::shared_ptr<Members> members_;
-  std::shared_ptr<cluster::RemoteTopics> topics_;
-  std::shared_ptr<cluster::ActorPlacer> placer_;
   std::unique_ptr<TestKit> kit_;
   // These use the system of the kit.
   std::shared_ptr<Sockets> sockets_;
   std::shared_ptr<remoting::Client> client_;
   std::unique_ptr<remoting::Service> service_;
-  std::shared_ptr<cluster::Registry> registry_;
-  std::unique_ptr<cluster::RemotePeers> peers_;
-  std::unique_ptr<cluster::Relocator> relocator_;
+  std::unique_ptr<node::ClusterServices> services_;
 };
 
 }  // namespace goakt::testkit

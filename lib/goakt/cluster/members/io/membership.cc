@@ -4,7 +4,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/join_policy.h"
@@ -149,8 +148,6 @@ class Membership::Impl {
 
   const std::string& id() const { return id_; }
 
-  PostTask control() const { return control_.poster(); }
-
   std::size_t quorum() const { return options_.quorum; }
 
   SplitBrainResolver* resolver() const { return options_.resolver.get(); }
@@ -222,7 +219,6 @@ class Membership::Impl {
   const MembershipOptions options_;
   const std::string id_;
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
-  TaskThread control_{"goakt-control", ThreadRole::control};
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
   // Constant after open(). Null if partial failures are only reported.
@@ -286,7 +282,7 @@ Status Membership::Impl::start_service() {
       options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
   if (monitors_links) service.on_request = [this](const auto& request) { on_request(request); };
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
-  if (resolver_link_) resolver_link_->start(*service_, control());
+  if (resolver_link_) resolver_link_->start(*service_, options_.control);
   if (monitors_links) start_link_monitor();
   return {};
 }
@@ -297,7 +293,7 @@ void Membership::Impl::start_link_monitor() {
                              .quorum = options_.quorum,
                              .view = [this] { return link_view(); }};
   MutexLock lock(mutex_);
-  links_ = std::make_unique<LinkService>(*service_, control(), std::move(options),
+  links_ = std::make_unique<LinkService>(*service_, options_.control, std::move(options),
                                          [this](const auto& status) { on_link_status(status); });
   changed_.notify_all();
 }
@@ -613,7 +609,6 @@ void Membership::Impl::stop() {
   }
   changed_.notify_all();
   if (join_thread_.joinable()) join_thread_.join();
-  control_.stop();
   if (links_) links_->stop();
   if (resolver_link_) resolver_link_->stop();
   if (service_) service_->stop();
@@ -705,10 +700,6 @@ void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {
 
 void Membership::announce_store(std::string store) {
   impl_->announce_store(std::move(store));
-}
-
-PostTask Membership::control() const {
-  return impl_->control();
 }
 
 const std::string& Membership::id() const noexcept {

@@ -73,6 +73,9 @@ struct MembershipOptions {
   std::shared_ptr<dmap::MapService> map = nullptr;
   // Gets the members, and exchanges its heartbeats through gossip. Null: the cluster has none.
   std::shared_ptr<SplitBrainResolver> resolver = nullptr;
+  // The control executor of the node, for the timers of the resolver and the link monitor. Required
+  // with a resolver. It must drop its tasks before the membership is destroyed.
+  PostTask control = {};
   // Replaces the protocol settings of GoAkt, for tests.
   std::optional<gossip::Config> profile = {};
   Logger log = {};
@@ -120,14 +123,22 @@ struct MemberInfo {
 GOAKT_API void set_health(std::vector<MemberInfo>& members,
                           const std::vector<std::string>& split_off = {});
 
-// What placement needs to know about the members. In a TestCluster, it does not come from gossip.
+// What names and placement need of the membership. In a TestCluster, it does not come from gossip.
 class GOAKT_API MemberList {
  public:
   virtual ~MemberList() = default;
 
   // Returns all known members, the oldest first. May block.
   virtual std::vector<MemberInfo> members() const = 0;
+  // Returns the other members that are present. Omits those with invalid metadata. Does not block.
+  virtual std::vector<NodeMeta> peers() const = 0;
   virtual bool has_quorum() const = 0;
+
+  // Adds a function that is called after each MembershipEvent. It must not block.
+  virtual void on_change(std::function<void()> listener) = 0;
+  // Tells the other members in which store this node registers the names of its actors; empty if in
+  // none.
+  virtual void announce_store(std::string store) = 0;
 };
 
 // This node's membership of the cluster. The leader is the oldest member that is present and, if
@@ -159,22 +170,15 @@ class GOAKT_API Membership final : public MemberList {
   // Stops gossip without notifying other members; they will detect a failure.
   void stop();
 
-  // Adds a function that is called after each MembershipOptions::on_event, under the same
-  // conditions.
-  void on_change(std::function<void()> listener);
+  // The listener is called after MembershipOptions::on_event, under the same conditions.
+  void on_change(std::function<void()> listener) override;
 
   // Replaces the seeds. Members that are present remain so.
   void set_seeds(const std::vector<net::Endpoint>& seeds);
 
-  // Tells the other members in which store this node registers the names of its actors; empty if in
-  // none. Omitted if the node's metadata has no room for it. Not for clusters with a distributed
-  // map, which can have Go members: they close their connections to a member whose metadata
-  // changes.
-  void announce_store(std::string store);
-
-  // The control executor of this node, which runs the timers of the lease, the split-brain resolver
-  // and the link monitor until stop(). Its tasks must be short, and have ThreadRole::control.
-  PostTask control() const;
+  // Omitted if the node's metadata has no room for it. Not for clusters with a distributed map,
+  // which can have Go members: they close their connections to a member whose metadata changes.
+  void announce_store(std::string store) override;
 
   const std::string& id() const noexcept;
 
@@ -198,8 +202,7 @@ class GOAKT_API Membership final : public MemberList {
   // Returns the same for the other nodes that have told this one, by their ids.
   std::map<std::string, std::string> isolated_nodes() const;
 
-  // Returns the other members that are present. Omits those with invalid metadata.
-  std::vector<NodeMeta> peers() const;
+  std::vector<NodeMeta> peers() const override;
   // Returns all known members, the oldest first. Members that are dead or have left are included
   // until gossip removes them. Blocks until the gossip thread responds.
   std::vector<MemberInfo> members() const override;

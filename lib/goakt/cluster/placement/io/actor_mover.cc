@@ -69,16 +69,25 @@ ActorMover::ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster)
       bulk_(std::move(bulk)),
       mover_(bulk_, *cluster_.store, peers_, node_of(system, cluster_)) {}
 
-std::vector<Status> ActorMover::move(const std::vector<std::string>& names, const NodeMeta& target,
-                                     const MoveOptions& options) {
+void ActorMover::begin_move(std::vector<std::string> names, const NodeMeta& target,
+                            MoveOptions options,
+                            std::function<void(Result<std::vector<Status>>)> done) {
+  ++running_;
+  const auto finish = [this, done = std::move(done)](Result<std::vector<Status>> outcomes) {
+    --running_;
+    done(std::move(outcomes));
+  };
+  if (is_closed_) return finish(fail(ErrorCode::system_shutting_down));
   const Host host{.status = {.id = target.peers_address(), .remoting = target.remoting_address()},
                   .is_goaktd = target.goaktd.has_value()};
-  ++running_;
-  auto outcomes = await_call<std::vector<Status>>([&](auto done) {
-    if (is_closed_) return done(fail(ErrorCode::system_shutting_down));
-    bulk_(Duration::zero(), [&, done] { mover_.move(names, host, options, done); });
-  });
-  --running_;
+  bulk_(Duration::zero(), [this, names = std::move(names), host, options = std::move(options),
+                           finish] { mover_.move(names, host, options, finish); });
+}
+
+std::vector<Status> ActorMover::move(const std::vector<std::string>& names, const NodeMeta& target,
+                                     const MoveOptions& options) {
+  auto outcomes =
+      await_call<std::vector<Status>>([&](auto done) { begin_move(names, target, options, done); });
   if (outcomes) return *std::move(outcomes);
   std::vector<Status> failed(names.size());
   for (Status& outcome : failed) outcome = unexpected(outcomes.error().clone());

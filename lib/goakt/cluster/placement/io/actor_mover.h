@@ -39,7 +39,10 @@ class GOAKT_API ActorMover {
   // `system` and the executor `bulk` must outlive it. The directory must be open.
   ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster);
 
-  // As Mover::move(), but blocks.
+  // As Mover::move(), from any thread.
+  void begin_move(std::vector<std::string> names, const NodeMeta& target, MoveOptions options,
+                  std::function<void(Result<std::vector<Status>>)> done);
+  // The same, but blocks.
   std::vector<Status> move(const std::vector<std::string>& names, const NodeMeta& target,
                            const MoveOptions& options = {});
 

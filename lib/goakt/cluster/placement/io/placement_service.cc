@@ -25,7 +25,7 @@ namespace goakt::cluster {
 
 namespace {
 
-std::vector<MemberInfo> described_members(const Membership& membership) {
+std::vector<MemberInfo> described_members(const MemberList& membership) {
   std::vector<MemberInfo> members = membership.members();
   std::erase_if(members,
                 [](const MemberInfo& member) { return !member.is_present() || !member.node; });
@@ -215,7 +215,7 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
   GOAKT_TRY(const NodeMeta from, node_with_id(members, batch.from));
   GOAKT_TRY(const NodeMeta to, node_with_id(members, batch.to));
   std::vector<Status> results;
-  if (batch.from == cluster->membership.id()) {
+  if (batch.from == states_->own().id) {
     const auto has_ended = [&] { return is_cancelled() || !this->cluster(); };
     results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;

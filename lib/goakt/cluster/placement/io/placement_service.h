@@ -24,7 +24,7 @@ class Directory;
 namespace goakt::cluster {
 
 class ActorMover;
-class Membership;
+class MemberList;
 class SharedRules;
 class Store;
 
@@ -37,7 +37,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
  public:
   // All of these must exist until close().
   struct Cluster {
-    const Membership& membership;
+    const MemberList& membership;
     remoting::Client& client;
     Store& store;
     SharedRules& rules;

@@ -37,23 +37,23 @@ std::string describe_failures(const std::vector<Peers::Failure>& failures) {
 
 RelocationService::RelocationService(ActorSystem& system, PostTask bulk, Cluster cluster)
     : system_(system),
+      clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
       peers_(*cluster_.client),
-      relocator_(std::make_unique<Relocator>(SystemClock::instance(), std::move(bulk),
-                                             *cluster_.store, peers_, relocator_options())) {}
+      relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store, peers_,
+                                             relocator_options())) {}
 
 RelocationService::~RelocationService() = default;
 
 RelocatorOptions RelocationService::relocator_options() {
   RelocatorOptions options;
   options.view = [this] {
-    const Membership& membership = *cluster_.membership;
-    const SplitBrainResolver* const resolver = membership.resolver();
+    const MemberList& membership = *cluster_.membership;
     return ClusterView{known_members(membership, cluster_.states.get()), membership.has_quorum(),
-                       resolver == nullptr || resolver->is_settled()};
+                       !cluster_.resolver || cluster_.resolver->is_settled()};
   };
   options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
-  options.trusts_gossip = cluster_.trusts_gossip;
+  options.trusts_gossip = cluster_.resolver != nullptr;
   options.max_batch_bytes = cluster_.client->max_batch_bytes();
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.partitioning = cluster_.partitioning;
@@ -63,7 +63,7 @@ RelocatorOptions RelocationService::relocator_options() {
   };
   options.log = cluster_.log;
   options.on_begun = [this](const std::string& departed, std::size_t actors) {
-    publish(system_, RelocationStarted{departed, SystemClock::instance().wall(), actors, 0, false});
+    publish(system_, RelocationStarted{departed, clock_.wall(), actors, 0, false});
   };
   options.on_relocated = [this](const std::string& name, const std::string& target) {
     cluster_.on_event("actor.relocated", name, "to " + target);
@@ -74,15 +74,15 @@ RelocatorOptions RelocationService::relocator_options() {
     const auto& [address, relocated, failures, lost] = summary;
     relocated_ += relocated;
     if (!failures.empty())
-      publish(system_, RelocationFailed{departed, SystemClock::instance().wall(), failures.size(),
-                                        0, describe_failures(failures)});
+      publish(system_, RelocationFailed{departed, clock_.wall(), failures.size(), 0,
+                                        describe_failures(failures)});
     std::string text = std::to_string(relocated) + " actors relocated, " +
                        std::to_string(failures.size()) + " failed";
     if (lost != 0) text += ", an unknown number lost with " + std::to_string(lost) + " partitions";
     cluster_.on_event("relocation.finished", departed, std::move(text));
   };
   options.on_partitions_lost = [this](std::size_t lost) {
-    last_loss_ = SystemClock::instance().wall();
+    last_loss_ = clock_.wall();
     lost_partitions_ += lost;
     cluster_.on_event("partitions.lost", "",
                       std::to_string(lost) + " of " + std::to_string(cluster_.partitioning.count) +
@@ -125,7 +125,7 @@ void RelocationService::hand_over_singletons() {
   std::vector<std::future<void>> transfers;
   for (const Pid& actor : singletons) {
     const PlacedActor singleton{.kind = actor.kind(),
-                                .node = cluster_.membership->id(),
+                                .node = cluster_.states->own().id,
                                 .role = RemoteAccess::role_of(actor),
                                 .is_singleton = true};
     const NodeChoice choice = choose_node(singleton, hosts, {}, {.is_live_move = true});

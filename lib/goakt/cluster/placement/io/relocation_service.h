@@ -27,21 +27,22 @@ namespace goakt::cluster {
 
 class ActorDirectory;
 class DepartedGoNodes;
-class Membership;
+class MemberList;
 class Relocator;
 class SharedRules;
+class SplitBrainResolver;
 struct RelocatorOptions;
 
 // Runs the Relocator of a node, and publishes what it does. Thread-safe.
 class GOAKT_API RelocationService {
  public:
   struct Cluster {
-    std::shared_ptr<const Membership> membership;
+    std::shared_ptr<const MemberList> membership;
     std::shared_ptr<remoting::Client> client;
     // Has the names of the actors.
     std::shared_ptr<Store> store;
-    // See RelocatorOptions.
-    bool trusts_gossip = false;
+    // Set if the store is the distributed map. See RelocatorOptions::trusts_gossip.
+    std::shared_ptr<const SplitBrainResolver> resolver;
     std::shared_ptr<ActorDirectory> directory;
     std::shared_ptr<const MemberStates> states;
     std::shared_ptr<const SharedRules> rules;
@@ -95,6 +96,7 @@ class GOAKT_API RelocationService {
   void hand_over(const Pid& actor, const Host& target);
 
   ActorSystem& system_;
+  Clock& clock_;
   const Cluster cluster_;
   std::atomic<std::uint64_t> relocated_{0};
   std::atomic<std::uint64_t> failed_{0};

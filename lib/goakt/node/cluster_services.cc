@@ -1,0 +1,416 @@
+#include "goakt/node/cluster_services.h"
+
+#include "goakt/actor/remote.h"
+#include "goakt/base/hash.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/base/run_blocking.h"
+#include "goakt/cluster/go/departed_go_nodes.h"
+#include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/go/io/go_successors.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
+#include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/grain_placer.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/store/io/map_store.h"
+#include "goakt/cluster/topics/remote_topics.h"
+#include "goakt/node/hosting.h"
+#include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/split_brain.h"
+
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+using cluster::NodeAddress;
+using cluster::NodeMeta;
+
+constexpr std::chrono::seconds kReleaseTimeout{5};
+// How long a node that stops forwards messages to the actors that have moved away. Longer than
+// other nodes cache a name of the distributed map.
+constexpr std::chrono::seconds kForwardingTimeout{6};
+constexpr std::chrono::milliseconds kMinPollInterval{1};
+constexpr std::chrono::milliseconds kMaxPollInterval{100};
+// A start that takes longer is reported.
+constexpr std::chrono::seconds kQuietStart{2};
+constexpr std::chrono::seconds kMaxReportInterval{30};
+// Members notice within this time that their store has lost its data.
+constexpr std::chrono::seconds kStoreChangeTimeout{15};
+
+// A wait that has begun at `begun` ends at most a tenth later than it could.
+void sleep_between_polls(Clock& clock, TimePoint begun) {
+  clock.sleep_for(
+      std::clamp<Duration>((clock.now() - begun) / 10, kMinPollInterval, kMaxPollInterval));
+}
+
+bool has_outcome(const std::future<Status>& call) {
+  return call.wait_for(Duration::zero()) == std::future_status::ready;
+}
+
+// Names the setting that is wrong.
+Error start_error(const Error& error, bool has_map) {
+  if (error.is(ErrorCode::address_in_use))
+    return Error(error.code(), "remoting.port: " + error.message())
+        .with_hint("give each node an address of its own: set remoting.bind or remoting.port");
+  const bool is_temporary =
+      error.is(ErrorCode::unreachable) || error.is(ErrorCode::request_timeout);
+  if (has_map)
+    return Error(ErrorCode::cluster_quorum, "cluster.peers-port: " + error.message())
+        .with_hint("check that the members can connect to this port of each other");
+  return Error(is_temporary ? ErrorCode::cluster_quorum : error.code(),
+               "cluster.etcd.endpoints: " + error.message())
+      .with_hint("check that etcd runs at these addresses");
+}
+
+NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) {
+  const SystemOptions& options = RemoteAccess(system).options();
+  return describe_node(settings, options.host, static_cast<std::uint16_t>(options.port));
+}
+
+std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kinds& kinds) {
+  return std::make_shared<cluster::ActorPlacer>(
+      [&system, &kinds](std::string_view name, std::string_view kind,
+                        const KindOptions& options) -> Result<Pid> {
+        GOAKT_TRY(PreparedSpawn spawn, prepare_actor(kinds, std::string(kind), options));
+        return system.spawn_recipe(name, std::move(spawn.recipe), std::move(spawn.options));
+      });
+}
+
+}  // namespace
+
+ClusterMode cluster_mode(const config::Settings& settings) {
+  if (!settings.flag("cluster.enabled")) return ClusterMode::standalone;
+  return settings.text("cluster.store") == "none" ? ClusterMode::local_names
+                                                  : ClusterMode::registry;
+}
+
+ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds) {
+  ClusterPorts ports;
+  if (mode != ClusterMode::standalone)
+    ports.topic_relay = std::make_shared<cluster::RemoteTopics>(kinds.serializers());
+  if (mode == ClusterMode::registry) {
+    ports.directory = std::make_shared<cluster::ActorDirectory>();
+    ports.grains = std::make_shared<cluster::GrainPlacer>();
+  }
+  return ports;
+}
+
+ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
+                                 WallTime birthdate, Logger log, AddEvent add_event)
+    : system_(system),
+      clock_(RemoteAccess(system).clock()),
+      kinds_(kinds),
+      settings_(std::move(settings)),
+      self_(describe_system(system, settings_)),
+      birthdate_(birthdate),
+      log_(std::move(log)),
+      add_event_(std::move(add_event)),
+      pause_(std::make_shared<ActorPause>(system)),
+      placer_(make_placer(system, kinds)),
+      directory_(std::static_pointer_cast<cluster::ActorDirectory>(
+          RemoteAccess(system).ports().directory)),
+      grains_(std::static_pointer_cast<cluster::GrainPlacer>(RemoteAccess(system).ports().grains)) {
+  if (!directory_) return;
+  departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
+  placement_ = std::make_shared<cluster::PlacementService>();
+  placement_->states()->change_own([this](cluster::MemberStatus& status) {
+    status = {.id = self_.peers_address(),
+              .remoting = self_.remoting_address(),
+              .birthdate = birthdate_.time_since_epoch().count(),
+              .app_version = settings_.text("cluster.app-version")};
+  });
+}
+
+ClusterServices::~ClusterServices() {
+  close();
+}
+
+remoting::ServiceOptions ClusterServices::service_options() const {
+  const remoting::ClientOptions client = client_options(settings_);
+  remoting::ServiceOptions options;
+  options.serializers = kinds_.serializers();
+  options.protocols = client.protocols;
+  options.max_frame_size = client.max_frame_size;
+  options.make_actor = std::bind_front(&make_actor, std::cref(kinds_));
+  if (RemoteAccess(system_).ports().topic_relay)  // as every member of a cluster has
+    options.kinds = [&kinds = kinds_] { return kinds.names(); };
+  if (!directory_) return options;
+  options.placement = placement_;
+  options.has_joined = [directory = directory_] { return directory->store() != nullptr; };
+  options.on_leaving = [nodes = departed_go_nodes_](const auto& node, const auto& actors,
+                                                    const auto& grains) {
+    nodes->add(NodeAddress(node), actors, grains);
+  };
+  options.release_go_records = [directory = directory_](const auto& node, const auto& actors,
+                                                        const auto& grains) -> Status {
+    const auto store = directory->store();
+    if (!store) return fail(ErrorCode::cluster_quorum, "this node has not joined the cluster");
+    return coro::run_blocking<void>([&](coro::Strand& strand) {
+      return cluster::release_go_records({strand, *store}, NodeAddress(node), actors, grains);
+    });
+  };
+  return options;
+}
+
+// -- Start
+
+Status ClusterServices::open(Environment environment) {
+  environment_ = std::move(environment);
+  if (!directory_) return {};
+  create_registry();
+  if (environment_.resolver) GOAKT_CHECK(await_resolver());
+  GOAKT_CHECK(await_lease());
+  GOAKT_CHECK(await_same_store());
+  open_directory();
+  rules_ = std::make_shared<cluster::SharedRules>(environment_.store);
+  cluster::ActorMover::Cluster parts;
+  parts.client = environment_.client;
+  parts.directory = directory_;
+  parts.store = environment_.store;
+  parts.peers = std::bind_front(&cluster::MemberList::peers, environment_.members);
+  parts.on_moved = std::bind_front(add_event_, "actor.moved");
+  mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, std::move(parts));
+  placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
+                    *directory_, *mover_});
+  return {};
+}
+
+void ClusterServices::create_registry() {
+  const auto& members = environment_.members;
+  cluster::RegistryOptions options;
+  options.ttl = environment_.session_ttl;
+  options.node = self_.remoting_address();
+  options.birthdate = birthdate_;
+  options.members = [members] {
+    std::vector<NodeAddress> nodes;
+    for (const NodeMeta& peer : members->peers())
+      if (peer.goaktd) nodes.push_back(peer.remoting_address());
+    return nodes;
+  };
+  options.on_deadline =
+      std::bind_front(&ActorPause::set_deadline, pause_, ActorPause::Reason::store);
+  options.on_suspended = [this] {
+    log_.error("the store of names does not respond; actors wait until it does");
+    has_announced_store_ = false;
+    if (!environment_.resolver) environment_.members->announce_store({});
+  };
+  options.on_resumed = [this] { log_.info("the store of names responds again; actors continue"); };
+  options.on_lost = [this](const std::string& name) {
+    constexpr const char* kText = "another node has taken over the name of an actor; it is stopped";
+    ++stopped_duplicates_;
+    log_.error(kText, {{"actor", name}});
+    add_event_("actor.duplicate", name, kText);
+    give_up_name(system_, name);
+  };
+  if (const auto& resolver = environment_.resolver) {
+    if (resolver->status().state != cluster::ResolverState::off)
+      options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver.get());
+    options.on_singleton =
+        std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
+    options.has_departed = [members](const NodeAddress& node) {
+      return std::ranges::count(members->peers(), node, &NodeMeta::remoting_address) == 0;
+    };
+  }
+  registry_ = cluster::Registry::create(*environment_.store, clock_, std::move(options));
+}
+
+// Tells the other members in which store this node registers names, once it has a session there.
+// The members of a map need not, because they are their store.
+void ClusterServices::announce_store() {
+  has_announced_store_ = true;
+  if (environment_.resolver) return;
+  const std::string identity = registry_->store_identity();
+  if (identity.empty())
+    has_announced_store_ = false;
+  else if (has_announced_store_)
+    environment_.members->announce_store(stable_hash_text(identity, 8));
+}
+
+Status ClusterServices::await(const std::string& what,
+                              const std::function<Result<bool>(std::string& reason)>& check) {
+  const TimePoint begun = clock_.now();
+  Duration interval = kQuietStart;
+  for (TimePoint report_at = begun + interval;; sleep_between_polls(clock_, begun)) {
+    std::string reason;
+    GOAKT_TRY(const bool has_ended, check(reason));
+    if (has_ended) return {};
+    if (!environment_.keep_waiting(what + ": " + reason))
+      return fail(ErrorCode::system_shutting_down);
+    if (clock_.now() < report_at) continue;
+    log_.warn("waiting for " + what, {{"reason", reason}});
+    interval = std::min<Duration>(2 * interval, kMaxReportInterval);
+    report_at = clock_.now() + interval;
+  }
+}
+
+// Waits until the split-brain resolver lets this node use the store.
+Status ClusterServices::await_resolver() {
+  cluster::SplitBrainResolver::Actors actors;
+  actors.on_state = obey_resolver(system_, add_event_, log_);
+  actors.use_of = [weak = std::weak_ptr(registry_)](const auto& name, cluster::Version version) {
+    const auto registry = weak.lock();
+    return registry ? registry->use_of(name, version) : cluster::NameUse::none;
+  };
+  actors.on_deadline =
+      std::bind_front(&ActorPause::set_deadline, pause_, ActorPause::Reason::split_brain);
+  environment_.resolver->start(std::move(actors));
+  const TimePoint deadline = clock_.now() + 3 * environment_.session_ttl;
+  return await("the split-brain resolver", [&](std::string& reason) -> Result<bool> {
+    Status accepted = environment_.resolver->check();
+    if (accepted) return true;
+    reason = accepted.error().message();
+    if (clock_.now() < deadline) return false;
+    return unexpected(std::move(accepted).error().with_hint(
+        "check goaktctl cluster status on another member, and cluster.split-brain.quorum"));
+  });
+}
+
+Status ClusterServices::await_lease() {
+  post_repeatedly(environment_.control, registry_->tick_interval(), [this] {
+    registry_->tick();
+    if (!has_announced_store_) announce_store();
+  });
+  // The registry has a timeout of its own.
+  auto started = begin_call<void>([this](auto done) { registry_->start(std::move(done)); });
+  GOAKT_CHECK(await("the store of names", [&](std::string& reason) -> Result<bool> {
+    if (has_outcome(started)) return true;
+    GOAKT_CHECK(environment_.check_store());
+    reason = registry_->startup_blocker();
+    return false;
+  }));
+  if (const Status status = started.get(); !status)
+    return unexpected(start_error(status.error(), environment_.resolver != nullptr));
+  announce_store();
+  return {};
+}
+
+// Fails if the names of this node are not in the store of the other members. Waits for a while,
+// because members that have not noticed yet that their store has lost its data seem to use another.
+Status ClusterServices::await_same_store() {
+  const TimePoint deadline = clock_.now() + kStoreChangeTimeout;
+  return await("the members to use the same etcd", [&](std::string& reason) -> Result<bool> {
+    std::string stranger;
+    for (const cluster::MemberInfo& member : environment_.members->members()) {
+      if (!member.is_other_goaktd()) continue;
+      if (member.health == cluster::MemberHealth::working) return true;
+      if (member.health == cluster::MemberHealth::other_store && stranger.empty())
+        stranger = member.id;
+    }
+    reason = "the member " + stranger + " uses another etcd";
+    if (stranger.empty() || clock_.now() < deadline) return stranger.empty();
+    return unexpected(Error(ErrorCode::invalid_argument,
+                            "cluster.etcd.endpoints: " + reason + ", so names could exist twice")
+                          .with_hint("configure the same etcd for all members"));
+  });
+}
+
+void ClusterServices::open_directory() {
+  cluster::ActorDirectory::Options options;
+  options.has_quorum = std::bind_front(&cluster::MemberList::has_quorum, environment_.members);
+  if (settings_.flag("system.relocation"))
+    options.is_relocatable = [&kinds = kinds_](const std::string& kind) {
+      return kinds.find(kind) != nullptr;
+    };
+  options.store = environment_.store;
+  options.members.present = [self = self_.remoting_address(), members = environment_.members] {
+    std::vector<NodeAddress> nodes{self};
+    for (const NodeMeta& peer : members->peers()) nodes.push_back(peer.remoting_address());
+    return nodes;
+  };
+  if (environment_.resolver)
+    options.members.are_complete =
+        std::bind_front(&cluster::SplitBrainResolver::is_settled, environment_.resolver);
+  directory_->open(system_, environment_.client, registry_, std::move(options));
+}
+
+void ClusterServices::start_placement() {
+  const Environment& given = environment_;
+  if (!directory_) return placer_->open({given.members, given.client, nullptr});
+  const auto& states = placement_->states();
+  grains_->open({given.members, given.client, given.store, registry_, states, rules_});
+  start_relocator();
+  placer_->open({given.members, given.client, given.store, states, rules_});
+}
+
+void ClusterServices::start_relocator() {
+  cluster::RelocationService::Cluster parts;
+  parts.membership = environment_.members;
+  parts.client = environment_.client;
+  parts.store = environment_.store;
+  parts.resolver = environment_.resolver;
+  parts.directory = directory_;
+  parts.states = placement_->states();
+  parts.rules = rules_;
+  parts.departed_go_nodes = departed_go_nodes_;
+  if (environment_.resolver) {
+    const auto count = static_cast<std::size_t>(settings_.number("cluster.partition-count"));
+    parts.partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
+  }
+  parts.singletons = placement_->singletons();
+  parts.log = log_;
+  parts.on_event = add_event_;
+  relocator_ =
+      std::make_unique<cluster::RelocationService>(system_, environment_.bulk, std::move(parts));
+  environment_.members->on_change([this] { relocator_->wake(); });
+}
+
+// -- While it runs
+
+Result<Pid> ClusterServices::resolve(std::string_view name, Duration timeout) const {
+  auto found = begin_call<Pid>([&](auto done) { directory_->resolve(name, std::move(done)); });
+  if (found.wait_for(timeout) != std::future_status::ready) return fail(ErrorCode::request_timeout);
+  return found.get();
+}
+
+std::vector<Pid> ClusterServices::singletons() const {
+  return directory_ ? directory_->singletons() : std::vector<Pid>();
+}
+
+void ClusterServices::halt() {
+  pause_->set_deadline(ActorPause::Reason::halted, TimePoint::min());
+}
+
+// -- Stop
+
+void ClusterServices::hand_over() {
+  if (!relocator_) return;
+  placement_->close();
+  relocator_->stop();
+  relocator_->hand_over_singletons();
+  cluster::hand_over_to_go_members(*environment_.members, *environment_.client, *environment_.store,
+                                   log_);
+  if (!mover_->close(kForwardingTimeout))
+    log_.warn("this node still forwards messages to actors that have moved; some may be lost");
+}
+
+Status ClusterServices::stop() {
+  if (relocator_) relocator_->stop();
+  Status stopped = system_.stop();
+  close();
+  return stopped;
+}
+
+void ClusterServices::close() {
+  if (std::exchange(is_closed_, true)) return;
+  placer_->close();
+  if (!registry_) return;
+  placement_->close();
+  if (relocator_) relocator_->stop();
+  grains_->close();
+  const auto released = begin_call<void>([this](auto done) { registry_->stop(std::move(done)); });
+  const TimePoint begun = clock_.now();
+  while (!has_outcome(released) && clock_.now() - begun < kReleaseTimeout)
+    sleep_between_polls(clock_, begun);
+  directory_->close();
+  registry_->close();
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,179 @@
+#pragma once
+
+#include "goakt/actor/cluster_ports.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/result.h"
+#include "goakt/base/task_thread.h"
+#include "goakt/cluster/members/node_meta.h"
+#include "goakt/config/settings.h"
+#include "goakt/node/event_log.h"
+#include "goakt/node/keep_waiting.h"
+#include "goakt/node/kinds.h"
+#include "goakt/remoting/service.h"
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::cluster {
+class ActorDirectory;
+class ActorMover;
+class ActorPlacer;
+class DepartedGoNodes;
+class GrainPlacer;
+class MemberList;
+class PlacementService;
+class Registry;
+class RelocationService;
+class SharedRules;
+class SplitBrainResolver;
+class Store;
+}  // namespace goakt::cluster
+
+namespace goakt::node {
+
+class ActorPause;
+
+enum class ClusterMode : std::uint8_t {
+  standalone,
+  // Each member has its own names of actors.
+  local_names,
+  // The members share a store of names, which makes them unique.
+  registry,
+};
+
+ClusterMode cluster_mode(const config::Settings& settings);
+
+// Returns the ports that the actor system of a ClusterServices must have.
+ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
+
+// Creates, connects and stops the parts that give the actors of a node their names and places in
+// the cluster: registry, directory, placers, mover and relocator.
+//
+// It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
+// nodes of a TestCluster run it alike. One thread calls open(), start_placement() and stop(), in
+// this order; between the last two, the class is thread-safe.
+class GOAKT_API ClusterServices {
+ public:
+  // What a real node and a simulated one provide in different ways.
+  struct Environment {
+    std::shared_ptr<cluster::MemberList> members;
+    std::shared_ptr<remoting::Client> client;
+    // The rest is for ClusterMode::registry.
+    std::shared_ptr<cluster::Store> store = {};
+    // For how long the names of a node that has failed remain taken.
+    Duration session_ttl{};
+    // Set if the store is the distributed map.
+    std::shared_ptr<cluster::SplitBrainResolver> resolver = {};
+    // The executors of docs/threads.md. Stop `control` before this object is destroyed.
+    PostTask control = {};
+    PostTask bulk = {};
+    KeepWaiting keep_waiting = [](const auto&) { return true; };
+    // Polled while open() waits for the store. Fails if that is in vain.
+    std::function<Status()> check_store = [] { return Status(); };
+  };
+
+  // `system` has the cluster_ports(). It and `kinds` must outlive this object.
+  ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
+                  WallTime birthdate, Logger log, AddEvent add_event);
+  ~ClusterServices();
+  ClusterServices(const ClusterServices&) = delete;
+  ClusterServices& operator=(const ClusterServices&) = delete;
+
+  // Returns the options with which remoting serves the kinds and these parts. They lack a client.
+  remoting::ServiceOptions service_options() const;
+
+  // Acquires the lease, so that actors can claim names and move. Call it when the system runs and
+  // the node is a member. Blocks. Errors: those of cluster::Registry::start, system_shutting_down
+  // (cancelled), invalid_argument (the other members use another store).
+  [[nodiscard]] Status open(Environment environment);
+  // From now on, this node chooses the members for new actors, grains and the actors of departed
+  // nodes. Read the rules and the states of the members first.
+  void start_placement();
+
+  // Passes on what others must know or run before the actors stop, and lets moves end. Blocks
+  // without running a seeded system.
+  void hand_over();
+  // Stops the actor system, releases all names and ends the lease, so that other nodes can start
+  // the actors again. Waits a few seconds for the store; names that it has not released then become
+  // free when the lease expires.
+  [[nodiscard]] Status stop();
+  // The same for a system that no longer runs. Only the first call has an effect.
+  void close();
+  // Pauses the actors for good, whatever becomes of the lease.
+  void halt();
+
+  // What other members learn about this one.
+  const cluster::NodeMeta& self() const { return self_; }
+
+  // Without a cluster, it spawns all actors here.
+  const std::shared_ptr<cluster::ActorPlacer>& placer() const { return placer_; }
+
+  // Requires ClusterMode::registry.
+  cluster::PlacementService& placement() const { return *placement_; }
+
+  // Returns true if open() has acquired a lease. The next three functions require that.
+  bool has_names() const { return mover_ != nullptr; }
+
+  const std::shared_ptr<cluster::SharedRules>& rules() const { return rules_; }
+
+  cluster::ActorMover& mover() const { return *mover_; }
+
+  // Finds a top-level actor in this cluster, but not in other datacenters. Blocks. Errors: those of
+  // Directory::resolve, request_timeout.
+  [[nodiscard]] Result<Pid> resolve(std::string_view name, Duration timeout) const;
+
+  // These three are null, empty or 0 in a node without a registry.
+  cluster::RelocationService* relocator() const { return relocator_.get(); }
+
+  std::vector<Pid> singletons() const;
+
+  // Returns how many actors were stopped because another node had their name.
+  std::uint64_t stopped_duplicates() const { return stopped_duplicates_; }
+
+ private:
+  void create_registry();
+  Status await_resolver();
+  Status await_lease();
+  Status await_same_store();
+  void open_directory();
+  void start_relocator();
+  void announce_store();
+  // Calls `check` until it returns true or fails, and reports `reason` meanwhile.
+  Status await(const std::string& what,
+               const std::function<Result<bool>(std::string& reason)>& check);
+
+  ActorSystem& system_;
+  Clock& clock_;
+  const Kinds& kinds_;
+  const config::Settings settings_;
+  const cluster::NodeMeta self_;
+  const WallTime birthdate_;
+  const Logger log_;
+  const AddEvent add_event_;
+  const std::shared_ptr<ActorPause> pause_;
+  const std::shared_ptr<cluster::ActorPlacer> placer_;
+  // These four are null without a registry.
+  const std::shared_ptr<cluster::ActorDirectory> directory_;
+  const std::shared_ptr<cluster::GrainPlacer> grains_;
+  std::shared_ptr<cluster::PlacementService> placement_;
+  std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;
+
+  Environment environment_;
+  std::atomic<bool> has_announced_store_{false};
+  std::atomic<std::uint64_t> stopped_duplicates_{0};
+  bool is_closed_ = false;
+  std::shared_ptr<cluster::Registry> registry_;
+  std::shared_ptr<cluster::SharedRules> rules_;
+  std::unique_ptr<cluster::ActorMover> mover_;
+  std::unique_ptr<cluster::RelocationService> relocator_;
+};
+
+}  // namespace goakt::node
