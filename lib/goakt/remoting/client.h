@@ -44,7 +44,8 @@ struct ClientOptions {
   Duration call_timeout = std::chrono::seconds(5);  // of lookup(), and of system messages
   std::size_t max_idle_connections = 32;            // per node
   Duration idle_timeout = std::chrono::seconds(1200);
-  // A connection is closed when it has not been used for between one and two of these intervals.
+  // A connection is closed when it has not been used for between one and two of these intervals,
+  // and in any case before idle_timeout, unless that is zero.
   Duration sweep_interval = std::chrono::minutes(5);
   ProtocolOptions protocols = {};
 };

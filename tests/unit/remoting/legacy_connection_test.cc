@@ -39,8 +39,8 @@ TEST_CASE("a failed send closes the connection, unless it fails by back-pressure
   REQUIRE(system);
   for (const auto why : {ErrorCode::connection_lost, ErrorCode::remote_send_backpressure}) {
     const bool is_end = why == ErrorCode::connection_lost;
-    const auto connection =
-        LegacyConnection::start(RemoteAccess(**system), std::make_unique<FailingTransport>(why));
+    const auto connection = LegacyConnection::start(
+        RemoteAccess(**system), std::make_unique<FailingTransport>(why), Traffic::requests);
     std::string calls;
     connection->on_closed([&calls] { calls += "closed "; });
     connection->send(net::Bytes::constant("frame"), TimePoint(),

@@ -8,7 +8,9 @@
 #include <chrono>
 #include <future>
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace link_test {
 
@@ -100,6 +102,39 @@ TEST_CASE("idle connections are closed, and an endpoint is removed unless a hand
     CHECK(stats.failed_tells == 0);
     CHECK(stats.lost_connections == 0);
   }
+}
+
+TEST_CASE("each legacy call has a connection to itself, and some are kept for later calls") {
+  constexpr int kCalls = 5;
+  std::atomic<int> received = 0;
+  std::atomic<int> closed = 0;
+  const FakeNode far([&](const RawSocket& peer, int) {
+    for (std::string frame; !(frame = read_frame(peer)).empty();) {
+      ++received;
+      if (eventually([&] { return received >= kCalls; })) peer.write(response_to(frame));
+    }
+    ++closed;
+    return FakeNode::End::close;
+  });
+  const SocketNode near({}, {.max_idle_connections = 2, .protocols = kFakeNodeProtocol});
+  const auto call = [&] {
+    return near.client->send("127.0.0.1", far.port(), internalpb::RemoteTellRequest(), kNever);
+  };
+  std::vector<decltype(call())> calls;
+  for (int i = 0; i < kCalls; ++i) calls.push_back(call());
+  for (auto& pending : calls) CHECK(pending.get());
+  CHECK(eventually([&] { return closed == kCalls - 2; }));
+  for (int i = 0; i < kCalls; ++i) CHECK(call().get());
+  CHECK(far.accepted() == kCalls);
+  CHECK(closed == kCalls - 2);
+}
+
+TEST_CASE("a connection is closed before the peer's idle timeout") {
+  const SocketNode near({}, {.idle_timeout = 50ms, .protocols = {Protocol::legacy}});
+  const SocketNode far;
+  REQUIRE(far.system->spawn<Echo>("echo"));
+  CHECK(near.pid(far.endpoint().port(), "echo").ask<StringValue>(words("x"), kTimeout));
+  CHECK(eventually([&] { return far.server->connections() == 0; }));
 }
 
 TEST_CASE("the watches of a node end an hour after it has left for the last time") {

@@ -52,20 +52,25 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
                 });
 }
 
+void Connector::connect_legacy(Traffic traffic, Done done) {
+  dialer_->dial(
+      host_, port_,
+      [self = shared_from_this(), traffic,
+       done = std::move(done)](Result<std::unique_ptr<Transport>> dialed) mutable {
+        if (dialed)
+          return done(LegacyConnection::start(self->runtime_, *std::move(dialed), traffic));
+        self->on_legacy_failure();
+        done(unexpected(std::move(dialed).error()));
+      });
+}
+
 void Connector::connect(Traffic traffic, Done done) {
-  const auto self = shared_from_this();
-  auto or_legacy = [self, done = std::move(done)](Connected made) mutable {
+  if (is_legacy()) return connect_legacy(traffic, std::move(done));
+  connect_duplex(traffic, [self = shared_from_this(), traffic,
+                           done = std::move(done)](Connected made) mutable {
     if (!made || *made) return done(std::move(made));
-    self->dialer_->dial(
-        self->host_, self->port_,
-        [self, done = std::move(done)](Result<std::unique_ptr<Transport>> dialed) mutable {
-          if (dialed) return done(LegacyConnection::start(self->runtime_, *std::move(dialed)));
-          self->on_legacy_failure();
-          done(unexpected(std::move(dialed).error()));
-        });
-  };
-  if (is_legacy()) return or_legacy(std::shared_ptr<ClientConnection>());
-  connect_duplex(traffic, std::move(or_legacy));
+    self->connect_legacy(traffic, std::move(done));
+  });
 }
 
 void Connector::on_legacy_use() {

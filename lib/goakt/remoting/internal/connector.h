@@ -24,6 +24,7 @@ class Connector final : public std::enable_shared_from_this<Connector> {
   // These call `done` once, on the new connection's thread. The first one passes null if the peer
   // has turned out not to speak duplex.
   void connect_duplex(Traffic traffic, Done done);
+  void connect_legacy(Traffic traffic, Done done);
   void connect(Traffic traffic, Done done);
 
   // Both are false while the protocol is unknown.

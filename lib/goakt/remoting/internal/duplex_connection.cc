@@ -163,15 +163,13 @@ void DuplexConnection::complete(std::uint64_t correlation, Result<std::string_vi
 }
 
 void DuplexConnection::wake_at(TimePoint time) {
-  if (time >= timer_at_) return;
-  timer_at_ = time;
+  if (!alarm_.set(time)) return;
   call_at(runtime_, time, *this, [time](DuplexConnection& self) {
-    if (self.timer_at_ == time) self.check_deadlines();
+    if (self.alarm_.ring(time)) self.check_deadlines();
   });
 }
 
 void DuplexConnection::check_deadlines() {
-  timer_at_ = TimePoint::max();
   if (state_ == State::handshaking) return end(Error(ErrorCode::request_timeout));
   if (state_ == State::closed || !is_waiting()) return;
   const TimePoint now = runtime_.clock().now();

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/remote.h"
 #include "goakt/duplex/channel.h"
+#include "goakt/net/alarm.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/transport.h"
 
@@ -11,9 +12,6 @@
 #include <vector>
 
 namespace goakt::remoting {
-
-// What a duplex connection carries. The values are its lane in the protocol.
-enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
 
 // The client side of a duplex connection, on which any number of requests are in flight.
 //
@@ -93,7 +91,7 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   TimePoint silent_since_;  // the peer was last heard, or the first request in flight was sent
   // Nothing has been received since the last request, which may have timed out.
   bool is_answer_due_ = false;
-  TimePoint timer_at_ = TimePoint::max();
+  net::Alarm alarm_;
 };
 
 }  // namespace goakt::remoting

@@ -4,6 +4,7 @@
 #include "goakt/base/limits.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt::remoting {
@@ -48,10 +49,14 @@ ClientStats Endpoints::stats() {
 
 void Endpoints::schedule_sweep() {
   if (is_closed_ || by_node_.empty() || std::exchange(is_sweep_scheduled_, true)) return;
-  runtime_.at(time_after(runtime_.clock().now(), options_.sweep_interval),
-              [weak = weak_from_this()] {
-                if (const auto self = weak.lock()) self->sweep();
-              });
+  // The peer closes idle connections after the same timeout. This side closes them earlier, within
+  // two sweeps, so that a request does not meet the peer's close.
+  Duration interval = options_.sweep_interval;
+  if (options_.idle_timeout > Duration::zero())
+    interval = std::min(interval, options_.idle_timeout / 20 * 9);
+  runtime_.at(time_after(runtime_.clock().now(), interval), [weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->sweep();
+  });
 }
 
 void Endpoints::sweep() {

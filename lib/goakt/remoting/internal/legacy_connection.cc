@@ -8,17 +8,18 @@
 namespace goakt::remoting {
 
 std::shared_ptr<LegacyConnection> LegacyConnection::start(const RemoteAccess& runtime,
-                                                          std::unique_ptr<Transport> transport) {
+                                                          std::unique_ptr<Transport> transport,
+                                                          Traffic traffic) {
   Transport& started = *transport;
-  auto connection = std::make_shared<LegacyConnection>(runtime, std::move(transport));
+  auto connection = std::make_shared<LegacyConnection>(runtime, std::move(transport), traffic);
   started.start_compression(started.compression());
   started.start(connection);
   return connection;
 }
 
 LegacyConnection::LegacyConnection(const RemoteAccess& runtime,
-                                   std::unique_ptr<Transport> transport)
-    : runtime_(runtime), transport_(std::move(transport)) {}
+                                   std::unique_ptr<Transport> transport, Traffic traffic)
+    : runtime_(runtime), transport_(std::move(transport)), traffic_(traffic) {}
 
 void LegacyConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) {
   if (!is_open_) return on_response(fail(ErrorCode::connection_lost));
@@ -27,6 +28,7 @@ void LegacyConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandle
     // The transport calls on_close() only in a later task of its thread. Until then, callers that
     // keep sending, possibly in an endless loop within this task, must find the connection closed.
     if (why.code() != ErrorCode::remote_send_backpressure) end(why);
+    report_answered();
     return on_response(unexpected(why.clone()));
   }
   in_flight_.push_back({deadline, std::move(on_response)});
@@ -34,15 +36,15 @@ void LegacyConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandle
 }
 
 void LegacyConnection::schedule_timeout() {
-  if (in_flight_.empty() || timer_at_ <= in_flight_.front().deadline) return;
-  timer_at_ = in_flight_.front().deadline;
-  call_at(runtime_, timer_at_, *this, [time = timer_at_](LegacyConnection& self) {
-    if (self.timer_at_ == time) self.check_deadline();
+  if (in_flight_.empty()) return;
+  const TimePoint time = in_flight_.front().deadline;
+  if (!alarm_.set(time)) return;
+  call_at(runtime_, time, *this, [time](LegacyConnection& self) {
+    if (self.alarm_.ring(time)) self.check_deadline();
   });
 }
 
 void LegacyConnection::check_deadline() {
-  timer_at_ = TimePoint::max();
   if (!is_open_ || in_flight_.empty()) return;
   if (in_flight_.front().deadline > runtime_.clock().now()) return schedule_timeout();
   end(Error(ErrorCode::request_timeout));
@@ -61,7 +63,9 @@ std::size_t LegacyConnection::on_data(std::string_view bytes) {
     consumed += frame->size();
     InFlightRequest request = std::move(in_flight_.front());
     in_flight_.pop_front();
+    report_answered();
     request.on_response(*frame);
+    if (is_retired_ && in_flight_.empty()) close();
   }
   return is_open_ ? consumed : bytes.size();
 }
@@ -73,6 +77,11 @@ void LegacyConnection::on_close(Status why) {
 void LegacyConnection::close() {
   on_closed({});
   end(Error(ErrorCode::connection_lost));
+}
+
+void LegacyConnection::retire() {
+  is_retired_ = true;
+  if (traffic_ == Traffic::tells || in_flight_.empty()) close();
 }
 
 void LegacyConnection::end(const Error& why) {

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/remote.h"
 #include "goakt/base/clock.h"
+#include "goakt/net/alarm.h"
 #include "goakt/net/bytes.h"
 #include "goakt/net/connection.h"
 #include "goakt/net/function.h"
@@ -19,10 +20,12 @@ namespace goakt::remoting {
 class LegacyConnection final : public ClientConnection {
  public:
   static std::shared_ptr<LegacyConnection> start(const RemoteAccess& runtime,
-                                                 std::unique_ptr<Transport> transport);
+                                                 std::unique_ptr<Transport> transport,
+                                                 Traffic traffic);
 
   // Use start(); public for std::make_shared.
-  LegacyConnection(const RemoteAccess& runtime, std::unique_ptr<Transport> transport);
+  LegacyConnection(const RemoteAccess& runtime, std::unique_ptr<Transport> transport,
+                   Traffic traffic);
 
   // If there is no response by `deadline`, the connection is closed.
   void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
@@ -34,6 +37,7 @@ class LegacyConnection final : public ClientConnection {
   bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
 
   void close() override;
+  void retire() override;
 
   std::size_t on_data(std::string_view bytes) override;
   void on_close(Status why) override;
@@ -45,10 +49,11 @@ class LegacyConnection final : public ClientConnection {
 
   const RemoteAccess runtime_;
   const std::unique_ptr<Transport> transport_;
+  const Traffic traffic_;
   std::deque<InFlightRequest> in_flight_;  // in the order in which they were sent
   bool is_open_ = true;
-  // When the next timer fires, which may have been set for an earlier request.
-  TimePoint timer_at_ = TimePoint::max();
+  bool is_retired_ = false;
+  net::Alarm alarm_;  // may have been set for an earlier request
 };
 
 }  // namespace goakt::remoting

@@ -73,11 +73,11 @@ RemoteEndpoint::RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dial
       options_(std::move(options)),
       host_(std::move(host)),
       port_(port),
-      pool_(std::make_shared<ConnectionPool>(runtime_, dialer, options_, host_, port_)),
       connector_(std::make_shared<Connector>(runtime_, std::move(dialer), options_, host_, port_)),
-      tell_link_(std::make_shared<Link>(runtime_, Traffic::tells, connector_, pool_)),
-      asks_(std::make_shared<Link>(runtime_, Traffic::asks, connector_, pool_)),
-      requests_(std::make_shared<Link>(runtime_, Traffic::requests, connector_, pool_)),
+      legacy_calls_(std::make_shared<Link>(runtime_, connector_, options_.max_idle_connections)),
+      tell_link_(std::make_shared<Link>(runtime_, Traffic::tells, connector_, nullptr)),
+      asks_(std::make_shared<Link>(runtime_, Traffic::asks, connector_, legacy_calls_)),
+      requests_(std::make_shared<Link>(runtime_, Traffic::requests, connector_, legacy_calls_)),
       tells_(std::make_shared<TellSender>(runtime_, options_, connector_, tell_link_)),
       system_messages_(std::make_shared<SystemMessages>(
           runtime_, options_, join_host_port(host_, port_), requests_, tells_)) {}
@@ -313,7 +313,7 @@ void RemoteEndpoint::flush_actor(const Address& actor, Duration timeout,
 }
 
 void RemoteEndpoint::add_stats(ClientStats& sums) {
-  pool_->add_stats(sums);
+  legacy_calls_->add_stats(sums);
   asks_->add_stats(sums);
   requests_->add_stats(sums);
   tells_->add_stats(sums);
@@ -324,12 +324,12 @@ bool RemoteEndpoint::release_if_idle() {
   const bool has_no_tells = tells_->release_if_idle() && tell_link_->release_if_idle();
   const bool has_no_asks = asks_->release_if_idle();
   const bool has_no_requests = system_messages_->is_idle() && requests_->release_if_idle();
-  if (has_no_asks && has_no_requests) pool_->close_idle();
-  return has_no_tells && has_no_asks && has_no_requests;
+  return legacy_calls_->release_if_idle() && has_no_tells && has_no_asks && has_no_requests;
 }
 
 bool RemoteEndpoint::is_used() const {
-  return tell_link_->is_used() || asks_->is_used() || requests_->is_used();
+  return tell_link_->is_used() || asks_->is_used() || requests_->is_used() ||
+         legacy_calls_->is_used();
 }
 
 void RemoteEndpoint::close(TimePoint deadline) {
@@ -339,9 +339,8 @@ void RemoteEndpoint::close(TimePoint deadline) {
   tells_->drain(deadline);
   tells_->close();
   // Last, because requests may have waited for those tells.
-  pool_->close();
-  asks_->close();
-  requests_->close();
+  for (const auto& link : {legacy_calls_, asks_, requests_})
+    link->close(ErrorCode::remoting_disabled);
 }
 
 }  // namespace goakt::remoting

@@ -3,7 +3,6 @@
 #include "goakt/actor/remote.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/client_connection.h"
-#include "goakt/remoting/internal/connection_pool.h"
 #include "goakt/remoting/internal/connector.h"
 #include "goakt/remoting/internal/link.h"
 #include "goakt/remoting/internal/system_messages.h"
@@ -95,8 +94,8 @@ class RemoteEndpoint final : public RemoteRoute {
   const ClientOptions options_;
   const std::string host_;
   const std::uint16_t port_;
-  const std::shared_ptr<ConnectionPool> pool_;
   const std::shared_ptr<Connector> connector_;
+  const std::shared_ptr<Link> legacy_calls_;
   const std::shared_ptr<Link> tell_link_;
   const std::shared_ptr<Link> asks_;
   const std::shared_ptr<Link> requests_;

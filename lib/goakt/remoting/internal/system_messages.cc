@@ -164,15 +164,13 @@ void SystemMessages::retry_later(Entries batch, const Error& why) {
 }
 
 void SystemMessages::schedule_retry(TimePoint time) {
-  if (time >= retry_at_) return;
-  retry_at_ = time;
+  if (!retry_.set(time)) return;
   runtime_.at(time, [weak = weak_from_this(), time] {
     const auto self = weak.lock();
     if (!self) return;
     {
       MutexLock lock(self->mutex_);
-      if (self->retry_at_ != time) return;
-      self->retry_at_ = TimePoint::max();
+      if (!self->retry_.ring(time)) return;
     }
     self->send_batch();
   });

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/remote.h"
 #include "goakt/base/mutex.h"
+#include "goakt/net/alarm.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/internal/link.h"
@@ -89,7 +90,7 @@ class SystemMessages final : public std::enable_shared_from_this<SystemMessages>
   TimePoint next_expiry_ GOAKT_GUARDED_BY(mutex_) = TimePoint::max();
   // The first of the attempts that have failed since the last response.
   std::optional<TimePoint> failing_since_ GOAKT_GUARDED_BY(mutex_);
-  TimePoint retry_at_ GOAKT_GUARDED_BY(mutex_) = TimePoint::max();
+  net::Alarm retry_ GOAKT_GUARDED_BY(mutex_);
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

@@ -427,7 +427,7 @@ void TellSender::drain(TimePoint deadline) {
 
 void TellSender::close() {
   dead_letter_queued(Error(ErrorCode::system_shutting_down));
-  link_->close();
+  link_->close(ErrorCode::remoting_disabled);
 }
 
 }  // namespace goakt::remoting
