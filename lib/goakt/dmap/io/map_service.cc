@@ -1,8 +1,8 @@
 #include "goakt/dmap/io/map_service.h"
 
 #include "goakt/base/checked_time.h"
-#include "goakt/dmap/io/internal/connection_pool.h"
 #include "goakt/dmap/io/internal/server.h"
+#include "goakt/dmap/io/internal/socket_peers.h"
 #include "goakt/dmap/resp.h"
 #include "goakt/net/loop.h"
 
@@ -75,7 +75,7 @@ class MapService::Impl {
   const Config config_;
   net::Loops loops_;
   Server server_;
-  ConnectionPool peers_;
+  SocketPeers peers_;
   std::optional<Member> member_;
   std::optional<net::Timer> timer_;
   std::unordered_map<std::uint64_t, Call> calls_;
@@ -95,7 +95,6 @@ void MapService::Impl::run(MemberRecord self) {
 }
 
 void MapService::Impl::tick() {
-  peers_.expire();
   expire_calls();
   member_->tick();
   timer_->start(kTickInterval, [this] { tick(); });

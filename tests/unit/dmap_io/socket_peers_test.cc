@@ -1,10 +1,10 @@
-#include "goakt/dmap/io/internal/connection_pool.h"
+#include "goakt/dmap/io/internal/socket_peers.h"
 
 #include "tests/unit/dmap_io/support.h"
 
-#include <vector>
+#include <optional>
 
-namespace connection_pool_test {
+namespace socket_peers_test {
 
 using namespace goakt;
 using namespace goakt::dmap;
@@ -15,15 +15,15 @@ namespace {
 const std::string kPing = encode_request({"ping"});
 const std::string kProbe = encode_request({"internal.node.lengthofpart", "1"});
 
-class TestPool {
+class TestPeers {
  public:
-  ~TestPool() { loop_.stop(); }
+  ~TestPeers() { loop_.stop(); }
 
   // Runs the function on the loop's thread and waits for its end.
-  void run(const std::function<void(ConnectionPool&)>& task) {
+  void run(const std::function<void(SocketPeers&)>& task) {
     std::promise<void> done;
     REQUIRE(loop_.post([&] {
-      task(pool_);
+      task(peers_);
       done.set_value();
     }));
     done.get_future().get();
@@ -32,17 +32,13 @@ class TestPool {
   PendingCall call(const std::string& address, const std::string& request,
                    Duration timeout = kTimeout) {
     PendingCall call;
-    run([&](ConnectionPool& pool) { pool.call(address, request, timeout, call.done()); });
+    run([&](SocketPeers& peers) { peers.call(address, request, timeout, call.done()); });
     return call;
-  }
-
-  void expire() {
-    run([](ConnectionPool& pool) { pool.expire(); });
   }
 
  private:
   net::Loop loop_;
-  ConnectionPool pool_{loop_, nullptr};
+  SocketPeers peers_{loop_, nullptr};
 };
 
 // Another member, which the test plays.
@@ -56,11 +52,11 @@ struct Peer {
 
 TEST_CASE("requests are sent without waiting for earlier replies") {
   Peer peer;
-  TestPool pool;
-  auto a = pool.call(peer.address(), kPing);
+  TestPeers peers;
+  auto a = peers.call(peer.address(), kPing);
   const auto connection = peer.listener.accept();
-  auto b = pool.call(peer.address(), kPing);
-  auto c = pool.call(peer.address(), kPing);
+  auto b = peers.call(peer.address(), kPing);
+  auto c = peers.call(peer.address(), kPing);
   CHECK(connection.read(3 * kPing.size()) == kPing + kPing + kPing);
   connection.write("+1\r\n$1\r\n2\r\n-ERR ");
   CHECK(a.result() == "+1\r\n");
@@ -71,11 +67,11 @@ TEST_CASE("requests are sent without waiting for earlier replies") {
 
 TEST_CASE("requests between members do not hold up others") {
   Peer peer;
-  TestPool pool;
-  auto probe = pool.call(peer.address(), kProbe);
+  TestPeers peers;
+  auto probe = peers.call(peer.address(), kProbe);
   const auto first = peer.listener.accept();
   CHECK(first.read(kProbe.size()) == kProbe);
-  auto ping = pool.call(peer.address(), kPing);
+  auto ping = peers.call(peer.address(), kPing);
   const auto second = peer.listener.accept();
   CHECK(second.read(kPing.size()) == kPing);
   second.write("+PONG\r\n");
@@ -86,18 +82,21 @@ TEST_CASE("requests between members do not hold up others") {
 
 TEST_CASE("after a timeout, new requests use another connection") {
   Peer peer;
-  TestPool pool;
-  auto first = pool.call(peer.address(), kPing);
+  TestPeers peers;
+  auto first = peers.call(peer.address(), kPing);
   const auto connection = peer.listener.accept();
   connection.read(kPing.size());
   connection.write("+1\r\n");
   CHECK(first.result() == "+1\r\n");
 
-  auto late = pool.call(peer.address(), kPing, Duration::zero());
-  auto other = pool.call(peer.address(), kPing);
-  pool.expire();
+  PendingCall late;
+  PendingCall other;
+  peers.run([&](SocketPeers& sockets) {
+    sockets.call(peer.address(), kPing, Duration::zero(), late.done());
+    sockets.call(peer.address(), kPing, kTimeout, other.done());
+  });
   CHECK(late.result() == "request_timeout");
-  auto next = pool.call(peer.address(), kPing);
+  auto next = peers.call(peer.address(), kPing);
   const auto replacement = peer.listener.accept();
   replacement.read(kPing.size());
   replacement.write("+next\r\n");
@@ -106,14 +105,14 @@ TEST_CASE("after a timeout, new requests use another connection") {
   connection.read(2 * kPing.size());
   connection.write("+late\r\n+other\r\n");
   CHECK(other.result() == "+other\r\n");
-  CHECK(connection.read(1) == "");  // the pool closes the connection
+  CHECK(connection.read(1) == "");  // the connection is closed
 }
 
 TEST_CASE("a request fails if the connection is lost, and the next one connects again") {
   Peer peer;
-  TestPool pool;
+  TestPeers peers;
   for (const std::string ending : {"", "+incomplete", "no reply\r\n"}) {
-    auto lost = pool.call(peer.address(), kPing);
+    auto lost = peers.call(peer.address(), kPing);
     auto connection = peer.listener.accept();
     connection.read(kPing.size());
     connection.write(ending);
@@ -124,45 +123,78 @@ TEST_CASE("a request fails if the connection is lost, and the next one connects 
 
 TEST_CASE("a request to a member that left fails") {
   Peer peer;
-  TestPool pool;
-  auto connecting = pool.call(peer.address(), kPing);
+  TestPeers peers;
+  auto connecting = peers.call(peer.address(), kPing);
   const auto connection = peer.listener.accept();
   connection.read(kPing.size());
-  pool.run([&](ConnectionPool& connections) { connections.disconnect(peer.address()); });
+  peers.run([&](SocketPeers& sockets) { sockets.disconnect(peer.address()); });
   CHECK(connecting.result() == "connection_lost");
   CHECK(connection.read(1) == "");
 }
 
+TEST_CASE("a request to a member that left also fails on a connection that has had a timeout") {
+  Peer peer;
+  TestPeers peers;
+  auto open = peers.call(peer.address(), kPing, 2 * kTimeout);
+  const auto connection = peer.listener.accept();
+  connection.read(kPing.size());
+  CHECK(peers.call(peer.address(), kPing, Duration::zero()).result() == "request_timeout");
+  peers.run([&](SocketPeers& sockets) { sockets.disconnect(peer.address()); });
+  CHECK(open.result() == "connection_lost");
+}
+
+TEST_CASE("a slow request does not wait for another one of its kind") {
+  Peer peer;
+  TestPeers peers;
+  auto slow = peers.call(peer.address(), kProbe);
+  const auto first = peer.listener.accept();
+  CHECK(first.read(kProbe.size()) == kProbe);
+  auto next = peers.call(peer.address(), kProbe);
+  const auto second = peer.listener.accept();
+  for (int i = 0; i < 2; ++i) {
+    CHECK(second.read(kProbe.size()) == kProbe);
+    second.write(":1\r\n");
+    CHECK(next.result() == ":1\r\n");
+    next = peers.call(peer.address(), kProbe);
+  }
+  peers.run([&](SocketPeers& sockets) { sockets.disconnect(peer.address()); });
+  CHECK(slow.result() == "connection_lost");
+}
+
 TEST_CASE("a request that cannot be sent fails as unreachable") {
-  TestPool pool;
+  TestPeers peers;
   std::string unused;
   {
     Peer closed;
     unused = closed.address();
   }
-  CHECK(pool.call(unused, kPing).result() == "unreachable");
-  CHECK(pool.call("no address", kPing).result() == "unreachable");
+  CHECK(peers.call(unused, kPing).result() == "unreachable");
+  CHECK(peers.call("no address", kPing).result() == "unreachable");
 
   Peer peer;
   PendingCall late;
   PendingCall other;
-  pool.run([&](ConnectionPool& connections) {
-    connections.call(peer.address(), kPing, Duration::zero(), late.done());
-    connections.call(peer.address(), kPing, kTimeout, other.done());
-    connections.expire();  // before the connection is open
+  peers.run([&](SocketPeers& sockets) {
+    sockets.call(peer.address(), kPing, Duration::zero(), late.done());
+    sockets.call(peer.address(), kPing, kTimeout, other.done());
   });
   CHECK(late.result() == "unreachable");
-  CHECK(other.result() == "unreachable");
+  // The call that has come during the failed dial gets one of its own. The peer may see both.
+  std::optional<RawSocket> connection;
+  do connection.emplace(peer.listener.accept());
+  while (connection->read(kPing.size()).empty());
+  connection->write("+PONG\r\n");
+  CHECK(other.result() == "+PONG\r\n");
 }
 
 TEST_CASE("the number of unanswered requests is limited") {
   Peer peer;
   std::promise<void> rejected;
   bool is_rejected = false;
-  TestPool pool;
-  pool.run([&](ConnectionPool& connections) {
+  TestPeers peers;
+  peers.run([&](SocketPeers& sockets) {
     for (int i = 0; i < 100'000; ++i)
-      connections.call(peer.address(), kPing, kTimeout, [&](const Result<Reply>& reply) {
+      sockets.call(peer.address(), kPing, kTimeout, [&](const Result<Reply>& reply) {
         if (!reply && reply.error().code() == ErrorCode::unreachable &&
             !std::exchange(is_rejected, true))
           rejected.set_value();
@@ -171,4 +203,4 @@ TEST_CASE("the number of unanswered requests is limited") {
   CHECK(rejected.get_future().wait_for(kTimeout) == std::future_status::ready);
 }
 
-}  // namespace connection_pool_test
+}  // namespace socket_peers_test
