@@ -8,7 +8,7 @@ import threading
 import time
 
 from support import build
-from support.actors import actors_of, spawned
+from support.actors import actors_of, spawn_busy, spawned
 from support.admin import UnixConnection, create_actor, post
 from support.cluster import CRASH_DETECTION, Cluster, members, rows, three_nodes
 from support.frames import frame, tell_at
@@ -53,13 +53,6 @@ def settle(*nodes):
     """Waits until the distributed map can lose a member."""
     for node in nodes:
         node.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
-
-
-def spawn_busy(node, name):
-    """Spawns an actor that never finishes its message."""
-    node.ctl("spawn", name, "--kind", "demo.sleeper")
-    node.ctl("send", name, "--json", '"3600s"')
-    node.ctl("ask", name, "--json", '"3600s"', "--ask-timeout", "50ms", code=7)
 
 
 class Load:

@@ -7,11 +7,12 @@ import threading
 
 import pytest
 
-from support.actors import actors_of
+from support.actors import actors_of, spawn_busy
 from support.admin import request
-from support.cluster import start_node, wait_for_members, wait_for_partitions
+from support.cluster import rows, start_node, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
+from support.network import PORTS
 from support.waiting import eventually, until_it_passes
 
 HAS_LOST = "this side of the split has lost; actors stop"
@@ -24,12 +25,12 @@ def id_of(host):
 
 
 @contextlib.contextmanager
-def three_members(folder, hosts, *flags, etcd=None):
-    """The first node is the oldest."""
+def cluster_on(folder, hosts, *flags, etcd=None):
+    """Starts a node on each host. The first node is the oldest."""
     with contextlib.ExitStack() as stack:
-        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number, etcd, flags=flags)).ready() for number in range(3)]
+        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number, etcd, flags=flags)).ready() for number in range(len(hosts))]
         for node in nodes:
-            wait_for_members(node, [id_of(host) for host in hosts[:3]])
+            wait_for_members(node, [id_of(host) for host in hosts])
         wait_for_partitions(*nodes)
         yield nodes
 
@@ -44,7 +45,7 @@ def leader_of(node):
 
 def test_actors_are_relocated_while_the_oldest_member_has_lost_only_etcd(folder, network):
     *hosts, store = network.hosts
-    with Etcd(folder, host=store) as etcd, three_members(folder, hosts, SHORT_LEASE, etcd=etcd) as (oldest, second, third):
+    with Etcd(folder, host=store) as etcd, cluster_on(folder, hosts, SHORT_LEASE, etcd=etcd) as (oldest, second, third):
         spawn(oldest, "one", "--singleton")
         spawn(third, "of-third")
         store.drop(hosts[0])
@@ -59,9 +60,40 @@ def test_actors_are_relocated_while_the_oldest_member_has_lost_only_etcd(folder,
         eventually("it has stopped its instance of the singleton", lambda: actors_of(oldest) == [])
 
 
+def test_actors_are_relocated_while_the_oldest_member_has_its_session_but_cannot_call_the_others(folder, network):
+    hosts = network.hosts
+    with Etcd(folder, host=hosts[1]) as etcd, cluster_on(folder, hosts, SHORT_LEASE, etcd=etcd) as (oldest, *majority, victim):
+        # It could otherwise start the actors itself.
+        oldest.ctl("cordon", "self")
+        names = [f"n{number}" for number in range(4)]
+        for name in names:
+            spawn(victim, name)
+        for host in hosts[1:3]:
+            host.drop(hosts[0], port=PORTS["remoting"])
+        victim.kill()
+        eventually("the majority runs the actors", lambda: sorted(name for node in majority for name in actors_of(node)) == names, 90)
+        assert [leader_of(node) for node in majority] == [id_of(hosts[0])] * 2
+        assert all(actors_of(node) for node in majority), "they share the actors"
+
+
+def test_a_rebalance_continues_when_its_member_has_lost_only_etcd(folder, network):
+    *hosts, store = network.hosts
+    with Etcd(folder, host=store) as etcd, cluster_on(folder, hosts, SHORT_LEASE, etcd=etcd) as (oldest, second, owner):
+        # The move of this actor keeps the rebalance running.
+        spawn_busy(second, "busy")
+        oldest.ctl("placement", "pin", "busy", id_of(hosts[0]))
+        assert request(owner, "POST", "/v1/placement/rebalance", {"minAgeMs": 0})[0] == 202
+        store.drop(hosts[2])
+        resumed = eventually("the member on duty continues", lambda: rows(oldest, "op", "list", "--node", "self")[0])
+        assert resumed[0]["type"] == "placement.rebalance"
+        # A shutdown would wait for the busy actor, or for etcd.
+        for node in (oldest, second, owner):
+            node.kill()
+
+
 def test_the_majority_keeps_its_actors_when_a_firewall_stops_rejecting_one_node(folder, network):
     *hosts, _ = network.hosts
-    with three_members(folder, hosts) as nodes:
+    with cluster_on(folder, hosts) as nodes:
         *majority, lone = nodes
         for number, node in enumerate(nodes):
             spawn(node, f"free-{number}")
@@ -117,7 +149,7 @@ def test_no_call_goes_to_a_silent_node_after_its_actors_are_relocated(folder, ne
     *hosts, _ = network.hosts
     names = [f"n{number}" for number in range(3)]
     # The fence then comes seconds after gossip has reported the failure, and lookups find the failed owner in between.
-    with three_members(folder, hosts, "--cluster.split-brain.timeout=10s") as (*survivors, victim):
+    with cluster_on(folder, hosts, "--cluster.split-brain.timeout=10s") as (*survivors, victim):
         for name in names:
             spawn(victim, name)
         calls = [(node, name) for node in survivors for name in names]

@@ -22,6 +22,13 @@ def spawned(node, name, *flags):
     return node.try_ctl("spawn", name, "--kind", "demo.counter", *flags).returncode == 0
 
 
+def spawn_busy(node, name):
+    """Spawns an actor that never finishes its message."""
+    node.ctl("spawn", name, "--kind", "demo.sleeper")
+    node.ctl("send", name, "--json", '"3600s"')
+    node.ctl("ask", name, "--json", '"3600s"', "--ask-timeout", "50ms", code=7)
+
+
 def spawn_with_barrier(node, names, barrier, statuses):
     connection = admin_of(node)
     for name in names:

@@ -136,7 +136,11 @@ inline constexpr Duration kLostSessionGrace = std::chrono::seconds(5);
 // How often the relocator reads the sessions, while actors are missing and otherwise.
 inline constexpr Duration kBusyRelocatorInterval = std::chrono::milliseconds(250);
 inline constexpr Duration kIdleRelocatorInterval = std::chrono::seconds(5);
-// How often it asks the split-brain resolver while that holds up the relocation.
+// Each member that stands by leaves a duty to the one before it for this time. By then, a member on
+// duty that is able to work has begun.
+inline constexpr Duration kStandbyDelay = std::chrono::seconds(10);
+static_assert(kStandbyDelay > kIdleRelocatorInterval);
+// How often the relocator asks the split-brain resolver while that holds up the relocation.
 inline constexpr Duration kUnsettledRelocatorInterval = std::chrono::milliseconds(50);
 
 // The records are read after each change of the sessions or members, and then at intervals that

@@ -5,14 +5,17 @@
 #include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/node/move_operation.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace goakt::node {
 
+using cluster::MemberHealth;
 using cluster::PlacementRules;
 using cluster::RebalanceClaim;
 using cluster::RebalanceOptions;
@@ -65,11 +68,26 @@ bool Rebalancer::is_own(const RebalanceClaim& claim) const {
   return claim.owner == node_.id() && WallTime(Duration(claim.birthdate)) == node_.birthdate();
 }
 
-bool Rebalancer::is_abandoned(const RebalanceClaim& claim) const {
-  return std::ranges::none_of(node_.cluster()->members(), [&](const cluster::MemberInfo& member) {
-    return member.is_present() && member.id == claim.owner &&
-           member.birthdate == WallTime(Duration(claim.birthdate));
-  });
+MemberHealth Rebalancer::health_of_owner(const RebalanceClaim& claim) const {
+  for (const cluster::MemberInfo& member : node_.cluster()->members())
+    if (member.id == claim.owner && member.birthdate == WallTime(Duration(claim.birthdate)))
+      return member.health;
+  return MemberHealth::gone;
+}
+
+bool Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
+  const MemberHealth owner = claim.owner.empty() ? MemberHealth::working : health_of_owner(claim);
+  if (owner == MemberHealth::working) {
+    abandoned_ = {};
+    return false;
+  }
+  const TimePoint now = SystemClock::instance().now();
+  if (std::exchange(abandoned_, claim) != claim) abandoned_at_ = now;
+  const Duration grace =
+      owner == MemberHealth::gone ? Duration::zero() : cluster::kLostSessionGrace;
+  const std::optional<Duration> delay =
+      cluster::duty_delay(cluster::known_members(*node_.cluster(), placement_.states().get()));
+  return delay && now >= abandoned_at_ + grace + *delay;
 }
 
 std::optional<std::string> Rebalancer::find_draining() const {
@@ -100,7 +118,8 @@ OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted
     found = rules.rebalance;
     rules.rebalance = {node_.id(), node_.birthdate().time_since_epoch().count(), wanted.by,
                        wanted.options};
-    return resumes ? found == wanted : is_own(found) || is_abandoned(found);
+    if (resumes) return found == wanted;
+    return is_own(found) || health_of_owner(found) == MemberHealth::gone;
   };
   GOAKT_TRY(const bool is_claimed, rules_.update(claim));
   if (!is_claimed)
@@ -163,8 +182,7 @@ void Rebalancer::tick() {
     static_cast<void>(claim_and_start(on_join, false, {}));
   else if (is_own(claim))
     release_claim();
-  else if (!claim.owner.empty() && is_abandoned(claim) &&
-           cluster::is_on_duty(cluster::known_members(*node_.cluster(), placement_.states().get())))
+  else if (is_turn_to_resume(claim))
     static_cast<void>(claim_and_start(claim, true, {}));
 }
 

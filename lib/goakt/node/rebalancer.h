@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations.h"
 #include "goakt/node/refusal.h"
@@ -21,8 +22,9 @@ namespace goakt::node {
 class Node;
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
-// runs one fails, the goaktd on duty continues with a new operation. A drain of any member ends it.
-// Thread-safe; all calls except is_joining() wait for the store.
+// runs one fails or stops working, another one continues with a new operation
+// (cluster::duty_delay). A drain of any member ends it. Thread-safe; all calls except is_joining()
+// wait for the store.
 class GOAKT_API Rebalancer {
  public:
   // The references must outlive this object and its operations.
@@ -48,7 +50,9 @@ class GOAKT_API Rebalancer {
 
  private:
   bool is_own(const cluster::RebalanceClaim& claim) const;
-  bool is_abandoned(const cluster::RebalanceClaim& claim) const;
+  cluster::MemberHealth health_of_owner(const cluster::RebalanceClaim& claim) const;
+  // Returns true if the owner of the claim has not been working for so long that this node is next.
+  bool is_turn_to_resume(const cluster::RebalanceClaim& claim) GOAKT_REQUIRES(mutex_);
   // Returns the id of a member that is being drained.
   std::optional<std::string> find_draining() const;
   // With `resumes`, `wanted` must still be the claim in the store.
@@ -68,6 +72,9 @@ class GOAKT_API Rebalancer {
 
   Mutex mutex_;
   OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);  // the last one
+  // The claim of another member that is not working, and when this node has noticed that.
+  cluster::RebalanceClaim abandoned_ GOAKT_GUARDED_BY(mutex_);
+  TimePoint abandoned_at_ GOAKT_GUARDED_BY(mutex_){};
   bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

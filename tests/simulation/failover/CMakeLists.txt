@@ -35,8 +35,8 @@ goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
   "result.error().is(ErrorCode::actor_already_exists)" "false")
 goakt_planted_fault(role-ignored cluster/placement/host.cc
   "has_role(roles, role)" "true")
-goakt_planted_fault(duty-without-session cluster/placement/survey.cc
-  "member.is_working() && member.host.is_goaktd" "member.is_present() && member.host.is_goaktd")
+goakt_planted_fault(duty-never-passes cluster/placement/relocator.cc
+  "!has_stalled" "true")
 goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc
   "!fallback.empty()" "false" --moves)
 goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc

@@ -98,6 +98,8 @@ void Cluster::run() {
       split();
     else if (dice < 5)
       lose_store();
+    else if (dice < 6)
+      break_links();
     else if (dice < 7)
       lose_majority();
     else
@@ -200,6 +202,30 @@ void Cluster::lose_store() {
   });
 }
 
+// The oldest node keeps its session and loses links to some of the others, which pass on its gossip
+// if they can. Another node is killed.
+void Cluster::break_links() {
+  auto& random = world.random();
+  Ids others = running();
+  const MachineId oldest = others.front();
+  std::erase(others, oldest);
+  begin_moves();
+  for (const MachineId other : others) {
+    if (!random.chance(0.6)) continue;
+    if (random.chance(0.5)) {
+      separate({oldest}, {other});
+    } else {
+      log(std::to_string(oldest) + " cannot reach " + std::to_string(other));
+      world.cut(oldest, other, Cut::all);
+    }
+  }
+  run_for(world.up_to(5s));
+  // Only some nodes can take over the actors that need a role.
+  const Ids hosts = hosts_of("actor-with-role", others);
+  kill(hosts.empty() ? any(others) : hosts.front());
+  wait_for_progress(find_healthy_members(), kRecoveryTime);
+}
+
 // Machines are lost for good. If those that are left do not win, an operator intervenes.
 void Cluster::lose_majority() {
   const auto sides = choose_sides();
@@ -257,7 +283,7 @@ void Cluster::disturb() {
   }
   // In the other rounds, the heal interrupts the failover.
   if (options_.uses_etcd && random.chance(0.5))
-    wait_for_progress(find_healthy_majority(), kRecoveryTime);
+    wait_for_progress(find_healthy_members(), kRecoveryTime);
 }
 
 void Cluster::recover() {
@@ -441,26 +467,25 @@ void Cluster::wait_for_progress(const Ids& healthy, Duration most) {
   });
 }
 
-Cluster::Ids Cluster::find_healthy_majority() {
+Cluster::Ids Cluster::find_healthy_members() {
   const Ids all = running();
-  for (const MachineId first : all) {
-    Ids healthy;
-    bool is_clear = true;
-    for (const MachineId id : all)
-      if (are_linked(id, kEtcd, Cut::none) && are_linked(id, first, Cut::none))
-        healthy.push_back(id);
-    for (const MachineId id : all) {
-      if (!are_linked(id, kEtcd, Cut::none)) continue;
-      const Cut expected = std::ranges::count(healthy, id) != 0 ? Cut::none : Cut::all;
-      for (const MachineId other : healthy) is_clear = is_clear && are_linked(id, other, expected);
-    }
-    if (is_clear && 2 * healthy.size() > all.size()) return healthy;
+  std::set<MachineId> healthy;
+  for (unsigned subset = 1; subset < 1u << all.size(); ++subset) {
+    Ids ids;
+    for (std::size_t i = 0; i < all.size(); ++i)
+      if ((subset >> i & 1u) != 0) ids.push_back(all[i]);
+    const auto is_connected = [&](MachineId id) {
+      return are_linked(id, kEtcd) &&
+             std::ranges::all_of(ids, [&](MachineId other) { return are_linked(id, other); });
+    };
+    if (2 * ids.size() > all.size() && std::ranges::all_of(ids, is_connected))
+      healthy.insert(ids.begin(), ids.end());
   }
-  return {};
+  return {healthy.begin(), healthy.end()};
 }
 
-bool Cluster::are_linked(MachineId a, MachineId b, Cut how) const {
-  return world.cut_between(a, b) == how && world.cut_between(b, a) == how;
+bool Cluster::are_linked(MachineId a, MachineId b) const {
+  return world.cut_between(a, b) == Cut::none && world.cut_between(b, a) == Cut::none;
 }
 
 std::string Cluster::check_working(const Ids& ids) {

@@ -48,8 +48,7 @@ namespace sim::failover {
 //   machines are lost for good, even if it is moving, unless its start can fail or the last report
 //   of such a machine (KnownSingletons) has not arrived.
 // - With the map, successive splits may leave no side that continues, because a node that has
-//   paused needs all members. With etcd, a node that has a session and reaches only some of the
-//   healthy members may be on duty and unable to start an actor.
+//   paused needs all members.
 // The singletons without a role are also spawned at random in some rounds, which hides their loss.
 class Cluster {
  public:
@@ -70,6 +69,7 @@ class Cluster {
   void end_one_node();
   void split();
   void lose_store();
+  void break_links();
   void lose_majority();
   void disturb();
   void recover();
@@ -95,10 +95,9 @@ class Cluster {
   void wait_until(const std::string& invariant, Duration most, const Check& check);
   // Waits until each actor that these nodes can run handles messages on some node.
   void wait_for_progress(const Ids& healthy, Duration most);
-  // With etcd: returns the majority from which the current faults allow to demand progress, if any.
-  Ids find_healthy_majority();
-  // Returns true if both directions are in that state.
-  bool are_linked(MachineId a, MachineId b, Cut how) const;
+  // With etcd: returns the members of all majorities whose members reach etcd and each other.
+  Ids find_healthy_members();
+  bool are_linked(MachineId a, MachineId b) const;
   std::string check_working(const Ids& ids);
   // Checks that each actor that these nodes can run does so on exactly one of them.
   std::string check_actors(const Ids& ids);

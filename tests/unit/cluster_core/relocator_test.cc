@@ -48,6 +48,9 @@ struct Leader final : Peers {
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
     options.departed_go_nodes = departed_go_nodes;
     options.on_relocated = [this](const auto& name, const auto&) { relocated.push_back(name); };
+    options.on_begun = [this](const auto&, std::size_t) { reports.push_back("begun"); };
+    options.on_failed = [this](std::size_t) { reports.push_back("failed"); };
+    options.on_finished = [this](const auto&, const auto&) { reports.push_back("finished"); };
     const auto post = [this](Duration delay, std::function<void()> task) {
       tasks.emplace(clock.now() + delay, std::move(task));
     };
@@ -111,6 +114,13 @@ struct Leader final : Peers {
           {.host = {.status = {.id = node, .remoting = NodeAddress(node)}, .is_goaktd = false}});
   }
 
+  // It is working, but starts no actor.
+  void add_elder(const std::string& node) {
+    view.members.insert(view.members.begin(),
+                        {.host = {{.id = node, .remoting = NodeAddress(node)}}});
+    view.members[0].host.status.state = NodeState::cordoned;
+  }
+
   void lose_last_member() {
     run_for(1s);
     view.members.back().health = MemberHealth::gone;
@@ -153,7 +163,7 @@ struct Leader final : Peers {
   ClusterView view;
   std::multimap<TimePoint, std::function<void()>> tasks;
   std::vector<Callback<std::vector<Failure>>> requests;
-  std::vector<std::string> relocated;
+  std::vector<std::string> relocated, reports;
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
   // The Go nodes.
   std::set<NodeAddress> silent, without_grains;
@@ -195,10 +205,9 @@ TEST_CASE("the relocator begins only when the members are settled and have their
 TEST_CASE("the relocator takes over from an older member that cannot do the work") {
   Leader leader;
   auto& members = leader.view.members;
-  members.insert(members.begin(), {.host = {{.id = "old:1", .remoting = NodeAddress("old:1")}}});
-  members[0].host.status.state = NodeState::cordoned;
+  leader.add_elder("old:1");
   leader.abandon("x");
-  leader.run_for(1min);
+  leader.run_for(kStandbyDelay);
   CHECK(leader.requests.empty());
   SUBCASE("it has lost its session") {
     members[0].health = MemberHealth::no_session;
@@ -211,6 +220,54 @@ TEST_CASE("the relocator takes over from an older member that cannot do the work
   }
   leader.run_for(kIdleRelocatorInterval);
   CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("members that stand by start the actors that remain missing, the oldest first") {
+  for (const int elders : {1, 2}) {
+    Leader member;
+    for (int i = 0; i < elders; ++i) member.add_elder("old:" + std::to_string(i + 1));
+    member.abandon("x");
+    member.run_for(2 * elders * kStandbyDelay - 1s);
+    CHECK(member.requests.empty());
+    member.run_for(2s);
+    REQUIRE(member.requests.size() == 1);
+    member.requests[0](std::vector<Peers::Failure>());
+    member.run_for(1s);
+    CHECK(member.relocated == std::vector<std::string>{"x"});
+    CHECK(member.reports == std::vector<std::string>{"finished"});
+  }
+}
+
+TEST_CASE("a member that stands by does nothing while the one on duty makes progress") {
+  Leader member;
+  member.add_elder("old:1");
+  const std::vector<std::string> names{"a", "b", "c", "d"};
+  for (const std::string& name : names) member.abandon(name);
+  member.run_for(1s);
+  for (const std::string& name : names) {
+    member.run_for(kStandbyDelay);
+    member.put(actor_key(name), "started");
+  }
+  member.run_for(5min);
+  CHECK(member.requests.empty());
+  CHECK(member.reports.empty());
+}
+
+TEST_CASE("only the member on duty reports an actor that no member can start") {
+  Leader member;
+  member.add_elder("old:1");
+  const ActorRecord record{.address = *Address::parse("goakt://sys@gone:1/x"),
+                           .kind = "unknown",
+                           .owner = {"gone:1", 1},
+                           .relocatable = true};
+  member.put(actor_key("x"), record.encode());
+  member.run_for(5min);
+  CHECK(member.reports.empty());
+  CHECK(member.relocator->status(1).waiting == 0);
+  member.view.members[0].health = MemberHealth::gone;
+  member.run_for(1min);
+  CHECK(member.reports == std::vector<std::string>{"begun", "failed", "finished"});
+  CHECK(member.relocator->status(1).waiting == 1);
 }
 
 TEST_CASE("an idle relocator reads many records less often than few, but at once after a change") {

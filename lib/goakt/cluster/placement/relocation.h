@@ -96,6 +96,9 @@ class GOAKT_API Relocation {
   // Returns true if update() has found actors for which members must be chosen.
   bool is_due() const { return !due_.empty(); }
 
+  // Chooses no members for them. The next update() finds them again if they are still missing.
+  void postpone() { due_.clear(); }
+
   // Returns true if requests wait until their members have answered earlier ones.
   bool has_backlog() const { return !backlog_.empty(); }
 

@@ -22,7 +22,8 @@ Relocator::Relocator(Clock& clock, PostTask post, Store& store, Peers& peers,
       recovery_(store_, options_.partitioning, *options_.singletons,
                 std::bind_front(&Relocator::report_loss, this)),
       relocation_(options_.max_batch_bytes),
-      wakeup_(*strand_) {
+      wakeup_(*strand_),
+      looked_at_(clock.now()) {
   strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
   options_.singletons->set_listener([this] {
     strand_->after(Duration::zero(), [this] { reporter_.update(options_.view().members); });
@@ -48,7 +49,7 @@ void Relocator::close() {
 
 RelocatorStatus Relocator::status(std::size_t examples) const {
   return strand_->access([&] {
-    if (!is_responsible()) return RelocatorStatus();
+    if (!is_on_duty()) return RelocatorStatus();
     RelocatorStatus status{.waiting = relocation_.missing_count(),
                            .examples = relocation_.first_missing(examples, strand_->now()),
                            .error = look_error_};
@@ -63,7 +64,7 @@ RelocatorStatus Relocator::status(std::size_t examples) const {
 coro::Task<> Relocator::run() {
   for (;;) {
     const Duration interval = co_await step();
-    quarantined_ = relocation_.quarantined().size();
+    quarantined_ = is_on_duty() ? relocation_.quarantined().size() : 0;
     co_await wakeup_.wait_for(interval);
   }
 }
@@ -74,14 +75,19 @@ coro::Task<Duration> Relocator::step() {
   // A session may have begun and ended since the last look.
   if (std::exchange(have_members_changed_, false)) note_change();
   take_responses();
+  const bool was_on_duty = is_on_duty();
+  delay_ = find_delay();
+  if (!delay_ || was_on_duty != is_on_duty()) {
+    relocation_.clear();
+    note_change();
+    looked_at_ = strand_->now();
+  }
   if (!view_.is_settled) {
     note_change();
     co_return kUnsettledRelocatorInterval;
   }
-  if (!is_responsible()) {
+  if (!delay_) {
     options_.departed_go_nodes->forget_departed(present_nodes());
-    relocation_.clear();
-    note_change();
     co_return kIdleRelocatorInterval;
   }
   const Status looked = co_await look();
@@ -89,17 +95,21 @@ coro::Task<Duration> Relocator::step() {
   if (!looked) co_return kBusyRelocatorInterval;
   co_await start_missing();
   report();
-  const bool is_busy = relocation_.is_busy() || relocation_.is_due() || relocation_.has_backlog();
+  const bool is_busy =
+      (is_on_duty() && relocation_.is_busy()) || relocation_.is_due() || relocation_.has_backlog();
   const TimePoint now = strand_->now();
   co_return std::min(now + (is_busy ? kBusyRelocatorInterval : kIdleRelocatorInterval),
-                     next_read()) -
+                     std::max(next_look(), next_read())) -
       now;
 }
 
 // -- The members
 
-bool Relocator::is_responsible() const {
-  return view_.has_quorum && is_on_duty(view_.members);
+std::optional<Duration> Relocator::find_delay() const {
+  const std::optional<Duration> delay = duty_delay(view_.members);
+  if (!view_.has_quorum || (options_.trusts_gossip && delay != Duration::zero()))
+    return std::nullopt;
+  return delay;
 }
 
 std::vector<NodeAddress> Relocator::present_nodes() const {
@@ -144,15 +154,19 @@ TimePoint Relocator::next_read() const {
   if (relocation_.is_in_grace_period() || options_.departed_go_nodes->is_waiting())
     return doubling_up_to(kGraceReadInterval);
   if (relocation_.has_missing()) return doubling_up_to(kRetryReadInterval);
-  if (unchanged_for < kUnsettledTime) return doubling_up_to(kIdleReadInterval);
+  if (is_on_duty() && unchanged_for < kUnsettledTime) return doubling_up_to(kIdleReadInterval);
   return *read_at_ +
          std::max(kIdleReadInterval, kIdleTimePerRecord * (record_count_ + grain_count_));
 }
 
-coro::Task<Status> Relocator::look() {
+TimePoint Relocator::next_look() const {
+  if (!is_on_duty()) return looked_at_ + *delay_;
   // Responses end the wait more often than the sessions need to be read.
-  if (strand_->now() < std::min(looked_at_ + kBusyRelocatorInterval, next_read()))
-    co_return Status();
+  return std::min(looked_at_ + kBusyRelocatorInterval, next_read());
+}
+
+coro::Task<Status> Relocator::look() {
+  if (strand_->now() < next_look()) co_return Status();
   looked_at_ = strand_->now();
   GOAKT_CO_TRY(const auto sessions, co_await store_.list(kSessionPrefix));
   if (options_.trusts_gossip) co_await end_sessions(sessions);
@@ -187,8 +201,22 @@ coro::Task<Status> Relocator::read_records() {
   // Again, because an owner's session may have begun after the first list.
   GOAKT_CO_TRY(sessions_, co_await store_.list(kSessionPrefix));
   const auto were_quarantined = relocation_.quarantined();
-  for (const auto& [node, count] :
-       relocation_.update(records, sessions_, present_, strand_->now())) {
+  const std::size_t were_missing = relocation_.missing_count();
+  const auto departed = relocation_.update(records, sessions_, present_, strand_->now());
+  const bool has_stalled = departed.empty() && relocation_.missing_count() == were_missing;
+  if (is_on_duty())
+    report_missing(departed, were_quarantined);
+  else if (!has_stalled)
+    relocation_.postpone();
+  if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
+  record_count_ = std::ssize(records);
+  read_at_ = strand_->now();
+  co_return Status();
+}
+
+void Relocator::report_missing(const std::map<NodeAddress, std::size_t>& departed,
+                               const std::map<std::string, std::string>& were_quarantined) {
+  for (const auto& [node, count] : departed) {
     options_.log.info("the actors of a node that has left are being started on other nodes",
                       {{"node", id_of(node)}, {"actors", count}});
     options_.on_begun(id_of(node), count);
@@ -198,10 +226,6 @@ coro::Task<Status> Relocator::read_records() {
     options_.log.error("an actor is quarantined", {{"actor", name}, {"reason", reason}});
     options_.on_quarantined(name, reason);
   }
-  if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
-  record_count_ = std::ssize(records);
-  read_at_ = strand_->now();
-  co_return Status();
 }
 
 coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) {
@@ -331,12 +355,14 @@ void Relocator::take_responses() {
 
 void Relocator::report() {
   for (const auto& [departed, failures] : relocation_.take_failures()) {
+    if (!is_on_duty()) break;
     options_.on_failed(failures.size());
     for (const auto& [name, reason] : failures)
       options_.log.warn("an actor of a node that has left could not be started",
                         {{"node", id_of(departed)}, {"actor", name}, {"reason", reason}});
   }
   for (Relocation::Summary& summary : relocation_.take_summaries()) {
+    if (!is_on_duty() && summary.relocated == 0) continue;
     const std::string departed = id_of(summary.departed);
     summary.lost_partitions = recovery_.recently_lost();
     const bool is_complete = summary.failures.empty() && summary.lost_partitions == 0;

@@ -17,6 +17,7 @@
 #include <atomic>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -67,10 +68,15 @@ struct RelocatorOptions {
 };
 
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
-// failed on other members, while this node is on duty (is_on_duty) and the quorum is present. The
+// failed on other members, while this node is on duty (duty_delay) and the quorum is present. The
 // leader of the cluster can be a GoAkt (Go) node, which then does this for the other nodes of
 // GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to register an
 // actor again whose name a goaktd has taken during a split.
+//
+// The member on duty may be unable to start an actor without any other member knowing it, because
+// only some of its links work. With etcd, the other members therefore stand by: each looks at the
+// store once per duty_delay(), and starts the missing actors if two reads in a row have found the
+// same ones. It reports only what it has started. With the map, such a member isolates itself.
 //
 // On every node, it also reports the singletons to the other members.
 //
@@ -107,8 +113,11 @@ class Relocator {
   // Returns the time until the next step.
   coro::Task<Duration> step();
 
-  // Returns true if this node is on duty and the quorum is present.
-  bool is_responsible() const;
+  // Returns nothing if this node is neither on duty nor stands by.
+  std::optional<Duration> find_delay() const;
+
+  bool is_on_duty() const { return delay_ == Duration::zero(); }
+
   std::vector<NodeAddress> present_nodes() const;
   bool is_goaktd(const NodeAddress& node) const;
   std::vector<NodeAddress> present_go_nodes() const;
@@ -118,11 +127,15 @@ class Relocator {
   void note_change();
   // Returns when the records must be read again although the sessions and members are the same.
   TimePoint next_read() const;
+  // Returns when the sessions may be read again.
+  TimePoint next_look() const;
   // Reads the sessions and, if that is due, the records.
   coro::Task<Status> look();
   // Removes the sessions that have ended according to gossip.
   coro::Task<> end_sessions(const std::vector<StoreEntry>& sessions);
   coro::Task<Status> read_records();
+  void report_missing(const std::map<NodeAddress, std::size_t>& departed,
+                      const std::map<std::string, std::string>& were_quarantined);
   // Lets the actors of GoAkt nodes that have left be relocated like all others, and begins to
   // activate their eager grains.
   coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
@@ -153,6 +166,7 @@ class Relocator {
   std::atomic<std::size_t> quarantined_{0};
   // Of the current step.
   ClusterView view_;
+  std::optional<Duration> delay_;
   coro::Wakeup wakeup_;
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
@@ -164,7 +178,7 @@ class Relocator {
   // The sessions and the remoting addresses of the members at the last look, and when that was.
   std::vector<StoreEntry> sessions_;
   std::vector<NodeAddress> present_;
-  TimePoint looked_at_{};
+  TimePoint looked_at_;
   // Why that look has failed; empty if it has not.
   std::string look_error_;
   // When these have changed last.

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/survey.h"
 
-#include <algorithm>
+#include "goakt/cluster/timing.h"
+
 #include <cstdint>
 #include <functional>
 #include <utility>
@@ -22,12 +23,16 @@ coro::Task<Result<Host>> survey_host(coro::Strand& strand, Peers& peers, Host ho
 
 }  // namespace
 
-bool is_on_duty(const std::vector<KnownMember>& members) {
-  const auto oldest = std::ranges::find_if(members, [](const KnownMember& member) {
-    return member.is_working() && member.host.is_goaktd &&
-           member.host.status.state != NodeState::leaving;
-  });
-  return oldest != members.end() && oldest->is_self;
+std::optional<Duration> duty_delay(const std::vector<KnownMember>& members) {
+  Duration delay = Duration::zero();
+  for (const KnownMember& member : members) {
+    if (!member.is_working() || !member.host.is_goaktd ||
+        member.host.status.state == NodeState::leaving)
+      continue;
+    if (member.is_self) return delay;
+    delay += kStandbyDelay;
+  }
+  return std::nullopt;
 }
 
 coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& peers,

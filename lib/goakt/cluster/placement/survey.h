@@ -7,6 +7,7 @@
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/placement/peers.h"
 
+#include <optional>
 #include <vector>
 
 namespace goakt::cluster {
@@ -26,10 +27,12 @@ struct KnownMember {
   bool is_working() const { return health == MemberHealth::working; }
 };
 
-// Returns true if the work that one goaktd does for the whole cluster falls to this node: it is the
-// oldest goaktd that is working and is not shutting down. `members` begin with the oldest. Two
-// nodes may get true at the same time, so a duty must be safe without being exclusive.
-GOAKT_API bool is_on_duty(const std::vector<KnownMember>& members);
+// Returns for how long this node leaves work that one goaktd does for the whole cluster to older
+// members, or nothing if it cannot do such work. The goaktd that are working and are not shutting
+// down form a line. The oldest is on duty and has no delay. The others stand by, each for
+// kStandbyDelay longer than the one before it. `members` begin with the oldest. Several nodes may
+// act at the same time, so a duty must be safe without being exclusive.
+GOAKT_API std::optional<Duration> duty_delay(const std::vector<KnownMember>& members);
 
 // Asks the active members that are working for their kinds and loads, and returns those that
 // respond in time, in the order of `members`. Does not fail.
