@@ -17,6 +17,8 @@ goakt_planted_fault(lease-for-all cluster/members/split_brain_lease.cc
   "written && written->applied" "written.has_value()")
 goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc
   "state_ == ResolverState::active && !has_support()" "false")
+goakt_planted_fault(support-without-deadline cluster/members/split_brain_resolver.cc
+  "end == expiries.end()" "true")
 goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc
   "now_ - state_since_ >= options_.stable_after" "false")
 goakt_planted_fault(fenced-too-early cluster/members/split_brain_resolver.cc

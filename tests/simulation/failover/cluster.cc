@@ -432,7 +432,7 @@ void Cluster::check_once(MachineId id) {
     if (!node(id).runtime().runs(name)) continue;
     for (MachineId other = 1; other < world.size(); ++other) {
       if (other == id || !world.is_up(other) || !node(other).runtime().runs(name) ||
-          !node(other).is_working() || frozen_.contains(other))
+          !node(other).is_working())
         continue;
       if (!may_double_.contains(name)) find_lost_records();
       if (is_singleton(name) || !may_double_.contains(name))

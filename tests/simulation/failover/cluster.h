@@ -20,8 +20,9 @@ namespace sim::failover {
 // it also chooses whether cuts refuse connections. With the map they never do: a known limitation.
 //
 // Invariants:
-// - once: no two nodes handle the messages of a singleton at the same time, whatever happens. The
-//   same holds for other actors, with the exceptions below.
+// - once: no two nodes handle the messages of a singleton at the same time, whatever happens,
+//   even if one of them is frozen and would continue now. The same holds for other actors, with the
+//   exceptions below.
 // - relocation: when a node leaves or is killed, its actors soon run elsewhere (with etcd, after
 //   its lease has expired), and the resolver pauses no other node.
 // - placement: such a singleton runs on the oldest member that has its role, unless sessions expire

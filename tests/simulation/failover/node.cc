@@ -174,7 +174,6 @@ void Node::leave() {
 void Node::on_resolver_state(const cluster::SplitBrainStatus& status) {
   log("is " + std::string(to_string(status.state)));
   if (status.state == cluster::ResolverState::down) runtime_.give_up_actors();
-  runtime_.set_split_off(!status.runs_actors());
 }
 
 // -- members
@@ -277,8 +276,10 @@ void Node::continue_start() {
   // Except for the first node, the quorum for the start is 2.
   if (!has_searched_ && (options_.seeds.empty() || known_.size() > 1)) {
     has_searched_ = true;
-    resolver_.start({.on_state = [this](const auto& status) { on_resolver_state(status); },
-                     .use_of = std::bind_front(&cluster::Registry::use_of, &registry())});
+    resolver_.start(
+        {.on_state = [this](const auto& status) { on_resolver_state(status); },
+         .use_of = std::bind_front(&cluster::Registry::use_of, &registry()),
+         .on_deadline = std::bind_front(&moves::Runtime::set_resolver_deadline, &runtime_)});
   }
   if (!has_searched_ || is_starting_ || (!options_.uses_etcd && !resolver_.check())) return;
   is_starting_ = true;

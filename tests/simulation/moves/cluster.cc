@@ -60,7 +60,7 @@ void Cluster::run_with_failures(Duration how_long) {
     // As a leader that relocates actors does.
     const MachineId id = workload.any_node();
     const std::string& name = workload.any_name();
-    world.call(id, [&](TimePoint) { workload.runtimes.at(id)->spawn(name); });
+    world.post(id, {}, [this, id, name] { workload.runtimes.at(id)->spawn(name); });
     if (random.chance(0.2)) {
       workload.begin_operations();
       world.run_for(world.up_to(15ms));
@@ -73,7 +73,7 @@ void Cluster::run_with_failures(Duration how_long) {
 void Cluster::cause_failure() {
   const MachineId id = workload.any_node();
   const std::string node = std::to_string(id);
-  switch (world.random().below(6)) {
+  switch (world.random().below(7)) {
     case 0:
       if (workload.runtimes.size() == 1) return;
       workload.log(node + " ends");
@@ -95,6 +95,9 @@ void Cluster::cause_failure() {
     case 3:
       disk_.slow = disk_.slow == 0 ? 0.2 : 0;
       return workload.log(disk_.slow == 0 ? "the store is fast" : "the store is slow");
+    case 4:
+      workload.log(node + " is frozen");
+      return world.pause(id, world.up_to(20s));
     default:
       workload.log("the network heals");
       return world.heal();

@@ -106,6 +106,7 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       ledger_(workload.ledger),
       id_(id),
       sender_(ledger_.new_sender()),
+      pause_{clock},
       registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
           registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
@@ -133,17 +134,18 @@ void Runtime::close() {
 
 goakt::cluster::RegistryOptions Runtime::with_callbacks(goakt::cluster::RegistryOptions options) {
   options.on_singleton = [this](const auto& record) { singletons_->set_own(record); };
+  options.on_deadline = [this](TimePoint deadline) {
+    pause_.session_deadline = deadline;
+    handle_mailboxes();
+  };
   options.on_suspended = [this] {
     log("has lost its session");
     ledger_.on_suspended(id_);
-    is_suspended_ = true;
   };
   options.on_resumed = [this] {
     log("has a session again");
-    is_suspended_ = false;
     for (const auto& [name, actor] : actors_)
       if (actor.phase == Phase::running) ledger_.on_name_regained(*actor.life);
-    handle_mailboxes();
   };
   options.on_lost = [this](const std::string& name) {
     log("has lost " + name);
@@ -224,8 +226,8 @@ void Runtime::discard(const std::string& name) {
   actor.mapped().handle->flushes.clear();
 }
 
-void Runtime::set_split_off(bool is_split_off) {
-  is_split_off_ = is_split_off;
+void Runtime::set_resolver_deadline(TimePoint deadline) {
+  pause_.resolver_deadline = deadline;
   handle_mailboxes();
 }
 

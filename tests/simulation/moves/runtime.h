@@ -6,6 +6,7 @@
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/mover.h"
 #include "tests/simulation/moves/ledger.h"
+#include "tests/simulation/pause.h"
 #include "tests/simulation/world.h"
 
 #include <cstdint>
@@ -80,8 +81,8 @@ class Runtime final : public goakt::cluster::Peers {
   // Runs a drain, a rebalance or a move, unless one is running.
   void operate(Planner planner);
 
+  void set_resolver_deadline(TimePoint deadline);
   // As node::obey_resolver does.
-  void set_split_off(bool is_split_off);
   void give_up_actors();
 
   // Refuses further actors.
@@ -96,7 +97,7 @@ class Runtime final : public goakt::cluster::Peers {
 
   bool forwards(const std::string& name) const { return forwarders_.contains(name); }
 
-  bool is_paused() const { return is_suspended_ || is_split_off_; }
+  bool is_paused() const { return pause_.has_begun(); }
 
   bool is_cordoned() const { return is_cordoned_; }
 
@@ -173,14 +174,13 @@ class Runtime final : public goakt::cluster::Peers {
   Ledger& ledger_;
   const MachineId id_;
   const Ledger::Sender sender_;
+  Pause pause_;
   const std::shared_ptr<goakt::cluster::KnownSingletons> singletons_ =
       std::make_shared<goakt::cluster::KnownSingletons>();
   // The last report from each machine.
   std::map<MachineId, std::string> reports_;
   std::shared_ptr<goakt::cluster::Registry> registry_;
   std::shared_ptr<const goakt::cluster::ActorLocator::Environment> locator_environment_;
-  bool is_suspended_ = false;
-  bool is_split_off_ = false;
   bool is_cordoned_ = false;
   bool is_closed_ = false;
   std::map<std::string, Actor> actors_;

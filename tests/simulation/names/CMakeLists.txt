@@ -9,6 +9,8 @@ goakt_command_test(NAME sim.names.late-attempt COMMAND test_sim_names --seed 292
 
 goakt_planted_fault(never-paused cluster/names/lease.cc
   "strand_.now() >= deadline()" "false")
+goakt_planted_fault(session-without-deadline cluster/names/session.cc
+  "lease_.deadline()" "TimePoint::max()")
 goakt_planted_fault(session-comes-back cluster/names/lease.cc
   "++session_.number" "session_.number += 0")
 goakt_planted_fault(live-owner-replaced cluster/names/session.cc

@@ -282,7 +282,7 @@ void Cluster::stepped(MachineId id) {
     for (const auto& [name, actor] : self.actors()) {
       if (!self.handles_messages(name)) continue;
       for (const MachineId other : running())
-        if (other != id && !is_asleep_[other] && node(other).handles_messages(name))
+        if (other != id && node(other).handles_messages(name))
           report("owner", membership::name_of(id) + " and " + membership::name_of(other) +
                               " both run " + name);
     }

@@ -19,7 +19,8 @@ namespace sim::names {
 // periods with faults and periods without.
 //
 // Invariants:
-// - owner: at most one actor of a name may handle messages.
+// - owner: at most one actor of a name may handle messages, including those of frozen nodes.
+// - suspended: a node whose deadline has passed renews its lease or is suspended soon.
 // - forgotten: an actor whose spawn has succeeded keeps its name until it is stopped, or until its
 //   node has not renewed its lease for the ttl and another node takes over the name. It keeps it
 //   also if the store loses its data.

@@ -40,14 +40,9 @@ Node::Node(World& world, MachineId id, Disk& disk, Options options)
       members.push_back(host_port_of(membership::name_of(member)));
     return members;
   };
-  names.on_suspended = [this] {
-    is_suspended_ = true;
-    safe_until_ = store_.last_renewal() + options_.ttl * 95 / 100;
-  };
-  names.on_resumed = [this] {
-    is_suspended_ = false;
-    resumed_at_ = world_.now();
-  };
+  names.on_deadline = [this](TimePoint deadline) { set_deadline(deadline); };
+  names.on_suspended = [this] { safe_until_ = store_.last_renewal() + options_.ttl * 95 / 100; };
+  names.on_resumed = [this] { resumed_at_ = world_.now(); };
   names.on_lost = [this](const std::string& name) {
     if (actors_.erase(name) != 0 && clock_.now() < safe_until_) forgotten_ = name;
   };
@@ -115,6 +110,18 @@ void Node::start_registry() {
     else if (!started.error().is(ErrorCode::system_shutting_down))
       start_registry();  // as a service manager does
   });
+}
+
+void Node::set_deadline(TimePoint deadline) {
+  pause_.session_deadline = deadline;
+  if (deadline == TimePoint::min() || deadline == TimePoint::max()) return;
+  const auto check = [this, deadline] {
+    if (pause_.session_deadline == deadline)
+      throw Violation("suspended", membership::name_of(id_) + " has not noticed its deadline");
+  };
+  // The second delay begins when the process runs, so it also follows a freeze.
+  world_.post(id_, deadline - clock_.now() + options_.ttl / 4,
+              [this, check] { world_.post(id_, options_.ttl / 4, check); });
 }
 
 void Node::run_timers(TimePoint now) {

@@ -4,6 +4,7 @@
 #include "goakt/cluster/placement/relocation.h"
 #include "tests/simulation/membership/member_machine.h"
 #include "tests/simulation/names/store.h"
+#include "tests/simulation/pause.h"
 
 #include <functional>
 #include <map>
@@ -62,7 +63,7 @@ class Node final : public Machine {
   TimePoint resumed_at() const { return resumed_at_; }
 
   bool handles_messages(const std::string& name) const {
-    return !is_suspended_ && actors_.contains(name);
+    return !pause_.has_begun() && actors_.contains(name);
   }
 
   // Returns, once, an actor that was stopped although its name cannot have been taken over.
@@ -79,6 +80,7 @@ class Node final : public Machine {
 
  private:
   void start_registry();
+  void set_deadline(TimePoint deadline);
   // The timers of a process run concurrently with its other threads. So after a pause, they run
   // before any input.
   void run_timers(TimePoint now);
@@ -88,12 +90,12 @@ class Node final : public Machine {
   const MachineId id_;
   const Options options_;
   MachineClock clock_;
+  Pause pause_{clock_};
   membership::MemberMachine member_;
   StoreClient store_;
   std::shared_ptr<goakt::cluster::Registry> registry_;
   TimePoint next_tick_;
   bool has_started_ = false;
-  bool is_suspended_ = false;
   TimePoint resumed_at_{};
   // According to the node's clock, which may be slow: no other node can have taken over its names
   // before.
