@@ -1159,5 +1159,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, `grains` is their number"}
+        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, `grains` is their number. If it has waited for tells, `waitingTells` is the number of those that still depend on the node"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

@@ -45,6 +45,8 @@ std::string progress_line(const Json& operation) {
     line += "  " + short_number(rate) + "/s";
   if (const double eta = number("progress.etaSeconds"); eta > 0)
     line += "  eta " + short_duration(eta);
+  if (const double tells = number("result.waitingTells"); tells > 0)
+    line += "  waiting tells " + short_number(tells);
   if (const double failed = number("progress.failed"); failed > 0)
     line += "  failed " + short_number(failed);
   return line;

@@ -204,6 +204,10 @@ void stop_on_this_node(const Pid& actor) {
   });
 }
 
+std::uint64_t messages_to_forward(ActorSystem& system) {
+  return system.internals().forwarders.waiting_messages();
+}
+
 bool is_forwarding(ActorSystem& system, Duration period) {
   return system.internals().forwarders.is_busy(period);
 }

@@ -65,6 +65,10 @@ GOAKT_API bool is_moving(const Pid& actor);
 // that is starting stops after its pre_start.
 GOAKT_API void stop_on_this_node(const Pid& actor);
 
+// Returns the number of messages for actors that have moved away which have not reached their
+// route yet.
+GOAKT_API std::uint64_t messages_to_forward(ActorSystem& system);
+
 // Returns true if an actor has moved away or a message was forwarded to one within `period`, or if
 // a forwarded ask is open.
 GOAKT_API bool is_forwarding(ActorSystem& system, Duration period);

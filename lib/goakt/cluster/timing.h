@@ -206,6 +206,9 @@ static_assert(kMoveSettleTime > kExampleTimes.ttl + kMoveSettleInterval);
 static_assert(kMoveSettleTime + 2 * kMoveQuestionTimeout < kDelegationTimeout);
 // A node stops when it has forwarded no message for this time.
 inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500);
+// How long it waits for such a period. Other nodes no longer have its names in their caches then.
+inline constexpr Duration kForwardingTimeout = std::chrono::seconds(6);
+static_assert(kForwardingTimeout > kCacheTime);
 
 // -- Findings
 

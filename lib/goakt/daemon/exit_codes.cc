@@ -18,7 +18,7 @@ std::span<const ExitMeaning> exit_meanings() {
       {kConfiguration, "the configuration is invalid; every error was printed"},
       {kQuorumLost, "the quorum was lost for longer than shutdown.exit-on-quorum-loss"},
       {kNotClean, "stopped, but some actors did not stop in time, or a stop hook failed"},
-      {kNotDrained, "stopped, but the drain did not move all actors; those lose their state"},
+      {kNotDrained, "stopped, but the drain did not move all actors or deliver all tells"},
       {kInterrupted, "ended at once by a third INT"},
       {kTerminated, "ended at once by a third TERM"},
   };

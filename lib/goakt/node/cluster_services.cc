@@ -34,9 +34,6 @@ using cluster::NodeAddress;
 using cluster::NodeMeta;
 
 constexpr std::chrono::seconds kReleaseTimeout{5};
-// How long a node that stops forwards messages to the actors that have moved away. Longer than
-// other nodes cache a name of the distributed map.
-constexpr std::chrono::seconds kForwardingTimeout{6};
 constexpr std::chrono::milliseconds kMinPollInterval{1};
 constexpr std::chrono::milliseconds kMaxPollInterval{100};
 // A start that takes longer is reported.
@@ -387,8 +384,6 @@ void ClusterServices::hand_over() {
   relocator_->hand_over_singletons();
   cluster::hand_over_to_go_members(*environment_.members, *environment_.client, *environment_.store,
                                    log_);
-  if (!mover_->close(kForwardingTimeout))
-    log_.warn("this node still forwards messages to actors that have moved; some may be lost");
 }
 
 Status ClusterServices::stop() {

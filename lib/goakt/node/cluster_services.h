@@ -98,7 +98,7 @@ class GOAKT_API ClusterServices {
   // nodes. Read the rules and the states of the members first.
   void start_placement();
 
-  // Passes on what others must know or run before the actors stop, and lets moves end. Blocks
+  // Passes on what others must know or run before the actors stop. Blocks
   // without running a seeded system.
   void hand_over();
   // Stops the actor system, releases all names and ends the lease, so that other nodes can start

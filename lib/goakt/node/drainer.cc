@@ -2,14 +2,20 @@
 
 #include "goakt/actor/grain_access.h"
 #include "goakt/actor/remote.h"
+#include "goakt/base/checked_time.h"
 #include "goakt/base/json.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/grain_placer.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/node/internal/waiting_tells.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <string>
 #include <utility>
 
 namespace goakt::node {
@@ -60,6 +66,24 @@ void report_grains(Operation& operation, const GrainAccess& grains, std::size_t 
       operation.item_failed(
           {kind.kind, "grain", problem_of(ErrorCode::request_timeout),
            "grains of this kind that are still active: " + std::to_string(kind.active)});
+}
+
+// Returns the number of tells that still depend on the node, which is also in the result.
+std::uint64_t deliver_tells(Operation& operation, Node& node, TimePoint deadline) {
+  std::uint64_t reported = 0;
+  const auto report = [&](std::uint64_t waiting) {
+    if (std::exchange(reported, waiting) == waiting) return;
+    Json result = Json::parse(operation.status().result).value_or(Json::object());
+    operation.set_result(result.set("waitingTells", waiting).dump());
+  };
+  operation.set_phase("delivering-tells");
+  const std::uint64_t left = await_waiting_tells(node, [&](std::uint64_t waiting) {
+    report(waiting);
+    return !operation.is_cancelled() && SystemClock::instance().now() < deadline;
+  });
+  report(left);
+  operation.set_phase("");
+  return left;
 }
 
 }  // namespace
@@ -231,13 +255,26 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   const auto has_left = [this](const std::string& name) {
     return !RemoteAccess(node_.system()).find({}, name);
   };
+  std::uint64_t tells = 0;
+  const auto finish = [&]() -> Status {
+    tells = deliver_tells(operation, node_, time_after(began, request.limits.deadline));
+    if (tells == 0) return {};
+    return unexpected(
+        Error(ErrorCode::request_timeout, "the actors have moved, but " + std::to_string(tells) +
+                                              " tells would be lost if the node stopped now")
+            .with_hint("drain the node again; goaktctl cluster check names full mailboxes"));
+  };
   Status ended =
-      run_moves(operation, placement_, {.plan = make_plan, .limits = limits, .has_left = has_left});
+      run_moves(operation, placement_,
+                {.plan = make_plan, .limits = limits, .has_left = has_left, .finish = finish});
   if (active_grains != 0) report_grains(operation, grains, active_grains);
   const OperationStatus status = operation.status();
   for (const OperationFailure& failure : status.failures)
     log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
-  if (ended && status.failed == 0 && !operation.is_cancelled()) {
+  if (tells != 0) {
+    log_.warn("the drain has ended before all tells were delivered",
+              {{"moved", status.done}, {"tells", tells}});
+  } else if (ended && status.failed == 0 && !operation.is_cancelled()) {
     log_.info("drain finished", {{"moved", status.done}, {"skipped", status.skipped}});
   } else {
     const char* const why =
@@ -329,6 +366,7 @@ bool Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
 void Drainer::shut_down() {
   MutexLock lock(mutex_);
   if (std::exchange(is_shutting_down_, true)) return;
+  shutdown_began_ = SystemClock::instance().now();
   const OperationPtr replaced = has_decided_to_leave_ ? nullptr : operation_;
   lock.unlock();
   if (replaced) node_.operations().abort(*replaced);
@@ -349,6 +387,24 @@ void Drainer::shut_down() {
   lock.lock();
   if (was_requested || has_drained_grains || placement_.is_forwarding())
     hurried_.wait_for(lock, linger, [this]() GOAKT_REQUIRES(mutex_) { return is_hurried_; });
+}
+
+void Drainer::finish_forwarding(cluster::ActorMover& mover) {
+  const bool is_quiet = mover.close(cluster::kForwardingTimeout);
+  const Duration timeout = node_.settings().duration("shutdown.drain-timeout");
+  const std::uint64_t tells = await_waiting_tells(node_, [&](std::uint64_t) {
+    const bool is_running = node_.system().is_running();
+    MutexLock lock(mutex_);
+    return is_running && !is_hurried_ && SystemClock::instance().now() - shutdown_began_ < timeout;
+  });
+  if (tells != 0) {
+    log_.warn("the node stops before all tells were delivered; they may be lost",
+              {{"tells", tells}});
+    if (node_.cluster()->size() != 1) is_drain_incomplete_ = true;
+  } else if (!is_quiet && !mover.close(2 * cluster::kForwardingQuietPeriod)) {
+    log_.warn("this node still forwards messages to actors that have moved; some may be lost");
+  }
+  MutexLock lock(mutex_);
   is_hurried_ = true;  // nothing is left to skip
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
@@ -15,8 +16,9 @@
 #include <vector>
 
 namespace goakt::cluster {
+class ActorMover;
 class SharedRules;
-}
+}  // namespace goakt::cluster
 
 namespace goakt::node {
 
@@ -74,12 +76,17 @@ class GOAKT_API Drainer {
   // Prepares the stop of the node as the settings shutdown.* say. Replaces a drain that is running.
   // Blocks.
   void shut_down();
-  // Makes shut_down() return as soon as the moves in progress have ended. Returns false if that
-  // changes nothing.
+  // The last step before the actors stop. Refuses further moves, and blocks while messages arrive
+  // for actors that have moved, or tells depend on this node. The latter ends at
+  // shutdown.drain-timeout, which counts from the call of shut_down().
+  void finish_forwarding(cluster::ActorMover& mover);
+  // Makes both return as soon as the moves in progress have ended and their messages have had a few
+  // seconds. Returns false if that changes nothing.
   bool hurry();
 
   // Returns true if the drain of shut_down() has left actors that should have moved, although
-  // another member was active. They are relocated without their state and messages.
+  // another member was active. They are relocated without their state and messages. Also
+  // returns true if finish_forwarding() has left tells.
   bool is_drain_incomplete() const { return is_drain_incomplete_; }
 
  private:
@@ -113,6 +120,7 @@ class GOAKT_API Drainer {
   OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);
   bool has_decided_to_leave_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_shutting_down_ GOAKT_GUARDED_BY(mutex_) = false;
+  TimePoint shutdown_began_ GOAKT_GUARDED_BY(mutex_) = {};
   bool is_hurried_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

@@ -197,6 +197,7 @@ Status run_moves(Operation& operation, cluster::PlacementService& placement, con
       orphans.push_back(&outcome);
   if (ended) ended = await_relocation(operation, placement, std::move(orphans), survivors);
   report_outcomes(operation, std::move(outcomes));
+  if (ended && work.finish && operation.status().failed == 0) ended = work.finish();
   journal.remove();
   return ended;
 }

@@ -35,6 +35,8 @@ struct MoveWork {
   std::function<Status(const cluster::MoveProgress&, const cluster::MoveBatch&)> may_move = {};
   // Returns true if the source no longer has the actor. Set if this node is the only source.
   std::function<bool(const std::string& name)> has_left = {};
+  // The last step, if no move has failed. The operation has its result by then.
+  std::function<Status()> finish = {};
 };
 
 // Moves actors as the work of an operation, until nothing is left to do or it is cancelled. In

@@ -358,6 +358,7 @@ Status Node::stop() {
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();
   services_->hand_over();
+  if (maintenance_) maintenance_->drainer().finish_forwarding(services_->mover());
   add_error(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();

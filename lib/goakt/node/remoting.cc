@@ -218,6 +218,10 @@ std::size_t Remoting::parked_tells() const {
   return parts_->service->parked_tells();
 }
 
+std::uint64_t Remoting::tells_for_former_actors() const {
+  return parts_->service->tells_for_former_actors();
+}
+
 bool Remoting::is_secured() const {
   return parts_->tls.server != nullptr;
 }

@@ -75,6 +75,8 @@ class GOAKT_API Remoting {
   std::size_t inbound_connections() const;
   // See remoting::Service::parked_tells.
   std::size_t parked_tells() const;
+  // See remoting::Service::tells_for_former_actors.
+  std::uint64_t tells_for_former_actors() const;
   // Returns true if connections between nodes use TLS.
   bool is_secured() const;
   const PeerTls& tls() const;

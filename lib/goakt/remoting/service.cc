@@ -58,6 +58,11 @@ std::size_t Service::parked_tells() const {
   return node_->parked_tells;
 }
 
+std::uint64_t Service::tells_for_former_actors() const {
+  return node_->tell_streams.returned(
+      [this](const std::string& receiver) { return !node_->find(receiver); });
+}
+
 void Service::close() {
   node_->close();
 }

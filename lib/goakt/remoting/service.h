@@ -100,6 +100,9 @@ class GOAKT_API Service {
                                 const net::Endpoint& peer = {});
   // Returns the number of tells in the requests that wait for room in a mailbox.
   std::size_t parked_tells() const;
+  // Returns the number of tells that other nodes have yet to deliver to this one, because they have
+  // found a full mailbox, for actors and grains that no longer run here.
+  std::uint64_t tells_for_former_actors() const;
   // Rejects all further requests, and pending asks, with remoting_disabled.
   void close();
 

@@ -1,4 +1,4 @@
-// The actors of tests/integration/test_starvation.py.
+// The actors of tests/integration/test_starvation.py and test_drain_of_tells.py.
 
 #include <goakt/goakt.h>
 
@@ -11,7 +11,9 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <thread>
 
 namespace {
@@ -53,6 +55,46 @@ class Producer final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Producer::produce);
 };
 
+// Counts the numbers that arrive in their order. It is slow until the file $LOAD_VALVE exists.
+class Sink final : public goakt::Actor {
+  goakt::Task<> take(const Int64Value& number, ReceiveContext& ctx) {
+    const char* const valve = std::getenv("LOAD_VALVE");
+    if (valve != nullptr && !std::filesystem::exists(valve))
+      static_cast<void>(co_await ctx.sleep(std::chrono::milliseconds(250)));
+    if (number.value() == count_) ++count_;
+  }
+
+  Int64Value count(const Empty&) {
+    Int64Value reply;
+    reply.set_value(count_);
+    return reply;
+  }
+
+  std::optional<std::string> save_snapshot() const override { return std::to_string(count_); }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    count_ = std::stoll(std::string(snapshot));
+    return {};
+  }
+
+  std::int64_t count_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Sink::take, &Sink::count);
+};
+
+// Sends so many numbers to the name "sink".
+class Source final : public goakt::Actor {
+  Empty produce(const Int64Value& total, ReceiveContext& ctx) {
+    for (Int64Value number; number.value() < total.value(); number.set_value(number.value() + 1))
+      ctx.tell("sink", Int64Value(number));
+    return {};
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Source::produce);
+};
+
 std::atomic<std::int64_t> blocked_calls{0};
 
 // Begins so many blocking calls of an hour, and returns the number of those that have a thread.
@@ -77,6 +119,8 @@ class Blocker final : public goakt::Actor {
 
 GOAKT_PLUGIN("load", plugin) {
   plugin.actor<Slow>("load.slow", {.mailbox = goakt::Mailbox::bounded(16)});
+  plugin.actor<Sink>("load.sink", {.mailbox = goakt::Mailbox::bounded(4)});
+  plugin.actor<Source>("load.source");
   plugin.actor<Producer>("load.producer");
   plugin.actor<Blocker>("load.blocker");
 }

@@ -126,8 +126,6 @@ class Runtime::Route final : public goakt::cluster::OrderedRoute<Ledger::Message
     node_.after(delay, std::move(task));
   }
 
-  void on_holding(bool) override {}
-
   // No other work shares the thread of a simulated machine, and its mailboxes have no limit.
   void post(std::function<void()> task) override { task(); }
 

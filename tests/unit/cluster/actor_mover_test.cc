@@ -671,7 +671,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(count() == 0);
   disconnect(b);
   send(1000);
-  REQUIRE(eventually([&] { return a.directory->holds_messages(); }));
+  REQUIRE(eventually([&] { return a.directory->held_messages() != 0; }));
   remove_record();
   c.spawn("x");
   CHECK(count() == 1000);
@@ -708,6 +708,8 @@ TEST_CASE_FIXTURE(Trio, "messages that a forwarder holds when its node stops bec
   auto ask = AskFuture::ask(x, Message::make<Empty>(), kLong);
   send(999);
   REQUIRE(eventually([&] { return x.mailbox_depth() == 1000 - 257; }));
+  CHECK(eventually(
+      [&] { return messages_to_forward(*a.system) + a.directory->held_messages() == 1000; }));
   REQUIRE(a.system->stop());
   REQUIRE(a.system->dead_letters_count() == 1000);
   CHECK(ask->get().error().is(ErrorCode::system_shutting_down));

@@ -28,7 +28,9 @@ class Forwarder final : public Actor {
         route_(std::move(route)) {}
 
   ~Forwarder() override {
-    if (next_) dead_letter(cell_, next_.release(), error_text(ErrorCode::dead));
+    if (!next_) return;
+    cell_.system->forwarders.note_kept(false);
+    dead_letter(cell_, next_.release(), error_text(ErrorCode::dead));
   }
 
   static Forwarder& of(const Cell& cell) { return *static_cast<Forwarder*>(cell.actor); }
@@ -43,6 +45,7 @@ class Forwarder final : public Actor {
     ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
     if (in_flight_ < kWindow) return send_next();
     cell_.masked |= kMaskDeparting;
+    cell_.system->forwarders.note_kept(true);
     command(RemoteCommand::flush, [self = pid_of(cell_)](const Status&) {
       post(self, [](Cell& cell) { of(cell).on_flushed(); });
     });
@@ -69,6 +72,7 @@ class Forwarder final : public Actor {
     cell_.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
     in_flight_ = 0;
     send_next();
+    cell_.system->forwarders.note_kept(false);
     for (auto& done : std::exchange(flushes_, {})) flush(std::move(done));
   }
 
@@ -176,13 +180,19 @@ void Forwarders::note_message(std::uint64_t origin) {
   asks_.push_back(origin);
 }
 
+std::uint64_t Forwarders::waiting_messages() const {
+  MutexLock lock(mutex_);
+  std::uint64_t waiting = 0;
+  for (const Pid& forwarder : all_) waiting += forwarder.mailbox_depth();
+  return waiting + static_cast<std::uint64_t>(kept_.load());
+}
+
 bool Forwarders::is_busy(Duration period) const {
+  if (waiting_messages() != 0) return true;
   MutexLock lock(mutex_);
   return (last_use_ && system_.clock.now() - *last_use_ < period) ||
          std::any_of(asks_.begin(), asks_.end(), is_waiting) ||
-         system_.grains.has_waiting_messages() ||
-         std::any_of(all_.begin(), all_.end(),
-                     [](const Pid& pid) { return pid.mailbox_depth() != 0; });
+         system_.grains.has_waiting_messages();
 }
 
 std::vector<Pid> Forwarders::running() const {

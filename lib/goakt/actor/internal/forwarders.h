@@ -6,6 +6,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -44,6 +45,12 @@ class Forwarders {
 
   // Records that the message with that Envelope::origin has been forwarded.
   void note_message(std::uint64_t origin);
+
+  // A forwarder begins or ceases to keep a message outside its mailbox.
+  void note_kept(bool is_kept) { kept_ += is_kept ? 1 : -1; }
+
+  // See messages_to_forward().
+  std::uint64_t waiting_messages() const;
   // See is_forwarding().
   bool is_busy(Duration period) const;
 
@@ -56,6 +63,7 @@ class Forwarders {
   void convert(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route);
 
   System& system_;
+  std::atomic<int> kept_{0};
   mutable Mutex mutex_;
   std::deque<Pid> all_ GOAKT_GUARDED_BY(mutex_);  // oldest first
   std::map<std::string, Pid, std::less<>> by_name_ GOAKT_GUARDED_BY(mutex_);

@@ -60,8 +60,12 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     if (!was_held && at_limit(Limit::name_messages, waiting_.size() >= kMaxWaiting))
       return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
+    if (is_of_forwarder()) {
+      ++held_;
+      on_held(1);
+    }
     if (state_ == State::holding) return {};
-    enter(State::holding);
+    state_ = State::holding;
     lock.unlock();
     search();
     return {};
@@ -129,7 +133,9 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   virtual void after(Duration delay, std::function<void()> task) = 0;
   // Runs a task on a thread on which messages may be serialized, delivered and rejected.
   virtual void post(std::function<void()> task) = 0;
-  virtual void on_holding(bool is_holding) = 0;
+
+  // The number of messages that the route of a forwarder holds has changed.
+  virtual void on_held(std::int64_t /*change*/) {}
 
   void search() {
     const auto strand = std::make_shared<coro::Strand>(clock_);
@@ -210,17 +216,13 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     MutexLock lock(mutex_);
     if (!waiting_.empty()) return false;
     if (actor) note_receiver(actor);
-    enter(State::direct);
+    GOAKT_ASSERT(state_ == State::holding);
+    state_ = State::direct;
+    if (held_ != 0) on_held(-std::exchange(held_, 0));
     const auto flushes = std::exchange(flushes_, {});
     lock.unlock();
     for (const auto& next : flushes) next();
     return true;
-  }
-
-  void enter(State state) GOAKT_REQUIRES(mutex_) {
-    GOAKT_ASSERT(state != state_);
-    state_ = state;
-    if (is_of_forwarder()) on_holding(state == State::holding);
   }
 
   // Returns the actor if a message can go to it at once, else none.
@@ -261,6 +263,8 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   Mutex mutex_;
   State state_ GOAKT_GUARDED_BY(mutex_) = State::direct;
   std::vector<Message> waiting_ GOAKT_GUARDED_BY(mutex_);
+  // The sum of what on_held() has been told.
+  std::int64_t held_ GOAKT_GUARDED_BY(mutex_) = 0;
   // Flushes that follow the messages that wait.
   std::vector<std::function<void()>> flushes_ GOAKT_GUARDED_BY(mutex_);
   // Where the last message went, and when (Clock::coarse_ms).

@@ -1,5 +1,8 @@
 #include "goakt/remoting/internal/tell_stream.h"
 
+#include <utility>
+#include <vector>
+
 namespace goakt::remoting {
 
 TellSource TellStreams::open(std::uint64_t id, std::uint64_t attempt) {
@@ -12,6 +15,23 @@ TellSource TellStreams::open(std::uint64_t id, std::uint64_t attempt) {
     stream.returned.clear();
   }
   return {shared, attempt};
+}
+
+std::uint64_t TellStreams::returned(const std::function<bool(const std::string&)>& is_counted) {
+  std::vector<std::shared_ptr<TellStream>> open;
+  {
+    MutexLock lock(mutex_);
+    for (const auto& entry : streams_)
+      if (auto stream = entry.second.lock()) open.push_back(std::move(stream));
+  }
+  std::uint64_t sum = 0;
+  for (const std::shared_ptr<TellStream>& shared : open) {
+    TellStream& stream = *shared;
+    MutexLock lock(stream.mutex);
+    for (const auto& [receiver, count] : stream.returned)
+      if (is_counted(receiver)) sum += count;
+  }
+  return sum;
 }
 
 std::shared_ptr<TellStream> TellStreams::find_or_add(std::uint64_t id) {

@@ -38,6 +38,9 @@ class TellStreams {
 
   // Adds a connection with these values of duplex::Hello. It replaces the older ones of its stream.
   TellSource open(std::uint64_t id, std::uint64_t attempt);
+  // Returns the number of tells that have been returned and not delivered since, for the receivers
+  // that `is_counted` accepts.
+  std::uint64_t returned(const std::function<bool(const std::string& receiver)>& is_counted);
 
  private:
   std::shared_ptr<TellStream> find_or_add(std::uint64_t id);

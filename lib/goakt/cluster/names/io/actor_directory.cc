@@ -259,9 +259,9 @@ std::vector<Pid> ActorDirectory::singletons() const {
   return actors;
 }
 
-bool ActorDirectory::holds_messages() const {
+std::uint64_t ActorDirectory::held_messages() const {
   const auto names = this->names();
-  return names && names->resolver().is_any_holding();
+  return names ? names->resolver().held() : 0;
 }
 
 std::shared_ptr<const ActorLocator::Environment> ActorDirectory::locator_environment() const {

@@ -9,6 +9,7 @@
 #include "goakt/cluster/names/registry.h"
 
 #include <array>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -85,8 +86,8 @@ class GOAKT_API ActorDirectory final : public Directory {
   // Returns the singletons that have started on this node, without looking at its other actors.
   std::vector<Pid> singletons() const;
 
-  // Returns true if a forwarder holds messages until it has found its actor.
-  bool holds_messages() const;
+  // Returns the number of messages that forwarders hold until they have found their actors.
+  std::uint64_t held_messages() const;
 
   // These return null unless the directory is open.
   std::shared_ptr<const ActorLocator::Environment> locator_environment() const;

@@ -8,6 +8,7 @@
 #include "goakt/cluster/names/registry.h"
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -77,10 +78,10 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   // Returns the handle of the address that the registry has cached, or an empty one.
   Pid cached_pid(const std::string& name) const;
 
-  // The route of a forwarder begins or ceases to hold messages.
-  void on_holding(bool is_holding) { holding_ += is_holding ? 1 : -1; }
+  // Count the messages that the routes of forwarders hold.
+  void on_held(std::int64_t change) { held_ += change; }
 
-  bool is_any_holding() const { return holding_ != 0; }
+  std::uint64_t held() const { return static_cast<std::uint64_t>(held_.load()); }
 
  private:
   // Returns the actor for an address that the registry has. Error: relocation_in_progress if it is
@@ -94,7 +95,7 @@ class NameResolver : public std::enable_shared_from_this<NameResolver> {
   const std::shared_ptr<remoting::Client> client_;
   const std::shared_ptr<Registry> registry_;
   const std::shared_ptr<OtherClusters> others_;
-  std::atomic<int> holding_{0};
+  std::atomic<std::int64_t> held_{0};
 };
 
 // The OrderedRoute of a name, connected to the actors of this node and to remoting. An ask that
@@ -141,7 +142,7 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
 
   void post(std::function<void()> task) override { resolver_->runtime().post(std::move(task)); }
 
-  void on_holding(bool is_holding) override { resolver_->on_holding(is_holding); }
+  void on_held(std::int64_t change) override { resolver_->on_held(change); }
 
   void ask_again(Message ask);
 

@@ -98,7 +98,7 @@ bool ActorMover::close(Duration timeout) {
   is_closed_ = true;
   Clock& clock = SystemClock::instance();
   const TimePoint limit = time_after(clock.now(), timeout);
-  while (running_ != 0 || cluster_.directory->holds_messages() ||
+  while (running_ != 0 || cluster_.directory->held_messages() != 0 ||
          is_forwarding(system_, kForwardingQuietPeriod)) {
     if (clock.now() >= limit) return false;
     clock.sleep_for(kForwardingQuietPeriod / 20);
