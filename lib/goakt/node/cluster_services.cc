@@ -212,9 +212,7 @@ void ClusterServices::create_registry() {
       options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver.get());
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
-    options.has_departed = [members](const NodeAddress& node) {
-      return std::ranges::count(members->peers(), node, &NodeMeta::remoting_address) == 0;
-    };
+    options.trusts_gossip = true;
   }
   registry_ = cluster::Registry::create(*environment_.store, clock_, std::move(options));
 }
@@ -228,7 +226,7 @@ void ClusterServices::announce_store() {
   if (identity.empty())
     has_announced_store_ = false;
   else if (has_announced_store_)
-    environment_.members->announce_store(stable_hash_text(identity, 8));
+    environment_.members->announce_store(stable_hash_text(identity, cluster::kStoreIdLength));
 }
 
 Status ClusterServices::await(const std::string& what,

@@ -69,9 +69,7 @@ cluster::RegistryOptions Node::registry_options() {
                                   .ttl = options_.uses_etcd ? kEtcdLease : 20s};
   result.members = [this] { return present_nodes(); };
   if (options_.uses_etcd) return result;
-  result.has_departed = [this](const cluster::NodeAddress& node) {
-    return std::ranges::count(present_nodes(), node) == 0;
-  };
+  result.trusts_gossip = true;
   result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
   return result;
 }

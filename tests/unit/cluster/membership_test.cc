@@ -259,20 +259,19 @@ TEST_CASE("members tell each other which store they use, and the oldest with a s
   CHECK(eventually([&] { return has_health({working, no_session, other_store, no_session}); }));
 }
 
-TEST_CASE("metadata that is too long is rejected, after omitting the goaktd mark") {
+TEST_CASE("metadata that is too long is rejected, and the longest has room for the store") {
   auto roles = node_options(1);
   roles.node.roles = {std::string(500, 'r')};
   CHECK(TestNode(roles).error().find("the maximum is 512") != std::string::npos);
-  // Finds the longest role that fits without the mark.
+  // Finds the longest role that fits.
   for (std::size_t size = 400; size > 0; --size) {
     roles.node.roles = {std::string(size, 'r')};
     TestNode member(roles);
     if (member.error() != "") continue;
-    const auto members = member->members();
-    REQUIRE(members.size() == 1);
-    REQUIRE(members[0].node);
-    CHECK(!members[0].node->goaktd);
-    CHECK(members[0].node->roles == roles.node.roles);
+    const std::string store(cluster::kStoreIdLength, 's');
+    member->announce_store(store);
+    CHECK(eventually([&] { return member->members().at(0).node->goaktd->store == store; }));
+    CHECK(member->members().at(0).node->roles == roles.node.roles);
     break;
   }
 }

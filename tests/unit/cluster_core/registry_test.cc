@@ -134,14 +134,16 @@ class Node {
  public:
   // `members`: the addresses of the other nodes that gossip has found.
   Node(World& world, std::string address, bool can_watch = true,
-       std::vector<NodeAddress> members = {}, decltype(RegistryOptions::admit) admit = {})
+       std::vector<NodeAddress> members = {}, decltype(RegistryOptions::admit) admit = {},
+       bool trusts_gossip = false)
       : link(world.store), world_(world), address_(std::move(address)) {
     link.can_watch = can_watch;
     RegistryOptions options{.node = NodeAddress(address_), .birthdate = world.clock.wall()};
     options.ttl = 10s;
     options.admit = std::move(admit);
-    options.members = [members = std::move(members)] { return members; };
-    options.has_departed = [this](const NodeAddress& node) { return node == departed; };
+    present = std::move(members);
+    options.members = [this] { return present; };
+    options.trusts_gossip = trusts_gossip;
     options.on_deadline = [this](TimePoint time) { deadline = time; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
@@ -197,8 +199,8 @@ class Node {
   std::vector<std::string> events;
   TimePoint deadline = TimePoint::max();
   bool reports_singleton = false;
-  // A node that gossip has declared dead.
-  NodeAddress departed;
+  // The other members.
+  std::vector<NodeAddress> present;
   std::shared_ptr<Registry> registry;
 
  private:
@@ -310,14 +312,15 @@ TEST_CASE("without a watch, resolved names expire") {
 TEST_CASE("the names of a node that has departed are not cached again while its session lasts") {
   World world;
   Node a(world, "10.0.0.1:1");
-  Node b(world, "10.0.0.2:1", false);
+  const NodeAddress owner("10.0.0.1:1");
+  Node b(world, "10.0.0.2:1", false, {owner}, {}, /*trusts_gossip=*/true);
   a.claim("x", true);
   CHECK(b.resolve("x") == "10.0.0.1:1");
-  b.departed = "10.0.0.1:1";
-  b.registry->forget_node(b.departed);
+  b.present.clear();
+  b.registry->forget_node(owner);
   CHECK(b.resolve("x") == "relocation_in_progress");
   CHECK_FALSE(b.registry->cached("x").has_value());
-  b.departed = {};
+  b.present = {owner};
   CHECK(b.resolve("x") == "10.0.0.1:1");
 }
 

@@ -4,17 +4,18 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/wire/grain_message.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt::cluster {
 
 Lookup::Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
-               std::size_t cache_size, HasDeparted has_departed)
+               std::size_t cache_size, bool trusts_gossip)
     : strand_(strand),
       store_(store),
       session_(session),
       claims_(claims),
-      has_departed_(std::move(has_departed)) {
+      trusts_gossip_(trusts_gossip) {
   constexpr std::size_t kShards = 32;
   while (shards_.size() < kShards) shards_.push_back(std::make_unique<Shard>(cache_size / kShards));
 }
@@ -90,18 +91,15 @@ coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::stri
   if (has_ended && record->crashes.is_quarantined()) co_return unexpected(quarantine_error(name));
   if (has_ended && record->relocatable) co_return fail(ErrorCode::relocation_in_progress);
   if (has_ended) co_return std::nullopt;
-  // No watch will report the end of this session, so the address would outlast it in the cache.
-  GOAKT_CO_TRY(const bool is_ending, co_await has_departed(record->owner.node));
-  if (is_ending) co_return fail(ErrorCode::relocation_in_progress);
+  // No watch will report the end of a departed node's session, so the address would outlast it in
+  // the cache.
+  if (trusts_gossip_ && record->owner.node != session_.id().node) {
+    GOAKT_CO_TRY(const auto members, co_await session_.members());
+    if (std::ranges::count(members, record->owner.node) == 0)
+      co_return fail(ErrorCode::relocation_in_progress);
+  }
   if (!request.is_outdated) live_[found.owner] = found.resolved_at;
   co_return found;
-}
-
-coro::Task<Result<bool>> Lookup::has_departed(NodeAddress node) {
-  if (!has_departed_ || node == session_.id().node) co_return false;
-  auto answer =
-      strand_.call<bool>([ask = has_departed_, node](const auto& done) { done(ask(node)); });
-  co_return co_await answer;
 }
 
 // -- The cache

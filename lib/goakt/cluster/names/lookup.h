@@ -28,11 +28,9 @@ namespace goakt::cluster {
 // that has departed are not resolved while its session is being ended.
 class Lookup {
  public:
-  // See RegistryOptions::has_departed. It is called outside the strand.
-  using HasDeparted = std::function<bool(const NodeAddress&)>;
-
+  // See RegistryOptions for the last two arguments.
   Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
-         std::size_t cache_size, HasDeparted has_departed);
+         std::size_t cache_size, bool trusts_gossip);
 
   // See Registry::resolve().
   coro::Task<Result<Address>> resolve(std::string name);
@@ -68,7 +66,6 @@ class Lookup {
   // Returns nothing if the store has no record of a running actor or of one that will be relocated.
   coro::Task<Result<std::optional<NameCache::Entry>>> read(const std::string& name,
                                                            Request& request);
-  coro::Task<Result<bool>> has_departed(NodeAddress node);
   bool is_fresh(TimePoint read_at) const;
   void outdate_requests();
   Shard& shard_of(const std::string& name);
@@ -78,7 +75,7 @@ class Lookup {
   StoreClient& store_;
   Session& session_;
   const Claims& claims_;
-  const HasDeparted has_departed_;
+  const bool trusts_gossip_;
 
   std::unordered_map<std::string, Request> requests_;
   // Sessions, as text, and when they were last seen to last.

@@ -19,7 +19,7 @@ struct Registry::Parts {
         store(*strand, engine),
         session(*strand, store, first_session(options), {options.ttl}, session_hooks(options)),
         claims(*strand, store, session, claims_options(options)),
-        lookup(*strand, store, session, claims, options.cache_size, options.has_departed) {}
+        lookup(*strand, store, session, claims, options.cache_size, options.trusts_gossip) {}
 
   static NodeSession first_session(const RegistryOptions& options) {
     return {options.node, options.birthdate.time_since_epoch() / std::chrono::nanoseconds(1)};

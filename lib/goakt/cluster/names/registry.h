@@ -28,11 +28,10 @@ struct RegistryOptions {
   Duration ttl = std::chrono::seconds(10);
   // Maximum number of resolved names that are cached.
   std::size_t cache_size = 100'000;
-  // Returns the other members that are present. Must not block.
+  // Returns the other goaktd that are present. Must not block.
   std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
-  // Returns true if that node is not a member. Set it if this ends the session of a node, as
-  // RelocatorOptions::trusts_gossip does. Must not block.
-  std::function<bool(const NodeAddress&)> has_departed = {};
+  // The session of a node that is not among them is about to end (RelocatorOptions::trusts_gossip).
+  bool trusts_gossip = false;
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, Version, bool asks_all, Store::Callback<void>)>

@@ -175,10 +175,13 @@ coro::Task<std::optional<std::string>> Session::write_identity(NodeSession sessi
 coro::Task<bool> Session::is_new_cluster() {
   const auto sessions = co_await store_.list(kSessionPrefix);
   if (!sessions) co_return false;
-  auto request = strand_.call<std::vector<NodeAddress>>(
-      [members = hooks_.members](const auto& done) { done(members()); });
-  const auto members = co_await request;
-  co_return are_first_sessions(*sessions, *members);
+  const auto others = co_await members();
+  co_return are_first_sessions(*sessions, *others);
+}
+
+coro::Pending<Result<std::vector<NodeAddress>>> Session::members() {
+  return strand_.call<std::vector<NodeAddress>>(
+      [ask = hooks_.members](const auto& done) { done(ask()); });
 }
 
 void Session::open_store(std::string identity) {

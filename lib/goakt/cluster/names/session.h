@@ -88,6 +88,8 @@ class Session {
   // Waits for the next tick at which a failed write may be repeated.
   coro::Task<> until_retry();
   coro::Task<Result<bool>> has_ended(NodeSession other);
+  // Calls RegistryOptions::members outside the strand.
+  coro::Pending<Result<std::vector<NodeAddress>>> members();
 
   // The node does not resume while a registration is in progress.
   void begin_registration() { ++registrations_; }

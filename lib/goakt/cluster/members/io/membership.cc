@@ -54,19 +54,11 @@ std::vector<std::string> texts_of(const std::vector<net::Endpoint>& addresses) {
   return texts;
 }
 
-// Returns the metadata that gossip distributes. Omits the mark of goaktd if there is no room for
-// it.
-Result<std::string> encode_record(const std::string& id, std::int64_t birthdate, NodeMeta node,
-                                  const Logger& log) {
+// Returns the metadata that gossip distributes.
+Result<std::string> encode_record(const std::string& id, std::int64_t birthdate,
+                                  const NodeMeta& node) {
   auto bytes = dmap::MemberRecord::make(id, birthdate, node.to_json()).encode();
   if (bytes.size() <= gossip::kMaxMeta) return bytes;
-  if (std::exchange(node.goaktd, std::nullopt)) {
-    bytes = dmap::MemberRecord::make(id, birthdate, node.to_json()).encode();
-    if (bytes.size() <= gossip::kMaxMeta) {
-      log.warn("node metadata is too long to include the goaktd mark", {{"bytes", bytes.size()}});
-      return bytes;
-    }
-  }
   return unexpected(Error(ErrorCode::invalid_argument,
                           "the name of the system and the roles are too long for gossip: the "
                           "node's metadata has " +
@@ -105,8 +97,10 @@ Status check_node(const NodeMeta& node) {
                                                  std::to_string(longest) +
                                                  " characters in a cluster");
   }
-  GOAKT_CHECK(encode_record(node.peers_address(), nanoseconds(SystemClock::instance().wall()), node,
-                            Logger()));
+  NodeMeta longest = node;
+  if (longest.goaktd) longest.goaktd->store.assign(kStoreIdLength, '0');
+  GOAKT_CHECK(
+      encode_record(node.peers_address(), nanoseconds(SystemClock::instance().wall()), longest));
   return {};
 }
 
@@ -250,7 +244,7 @@ Status Membership::Impl::start_service() {
   auto config = options_.profile.value_or(gossip::Config::goakt(false));
   config.name = id_;
   config.wire.label = label_of(node.system, options_.store_kind);
-  GOAKT_TRY(config.meta, encode_record(id_, birthdate_, node, options_.log));
+  GOAKT_TRY(config.meta, encode_record(id_, birthdate_, node));
   if (options_.map) options_.map->run(*dmap::MemberRecord::decode(config.meta));
   gossip::MemberlistServiceOptions service;
   GOAKT_TRY(service.bind, net::Endpoint::parse(node.host, node.discovery_port));
@@ -632,7 +626,7 @@ void Membership::Impl::announce_store(std::string store) {
     store_ = store;
   }
   node.goaktd->store = std::move(store);
-  auto meta = encode_record(id_, birthdate_, std::move(node), options_.log);
+  auto meta = encode_record(id_, birthdate_, node);
   if (meta) service_->update(*std::move(meta), kUpdateTimeout);
 }
 

@@ -88,6 +88,9 @@ struct MembershipOptions {
   std::function<void(const std::vector<NodeMeta>&)> on_peers = {};
 };
 
+// The room that the metadata of a goaktd keeps for Membership::announce_store().
+inline constexpr std::size_t kStoreIdLength = 8;
+
 // Checks that gossip can carry the system's name and the description of the node. Error:
 // invalid_argument.
 [[nodiscard]] GOAKT_API Status check_node(const NodeMeta& node);
@@ -137,7 +140,7 @@ class GOAKT_API MemberList {
   // Adds a function that is called after each MembershipEvent. It must not block.
   virtual void on_change(std::function<void()> listener) = 0;
   // Tells the other members in which store this node registers the names of its actors; empty if in
-  // none.
+  // none. The text has at most kStoreIdLength characters.
   virtual void announce_store(std::string store) = 0;
 };
 
@@ -176,8 +179,8 @@ class GOAKT_API Membership final : public MemberList {
   // Replaces the seeds. Members that are present remain so.
   void set_seeds(const std::vector<net::Endpoint>& seeds);
 
-  // Omitted if the node's metadata has no room for it. Not for clusters with a distributed map,
-  // which can have Go members: they close their connections to a member whose metadata changes.
+  // Not for clusters with a distributed map, which can have Go members: they close their
+  // connections to a member whose metadata changes.
   void announce_store(std::string store) override;
 
   const std::string& id() const noexcept;
