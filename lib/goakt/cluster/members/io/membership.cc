@@ -4,10 +4,10 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/members/first_search.h"
 #include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/join_policy.h"
-#include "goakt/cluster/timing.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/gossip/io/addresses.h"
@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <map>
 #include <pthread.h>
+#include <string_view>
 #include <thread>
 #include <utility>
 
@@ -79,6 +80,11 @@ std::string store_of(const std::optional<NodeMeta>& node) {
   return node && node->goaktd ? node->goaktd->store : std::string();
 }
 
+// See MemberEvidence::store.
+std::optional<std::string> announced_store(const std::optional<NodeMeta>& node) {
+  return node && node->goaktd ? std::optional(node->goaktd->store) : std::nullopt;
+}
+
 LinkNode link_node(const NodeMeta& node, std::int64_t birthdate) {
   return {node.peers_address(), birthdate,       node.host,
           node.discovery_port,  node.peers_port, node.remoting_port};
@@ -110,8 +116,8 @@ void set_health(std::vector<MemberInfo>& members, const std::vector<std::string>
   for (const MemberInfo& member : members) {
     evidence.push_back({.is_self = member.self,
                         .is_present = member.is_present(),
+                        .store = announced_store(member.node),
                         .is_split_off = std::ranges::count(split_off, member.id) != 0});
-    if (member.node && member.node->goaktd) evidence.back().store = member.node->goaktd->store;
   }
   const std::vector<MemberHealth> health = assess_members(evidence);
   for (std::size_t i = 0; i < members.size(); ++i) members[i].health = health[i];
@@ -123,7 +129,7 @@ class Membership::Impl {
       : options_(std::move(options)),
         id_(options_.node.peers_address()),
         join_policy_(texts_of(options_.seeds), Rng::entropy()),
-        expects_seeds_(options_.expects_seeds) {}
+        first_search_(options_.expects_seeds) {}
 
   ~Impl() { stop(); }
 
@@ -195,8 +201,6 @@ class Membership::Impl {
   void run_join_loop();
   // Called on any thread.
   void on_contacted(const std::string& address, const Status& joined);
-  // Ends the first search for other members when all seeds were tried, or at search_deadline_.
-  void check_first_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
 
   std::string find_leader() const GOAKT_REQUIRES(mutex_);
@@ -206,8 +210,14 @@ class Membership::Impl {
   std::vector<dmap::MemberRecord> find_records() const GOAKT_REQUIRES(mutex_);
 
   struct Present {
-    dmap::MemberRecord record;
+    std::string id;
+    // These have no value if the metadata is invalid.
+    std::optional<dmap::MemberRecord> record;
     std::optional<NodeMeta> node;
+
+    std::pair<std::int64_t, std::string_view> seniority() const {
+      return {record ? record->birthdate : 0, id};
+    }
   };
 
   const MembershipOptions options_;
@@ -223,17 +233,13 @@ class Membership::Impl {
   CondVar changed_;
   // What announce_store() was called with.
   std::string store_ GOAKT_GUARDED_BY(mutex_);
-  // The members that are present. No value if the metadata is invalid.
-  std::map<std::string, std::optional<Present>> present_ GOAKT_GUARDED_BY(mutex_);
+  // The members that are present, the oldest first.
+  std::vector<Present> present_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::function<void()>> listeners_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
   JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
-  // Until the first call of set_seeds().
-  bool expects_seeds_ GOAKT_GUARDED_BY(mutex_);
-  // Set while the first search has found other members: no seed or provider is awaited any longer.
-  std::optional<TimePoint> search_deadline_ GOAKT_GUARDED_BY(mutex_);
-  bool first_search_ended_ GOAKT_GUARDED_BY(mutex_) = false;
+  FirstSearch first_search_ GOAKT_GUARDED_BY(mutex_);
   bool started_ GOAKT_GUARDED_BY(mutex_) = false;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 };
@@ -304,11 +310,11 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 LinkView Membership::Impl::link_view() const {
   const SplitBrainStatus split = options_.resolver->status();
   MutexLock lock(mutex_);
-  LinkView view{.has_started = first_search_ended_, .silent = split.unreachable};
-  for (const auto& [name, present] : present_) {
-    if (name == id_ || !present || !present->node) continue;
-    if (present->node->goaktd)
-      view.members.push_back(link_node(*present->node, present->record.birthdate));
+  LinkView view{.has_started = first_search_.has_ended(), .silent = split.unreachable};
+  for (const auto& [id, record, node] : present_) {
+    if (id == id_ || !node) continue;
+    if (node->goaktd)
+      view.members.push_back(link_node(*node, record->birthdate));
     else
       view.has_go_members = true;
   }
@@ -328,7 +334,7 @@ void Membership::Impl::on_link_status(const LinkStatus& status) {
 
 std::string Membership::Impl::find_obstacle() const {
   if (!link_status_.isolation.empty()) return link_status_.isolation;
-  return first_search_ended_ || has_running_peer() ? std::string() : link_status_.awaited;
+  return first_search_.has_ended() || has_running_peer() ? std::string() : link_status_.awaited;
 }
 
 bool Membership::Impl::has_running_peer() const {
@@ -350,7 +356,7 @@ Status Membership::Impl::join(Duration timeout) {
   const auto deadline = SystemClock::instance().now() + timeout;
   MutexLock lock(mutex_);
   const auto is_ready = [this]() GOAKT_REQUIRES(mutex_) {
-    return first_search_ended_ && present_.size() >= options_.quorum;
+    return first_search_.has_ended() && present_.size() >= options_.quorum;
   };
   Duration interval = kQuietStart;
   TimePoint report_at = SystemClock::instance().now() + interval;
@@ -365,7 +371,7 @@ Status Membership::Impl::join(Duration timeout) {
     if (!options_.keep_waiting) continue;
     std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
                           std::to_string(options_.quorum) + " required";
-    if (!first_search_ended_) awaited += "; the search for them continues";
+    if (!first_search_.has_ended()) awaited += "; the search for them continues";
     if (present_.size() >= options_.quorum) awaited = "the responses of its seeds";
     if (const std::string obstacle = find_obstacle(); !obstacle.empty())
       awaited = "working links to all members: " + obstacle;
@@ -389,7 +395,7 @@ Status Membership::Impl::join(Duration timeout) {
                                      "settings of discovery and cluster.minimum-peers-quorum"));
   }
   // Each attempt to reach a seed that drops packets takes as long as the whole start may.
-  if (!first_search_ended_) end_first_search();
+  if (!first_search_.has_ended()) end_first_search();
   started_ = true;
   return {};
 }
@@ -415,19 +421,24 @@ void Membership::Impl::on_event(const gossip::MemberEvent& event) {
   std::vector<NodeMeta> others;
   {
     MutexLock lock(mutex_);
+    std::string former_store;
+    if (const auto former = std::ranges::find(present_, member.name, &Present::id);
+        former != present_.end()) {
+      former_store = store_of(former->node);
+      present_.erase(former);
+    }
     if (event.kind == Kind::leave) {
-      present_.erase(member.name);
       join_policy_.member_left(SystemClock::instance().now(), address, failed);
     } else {
       if (event.kind == Kind::join) join_policy_.member_joined(address);
-      auto& present = present_[member.name];
       const std::string store = store_of(node);
-      has_found_another_store = !store.empty() && !store_.empty() && store != store_ &&
-                                store != (present ? store_of(present->node) : std::string());
-      present.reset();
-      if (record)
-        present = Present{*record, node};
-      else
+      has_found_another_store =
+          !store.empty() && !store_.empty() && store != store_ && store != former_store;
+      const Present present{member.name, record, node};
+      present_.insert(
+          std::ranges::upper_bound(present_, present.seniority(), {}, &Present::seniority),
+          present);
+      if (!record)
         options_.log.warn("invalid metadata of a member",
                           {{"node", member.name}, {"gossip", address}});
     }
@@ -473,32 +484,27 @@ void Membership::Impl::publish(const MembershipEvent& event) const {
 }
 
 std::string Membership::Impl::find_leader() const {
-  std::vector<MemberInfo> members;
-  for (const auto& [name, present] : present_)
-    if (present)
-      members.push_back({.id = name,
-                         .since = {},
-                         .node = present->node,
-                         .birthdate = WallTime(std::chrono::nanoseconds(present->record.birthdate)),
-                         .self = name == id_});
-  std::ranges::stable_sort(members, {}, &MemberInfo::birthdate);
   // The resolver has no say, because the map and GoAkt (Go) members must find the same leader.
-  set_health(members);
-  const auto oldest = std::ranges::find(members, MemberHealth::working, &MemberInfo::health);
-  return oldest == members.end() ? std::string() : oldest->id;
+  std::vector<MemberEvidence> evidence;
+  for (const auto& [id, record, node] : present_)
+    evidence.push_back({id == id_, record.has_value(), announced_store(node)});
+  const std::vector<MemberHealth> health = assess_members(evidence);
+  for (std::size_t i = 0; i < health.size(); ++i)
+    if (health[i] == MemberHealth::working) return present_[i].id;
+  return {};
 }
 
 std::vector<NodeMeta> Membership::Impl::find_peers() const {
   std::vector<NodeMeta> peers;
-  for (const auto& [name, present] : present_)
-    if (name != id_ && present && present->node) peers.push_back(*present->node);
+  for (const auto& [id, record, node] : present_)
+    if (id != id_ && node) peers.push_back(*node);
   return peers;
 }
 
 std::vector<dmap::MemberRecord> Membership::Impl::find_records() const {
   std::vector<dmap::MemberRecord> records;
-  for (const auto& [name, present] : present_)
-    if (name != id_ && present) records.push_back(present->record);
+  for (const auto& [id, record, node] : present_)
+    if (id != id_ && record) records.push_back(*record);
   return records;
 }
 
@@ -512,9 +518,11 @@ void Membership::Impl::run_join_loop() {
       else
         join_address(*service_, address, done);
     }
-    check_first_search();
+    if (first_search_.is_over(SystemClock::instance().now(), join_policy_,
+                              {present_.size() > 1, !find_obstacle().empty()}))
+      end_first_search();
     auto wakeup = join_policy_.wakeup();
-    if (search_deadline_ && (!wakeup || *search_deadline_ < *wakeup)) wakeup = search_deadline_;
+    if (const auto end = first_search_.wakeup(); end && (!wakeup || *end < *wakeup)) wakeup = end;
     if (wakeup)
       changed_.wait_until(lock, *wakeup);
     else
@@ -535,30 +543,13 @@ void Membership::Impl::on_contacted(const std::string& address, const Status& jo
                        {{"seed", address}, {"error", joined.error().message()}});
     else if (present_.size() > 1)  // Otherwise the address is another one of this node.
       options_.log.log(level, "joined", {{"seed", address}, {"members", present_.size()}});
-    if (responded && !first_search_ended_ && has_running_peer()) search_deadline_ = now;
+    if (responded && has_running_peer()) first_search_.on_running_cluster(now);
   }
   changed_.notify_all();
 }
 
-void Membership::Impl::check_first_search() {
-  // With other members present, one attempt is enough: a seed that responds introduces all others.
-  const unsigned attempts = present_.size() > 1 ? 1 : JoinPolicy::kQuickAttempts;
-  if (first_search_ended_) return;
-  const TimePoint now = SystemClock::instance().now();
-  const bool must_wait = !find_obstacle().empty();
-  if (present_.size() <= 1 || must_wait)
-    search_deadline_.reset();
-  else if (!search_deadline_)
-    search_deadline_ = now + kSeedGrace;
-  if (must_wait) return;
-  const bool is_overdue = search_deadline_ && *search_deadline_ <= now;
-  if (!is_overdue && (expects_seeds_ || !join_policy_.has_tried_all(attempts))) return;
-  end_first_search();
-}
-
 void Membership::Impl::end_first_search() {
-  first_search_ended_ = true;
-  search_deadline_.reset();
+  first_search_.end();
   if (options_.map) options_.map->start();
   changed_.notify_all();
   if (present_.size() == 1 && (join_policy_.wakeup() || !join_policy_.has_tried_all(1)))
@@ -612,7 +603,7 @@ void Membership::Impl::set_seeds(const std::vector<net::Endpoint>& seeds) {
   {
     MutexLock lock(mutex_);
     join_policy_.set_seeds(texts_of(seeds));
-    expects_seeds_ = false;
+    first_search_.on_seeds();
   }
   changed_.notify_all();
 }

@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/members/join_policy.h"
+
+#include <optional>
+
+namespace goakt::cluster {
+
+// Decides when a node that starts has searched long enough for other members. Until then it must
+// not start its map or its registry, with which it would begin a cluster of its own.
+//
+// The search is over when all seeds have been tried, when a running cluster has responded, or
+// kSeedGrace after other nodes have been found. Not thread-safe.
+class GOAKT_API FirstSearch {
+ public:
+  // What the node has found so far.
+  struct Findings {
+    bool has_peers = false;
+    // It can neither join these nor begin a cluster, because links are broken.
+    bool has_obstacle = false;
+  };
+
+  // With `expects_seeds`, the discovery has not reported the seeds yet.
+  explicit FirstSearch(bool expects_seeds) : expects_seeds_(expects_seeds) {}
+
+  void on_seeds() { expects_seeds_ = false; }
+
+  // A member has responded that has ended its own search, and has introduced all others.
+  void on_running_cluster(TimePoint now);
+
+  // Returns true if the search should end now. Call it after each change, and at wakeup().
+  bool is_over(TimePoint now, const JoinPolicy& seeds, Findings findings);
+  void end();
+
+  bool has_ended() const { return has_ended_; }
+
+  std::optional<TimePoint> wakeup() const { return deadline_; }
+
+ private:
+  bool expects_seeds_;
+  // Set while other nodes are present. No seed or provider is awaited beyond it.
+  std::optional<TimePoint> deadline_;
+  bool has_ended_ = false;
+};
+
+}  // namespace goakt::cluster
