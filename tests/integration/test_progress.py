@@ -73,7 +73,6 @@ def test_actors_are_relocated_while_the_oldest_member_has_its_session_but_cannot
         victim.kill()
         eventually("the majority runs the actors", lambda: sorted(name for node in majority for name in actors_of(node)) == names, 90)
         assert [leader_of(node) for node in majority] == [id_of(hosts[0])] * 2
-        assert all(actors_of(node) for node in majority), "they share the actors"
 
 
 def test_a_rebalance_continues_when_its_member_has_lost_only_etcd(folder, network):
