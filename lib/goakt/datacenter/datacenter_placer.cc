@@ -4,8 +4,8 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/endpoint_search.h"
+#include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
 
 #include <chrono>
 #include <cstddef>
@@ -36,7 +36,7 @@ Result<Address> spawn_in(Record place, const remoting::RemoteSpawn& actor,
     GOAKT_TRY(const SearchResult found, begin_call<SearchResult>(search).get());
     if (found.actor) return unexpected(errors::actor_already_exists(actor.name));
     const HostPort& member = found.endpoint;
-    auto address = remoting::Peer(*client, member.host, member.port, kSpawnTimeout).spawn(actor);
+    auto address = client->call(member, actor, kSpawnTimeout).get();
     std::erase_if(place.endpoints,
                   [&](const auto& text) { return parse_host_port(text) == member; });
     if (address || !is_refusal(address.error()) || place.endpoints.empty()) return address;

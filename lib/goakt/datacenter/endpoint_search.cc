@@ -4,7 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -65,11 +65,10 @@ class EndpointSearch : public std::enable_shared_from_this<EndpointSearch> {
                          [weak = weak_from_this(), index] {
                            if (const auto self = weak.lock()) self->ask(index + 1);
                          });
-    const remoting::Peer peer(*client, member.host, member.port, left);
-    peer.find_in(datacenter_.id, actor_,
-                 [self = shared_from_this(), member](Result<Address> found) {
-                   self->on_response(member, std::move(found));
-                 });
+    client->call(member, wire::FindActor{actor_, datacenter_.id}, left)
+        .then([self = shared_from_this(), member](Result<Address> found) {
+          self->on_response(member, std::move(found));
+        });
   }
 
  private:

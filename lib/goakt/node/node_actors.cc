@@ -3,7 +3,6 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
-#include "goakt/base/pending_call.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/store/cluster_name.h"
@@ -12,8 +11,9 @@
 #include "goakt/node/hosting.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
+#include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <thread>
 
@@ -145,22 +145,23 @@ Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existi
   std::string text = "the actor " + request.full_name() + " exists";
   if (!existing.is_local()) {
     GOAKT_TRY(const Address address, Address::parse(existing.path()));
-    const remoting::Peer peer(remoting_->client(), std::string(address.host()),
-                              static_cast<std::uint16_t>(address.port()), kPeerTimeout);
+    const auto ask = [&](auto query) {
+      return remoting_->client().call(wire::node_of(address), std::move(query), kPeerTimeout).get();
+    };
     text += " on " + member_id(address.host_port());
-    auto known = peer.kind(request.name);
+    auto known = ask(remoting::GetKind{request.name});
     if (!known && is_no_response(known.error()))
       return unexpected(
           Error(ErrorCode::unreachable,
                 text + ", which does not respond: " + known.error().message())
               .with_hint("try again: if that node has failed, the name becomes free 10 s after its "
                          "last contact with the store of names"));
-    const auto ask_node = [&](auto done) { peer.has_actor(request.name, std::move(done)); };
-    if (!known && !begin_call<bool>(ask_node).get().value_or(true))
+    if (!known && !ask(wire::HasActor{request.name}).value_or(true))
       return unexpected(errors::actor_not_found(request.name));
     kind = std::move(known).value_or("");  // not known while the actor starts
-    is_singleton = request.options.singleton &&
-                   peer.is(request.name, remoting::RemoteState::singleton).value_or(false);
+    is_singleton =
+        request.options.singleton &&
+        ask(remoting::IsInState{request.name, remoting::RemoteState::singleton}).value_or(false);
   }
   const bool is_same_kind = names::is_same_type(kind, request.kind);
   if (is_same_kind && (request.options.singleton ? is_singleton : request.if_absent))
@@ -198,8 +199,8 @@ Result<Pid> Node::find_on_any_node(std::string_view name) {
   if (!other) return find(name);  // it may have arrived meanwhile
   // The names of children are known to their own node only.
   const HostPort address = parse_host_port(*other).value_or(HostPort());
-  const remoting::Peer peer(remoting_->client(), address.host, address.port, kPeerTimeout);
-  const auto child = peer.find(name);
+  const auto child =
+      remoting_->client().call(address, wire::FindActor{std::string(name)}, kPeerTimeout).get();
   if (child) return remoting_->client().pid_of(*child);
   if (child.error().is(ErrorCode::address_not_found)) return here;
   return unexpected(child.error().clone());

@@ -1,8 +1,8 @@
 #include "goakt/node/rebalancer.h"
 
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/timing.h"

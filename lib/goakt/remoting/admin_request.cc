@@ -1,7 +1,5 @@
 #include "goakt/remoting/admin_request.h"
 
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/internal/response.h"
 #include "goakt/remoting/request.h"
 
 #include <internal/goaktd.pb.h>
@@ -31,28 +29,21 @@ StringMap read(const Parameters& from) {
 
 }  // namespace
 
-std::future<Result<AdminResponse>> send_admin_request(Client& client, const std::string& host,
-                                                      std::uint16_t port,
-                                                      const AdminRequest& request,
-                                                      Duration timeout) {
+wire::Encoded<AdminResponse> AdminRequest::encode(const HostPort&) const {
   goaktd::v1::AdminRequest message;
-  message.set_method(request.method);
-  message.set_path(request.path);
-  write(request.query, *message.mutable_query());
-  write(request.headers, *message.mutable_headers());
-  message.set_body(request.body);
-  message.set_caller(request.caller);
-  message.set_role(request.role);
-  message.set_request_id(request.request_id);
-  message.set_max_response(request.max_response);
-  return std::async(
-      std::launch::deferred,
-      [pending = client.send(host, port, message, timeout)]() mutable -> Result<AdminResponse> {
-        goaktd::v1::AdminResponse received;
-        GOAKT_CHECK(read_response(pending.get(), received));
-        return AdminResponse{received.status(), std::move(*received.mutable_content_type()),
-                             std::move(*received.mutable_body())};
-      });
+  message.set_method(method);
+  message.set_path(path);
+  write(query, *message.mutable_query());
+  write(headers, *message.mutable_headers());
+  message.set_body(body);
+  message.set_caller(caller);
+  message.set_role(role);
+  message.set_request_id(request_id);
+  message.set_max_response(max_response);
+  return wire::expect<Response, goaktd::v1::AdminResponse>(std::move(message), [](auto& answer) {
+    return AdminResponse{answer.status(), std::move(*answer.mutable_content_type()),
+                         std::move(*answer.mutable_body())};
+  });
 }
 
 void handle_admin_requests(Handlers& handlers, AdminHandler handler) {

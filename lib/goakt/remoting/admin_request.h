@@ -1,13 +1,12 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/wire/call.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <map>
 #include <string>
 
@@ -15,10 +14,17 @@
 // admin API of the other node may be closed to this one.
 namespace goakt::remoting {
 
-class Client;
 class Handlers;
 
-struct AdminRequest {
+struct AdminResponse {
+  int status = 0;  // of HTTP
+  std::string content_type;
+  std::string body;
+};
+
+// A node that does not know this request closes the connection.
+struct GOAKT_API AdminRequest {
+  using Response = AdminResponse;
   using Map = std::map<std::string, std::string, std::less<>>;
 
   std::string method;
@@ -35,20 +41,8 @@ struct AdminRequest {
   std::size_t max_response = 0;
   // The address of the node that forwards the request, IP:PORT. Set by the receiver.
   std::string peer = {};
+  wire::Encoded<Response> encode(const HostPort& node) const;
 };
-
-struct AdminResponse {
-  int status = 0;  // of HTTP
-  std::string content_type;
-  std::string body;
-};
-
-// Sends the request to another goaktd without waiting for the response; get() of the result does.
-// Errors: unreachable, connection_lost (also from a node that does not know these requests),
-// request_timeout, invalid_response.
-[[nodiscard]] GOAKT_API std::future<Result<AdminResponse>> send_admin_request(
-    Client& client, const std::string& host, std::uint16_t port, const AdminRequest& request,
-    Duration timeout);
 
 // Must not block. `respond` may be called later, once, on any thread; if it is destroyed without a
 // call, the connection is closed.

@@ -5,7 +5,6 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/first_result.h"
-#include "goakt/base/pending_call.h"
 #include "goakt/remoting/internal/endpoints.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 #include "goakt/remoting/internal/response.h"
@@ -13,7 +12,6 @@
 
 #include <google/protobuf/message_lite.h>
 
-#include <internal/remoting.pb.h>
 #include <limits>
 #include <utility>
 
@@ -39,6 +37,15 @@ class CallbackCall : FirstResult<std::string> {
     report(std::move(response).map([](std::string_view frame) { return std::string(frame); }));
   }
 };
+
+Result<net::Bytes> request_frame(const google::protobuf::MessageLite& request,
+                                 std::vector<wire::Header> headers, Duration timeout,
+                                 const ClientOptions& options) {
+  const wire::Metadata metadata{std::move(headers), timeout};
+  wire::Buffer bytes;
+  GOAKT_CHECK(wire::append_frame(bytes, request, &metadata, options.max_frame_size));
+  return net::Bytes::own(std::move(bytes));
+}
 
 }  // namespace
 
@@ -71,77 +78,43 @@ Result<RemoteActor> Client::remote_actor(const Address& address) {
   return RemoteActor{address, std::move(endpoint)};
 }
 
-std::future<Result<std::string>> Client::send(const std::string& host, std::uint16_t port,
-                                              const google::protobuf::MessageLite& request,
-                                              Duration timeout) {
-  return begin_call<std::string>(
-      [&](auto done) { send(host, port, request, timeout, std::move(done)); });
+void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Duration timeout) {
+  auto messages = call->encode(node);
+  if (!messages) return call->finish(unexpected(std::move(messages).error()));
+  auto frame = request_frame(*messages->request, std::move(messages->headers), timeout, options_);
+  if (!frame) return call->finish(unexpected(std::move(frame).error()));
+  const auto pending = std::make_shared<CallbackCall>(
+      [call = std::move(call), response = messages->response](const Result<std::string>& received) {
+        call->finish(read_response(received, *response));
+      });
+  auto on_response = [pending](Result<std::string_view> result) {
+    pending->set(std::move(result));
+  };
+  const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
+  const auto endpoint = endpoints_->find_or_add(node.host, node.port);
+  if (!messages->follows_tells)
+    return endpoint->call(*std::move(frame), deadline, std::move(on_response));
+  // A shorter deadline on that connection would close it.
+  runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
+    if (const auto late = weak.lock()) late->set(fail(ErrorCode::request_timeout));
+  });
+  endpoint->call_with_tells(*std::move(frame), std::move(on_response));
+}
+
+bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) {
+  // A seeded system has no other thread that could receive the response.
+  return !runtime_.options().seed || run_until(runtime_.system(), is_ready, timeout);
 }
 
 void Client::send(const std::string& host, std::uint16_t port,
                   const google::protobuf::MessageLite& request, Duration timeout,
-                  std::function<void(Result<std::string>)> done, const MessageContext* context) {
-  wire::Metadata metadata;
-  metadata.headers = wire::headers_of(context);
-  metadata.remaining = timeout;
-  wire::Buffer bytes;
-  Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);
-  if (!written) return done(unexpected(std::move(written).error()));
+                  wire::Callback<std::string> done, const MessageContext* context) {
+  auto frame = request_frame(request, wire::headers_of(context), timeout, options_);
+  if (!frame) return done(unexpected(std::move(frame).error()));
   endpoints_->find_or_add(host, port)
-      ->call(net::Bytes::own(std::move(bytes)), time_after(runtime_.clock().now(), timeout),
+      ->call(*std::move(frame), time_after(runtime_.clock().now(), timeout),
              [pending = std::make_shared<CallbackCall>(std::move(done))](
                  Result<std::string_view> result) { pending->set(std::move(result)); });
-}
-
-void Client::send(const std::string& host, std::uint16_t port,
-                  const google::protobuf::MessageLite& request, wire::Header header,
-                  Duration timeout, std::function<void(Result<std::string>)> done,
-                  Connection connection) {
-  wire::Metadata metadata;
-  metadata.headers = {header};
-  metadata.remaining = timeout;
-  wire::Buffer bytes;
-  Status written = wire::append_frame(bytes, request, &metadata, options_.max_frame_size);
-  if (!written) return done(unexpected(std::move(written).error()));
-  const auto pending = std::make_shared<CallbackCall>(std::move(done));
-  const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
-  runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
-    if (const auto late = weak.lock()) late->set(fail(ErrorCode::request_timeout));
-  });
-  const auto endpoint = endpoints_->find_or_add(host, port);
-  auto on_response = [pending](Result<std::string_view> result) {
-    pending->set(std::move(result));
-  };
-  if (connection == Connection::of_tells)
-    endpoint->call_with_tells(net::Bytes::own(std::move(bytes)), std::move(on_response));
-  else
-    endpoint->call(net::Bytes::own(std::move(bytes)), deadline, std::move(on_response));
-}
-
-Status Client::call(const std::string& host, std::uint16_t port,
-                    const google::protobuf::MessageLite& request,
-                    google::protobuf::MessageLite& response, Duration timeout) {
-  auto result = send(host, port, request, timeout);
-  const auto is_ready = [&] { return result.wait_for(Duration()) == std::future_status::ready; };
-  // A seeded system has no other thread that could receive the response.
-  if (runtime_.options().seed && !run_until(runtime_.system(), is_ready, timeout))
-    return fail(ErrorCode::request_timeout);
-  return read_response(result.get(), response);
-}
-
-Result<Pid> Client::lookup(const std::string& host, std::uint16_t port, const std::string& name) {
-  internalpb::RemoteLookupRequest request;
-  request.set_host(host);
-  request.set_port(port);
-  request.set_name(name);
-  internalpb::RemoteLookupResponse response;
-  Status found = call(host, port, request, response, options_.call_timeout);
-  if (!found) {
-    if (found.error().is(ErrorCode::address_not_found)) return Pid();
-    return unexpected(std::move(found).error());
-  }
-  GOAKT_TRY(const Address address, Address::parse(response.address()));
-  return pid_of(address);
 }
 
 std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t port) {

@@ -10,6 +10,7 @@
 #include "goakt/net/function.h"
 #include "goakt/remoting/protocol.h"
 #include "goakt/remoting/transport.h"
+#include "goakt/wire/call.h"
 #include "goakt/wire/frame.h"
 #include "goakt/wire/metadata.h"
 #include "goakt/wire/serializers.h"
@@ -18,7 +19,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -41,7 +41,7 @@ struct ClientOptions {
   Duration tell_timeout = std::chrono::seconds(5);  // for the acknowledgement of a frame
   // A watch is given up after this time, unless the actor's node is a member of the cluster.
   Duration watch_timeout = std::chrono::seconds(5);
-  Duration call_timeout = std::chrono::seconds(5);  // of lookup(), and of system messages
+  Duration call_timeout = std::chrono::seconds(5);  // of commands, and of system messages
   std::size_t max_idle_connections = 32;            // per node
   Duration idle_timeout = std::chrono::seconds(1200);
   // A connection is closed when it has not been used for between one and two of these intervals,
@@ -71,23 +71,15 @@ struct ClientStats {
 //
 // Thread-safe. The system must live until close() has returned. After that, the handles remain
 // valid but their sends fail.
-class GOAKT_API Client {
+class GOAKT_API Client final : public wire::Caller {
  public:
   // Beyond this number, unused handles are evicted (HandleTable).
   static constexpr std::size_t kKeptHandles = 262'144;
   // Beyond this number of nodes, there are no handles for the actors of further ones.
   static constexpr std::size_t kMaxEndpoints = 65'536;
 
-  // The connection that a request takes.
-  enum class Connection : std::uint8_t {
-    own,
-    // A response then shows that tells reach the node, if not yet their mailboxes. Only for
-    // requests that it answers at once.
-    of_tells,
-  };
-
   Client(ActorSystem& system, std::shared_ptr<Dialer> dialer, ClientOptions options = {});
-  ~Client();
+  ~Client() override;
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
@@ -98,37 +90,18 @@ class GOAKT_API Client {
   // The same without a handle, for an address of another node.
   [[nodiscard]] Result<RemoteActor> remote_actor(const Address& address);
 
-  // Asks a node for the actor of that name (PARENT/NAME for a child). Returns an empty Pid if the
-  // actor does not exist. Blocks, so do not call it in an actor. Errors: those of the node,
-  // converted by wire::from_remote(); unreachable, connection_lost, request_timeout.
-  [[nodiscard]] Result<Pid> lookup(const std::string& host, std::uint16_t port,
-                                   const std::string& name);
-  // Sends any request of the protocol and parses the response into `response`. Blocks. Errors: as
-  // lookup(), and invalid_response.
-  [[nodiscard]] Status call(const std::string& host, std::uint16_t port,
-                            const google::protobuf::MessageLite& request,
-                            google::protobuf::MessageLite& response, Duration timeout);
+  void begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Duration timeout) override;
 
-  // Sends a request like call(), but returns at once. The result is the frame of the response. For
-  // requests to several nodes at the same time.
-  [[nodiscard]] std::future<Result<std::string>> send(const std::string& host, std::uint16_t port,
-                                                      const google::protobuf::MessageLite& request,
-                                                      Duration timeout);
-  // The same with a callback, which is called once, on any thread. The values of `context`, which
-  // may be null, become the headers.
+  std::size_t max_batch_bytes() const override { return options_.max_frame_size / 2; }
+
+  bool prepare_wait(const std::function<bool()>& is_ready, Duration timeout) override;
+
+  // Sends a request that carries a message of an application, and returns at once. The values of
+  // `context`, which may be null, become the headers. Calls `done` once with the frame of the
+  // response, on any thread. Other requests use call().
   void send(const std::string& host, std::uint16_t port,
             const google::protobuf::MessageLite& request, Duration timeout,
-            std::function<void(Result<std::string>)> done, const MessageContext* context = nullptr);
-
-  // Sends a request with one header, and returns at once. Calls `done` once with the frame of the
-  // response, on any thread. `timeout` includes the time to connect.
-  void send(const std::string& host, std::uint16_t port,
-            const google::protobuf::MessageLite& request, wire::Header header, Duration timeout,
-            std::function<void(Result<std::string>)> done, Connection connection = Connection::own);
-
-  // Returns how many bytes the items of one request may have together. The rest of a frame is left
-  // for their encoding and the other fields.
-  std::size_t max_batch_bytes() const { return options_.max_frame_size / 2; }
+            wire::Callback<std::string> done, const MessageContext* context = nullptr);
 
   const wire::Serializers& serializers() const { return *options_.serializers; }
 

@@ -20,6 +20,7 @@ using goakt::ErrorCode;
 using goakt::Result;
 using goakt::Status;
 using goakt::cluster::ActorLocator;
+namespace wire = goakt::wire;
 
 namespace {
 
@@ -337,8 +338,9 @@ goakt::cluster::Mover::Node Runtime::mover_node() {
   return {.names = locator_environment_, .find = find, .goaktd_peers = others};
 }
 
-void Runtime::arrive(const MovingActor& arriving, const Callback<void>& done) {
-  const MovingName& moving = arriving.name;
+void Runtime::arrive(const wire::TakeOver::Actor& arriving, const Callback<void>& done) {
+  const MovingName moving{*goakt::cluster::ActorRecord::decode(arriving.record), arriving.store,
+                          arriving.version, arriving.record};
   const std::string name(moving.record.address.name());
   Actor snapshot{.life = 0};
   std::istringstream(*arriving.snapshot) >> *snapshot.life >> snapshot.count;
@@ -379,93 +381,71 @@ void Runtime::finish_move(const std::string& name, MachineId target) {
 
 // -- Requests to other nodes
 
-void Runtime::load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) {
-  const auto handler = [](Runtime& peer, const auto& respond) {
-    if (peer.is_cordoned_) return respond(goakt::fail(ErrorCode::no_eligible_node));
-    respond(peer.actors_.size());
+void Runtime::begin(const goakt::HostPort& node, std::shared_ptr<wire::AnyCall> open,
+                    Duration timeout) {
+  const MachineId to = machine_at(node.host);
+  // The other node calls handler(its runtime, the request, the callback for the response).
+  const auto serve = [&]<class Request>(const wire::OpenCall<Request>& typed, auto handler) {
+    const auto handle = [handler, request = typed.request](Runtime& peer, const auto& respond) {
+      handler(peer, request, respond);
+    };
+    call<typename Request::Response>(to, timeout, handle, typed.done);
   };
-  call<std::uint64_t>(machine_at(node.text()), timeout, handler, std::move(done));
+  if (const auto* load = open->as<wire::GetLoad>())
+    return serve(*load, [](Runtime& peer, const auto&, const auto& respond) {
+      if (peer.is_cordoned_) return respond(goakt::fail(ErrorCode::no_eligible_node));
+      respond(peer.actors_.size());
+    });
+  if (const auto* kinds = open->as<wire::GetKinds>())
+    return serve(*kinds, [](Runtime&, const auto&, const auto& respond) {
+      respond(std::vector<std::string>{"kind"});
+    });
+  if (const auto* relocation = open->as<wire::Relocate>())
+    return serve(*relocation, [](Runtime& peer, const auto& request, const auto& respond) {
+      peer.relocate(request.actors, respond);
+    });
+  if (const auto* move = open->as<wire::TakeOver>()) {
+    for (const wire::TakeOver::Actor& actor : move->request.actors) {
+      log("moves " + actor.name + " to " + std::to_string(to));
+      ledger_.on_move(*actors_.at(actor.name).life, to);
+    }
+    return serve(*move, [](Runtime& peer, const auto& request, const auto& respond) {
+      const auto start = [&](std::size_t i, Callback<void> started) {
+        peer.arrive(request.actors[i], started);
+      };
+      start_all(request.actors.size(), start, respond);
+    });
+  }
+  if (const auto* forget = open->as<wire::ForgetNames>()) {
+    if (workload_.has_trouble()) return open->finish(goakt::fail(ErrorCode::connection_lost));
+    return serve(*forget, [](Runtime& peer, const auto& request, const auto& respond) {
+      for (const std::string& name : request.names) peer.registry_->forget_name(name);
+      respond(Status());
+    });
+  }
+  if (const auto* report = open->as<wire::ReportSingletons>())
+    return serve(*report, [from = id_](Runtime& peer, const auto& request, const auto& respond) {
+      peer.singletons_->receive(request.report);
+      peer.reports_[from] = request.report;
+      respond(Status());
+    });
+  open->finish(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
 }
 
-void Runtime::kinds(const NodeAddress& node, Duration timeout,
-                    Callback<std::vector<std::string>> done) {
-  const auto handler = [](Runtime&, const auto& respond) {
-    respond(std::vector<std::string>{"kind"});
-  };
-  call<std::vector<std::string>>(machine_at(node.text()), timeout, handler, std::move(done));
-}
-
-void Runtime::relocate(const NodeAddress& node, const NodeAddress&,
-                       const std::vector<std::string>& records, Duration timeout,
-                       Callback<std::vector<Failure>> done) {
+void Runtime::relocate(const std::vector<std::string>& records,
+                       const Callback<std::vector<wire::NotRelocated>>& respond) {
   std::vector<std::string> names;
   for (const std::string& record : records)
     names.emplace_back(goakt::cluster::ActorRecord::decode(record)->address.name());
-  const auto handler = [names](Runtime& peer, const Callback<std::vector<Failure>>& respond) {
-    const auto start = [&](std::size_t i, Callback<void> started) {
-      peer.spawn(names[i], started);
-    };
-    start_all(names.size(), start, [names, respond](const auto& results) {
-      std::vector<Failure> failures;
-      for (std::size_t i = 0; i < names.size(); ++i)
-        if (const Status& one = results->at(i);
-            !one && !one.error().is(ErrorCode::actor_already_exists))
-          failures.push_back({names[i], one.error().message()});
-      respond(std::move(failures));
-    });
-  };
-  call<std::vector<Failure>>(machine_at(node.text()), timeout, handler, std::move(done));
-}
-
-void Runtime::take_over(const NodeAddress& node, const std::vector<MovingActor>& actors,
-                        Duration timeout, Callback<std::vector<Status>> done) {
-  for (const MovingActor& actor : actors) {
-    const std::string name(actor.name.record.address.name());
-    log("moves " + name + " to " + std::to_string(machine_at(node.text())));
-    ledger_.on_move(*actors_.at(name).life, machine_at(node.text()));
-  }
-  const auto handler = [actors](Runtime& peer, const Callback<std::vector<Status>>& respond) {
-    const auto start = [&](std::size_t i, Callback<void> started) {
-      peer.arrive(actors[i], started);
-    };
-    start_all(actors.size(), start, respond);
-  };
-  call<std::vector<Status>>(machine_at(node.text()), timeout, handler, std::move(done));
-}
-
-void Runtime::forget_names(const NodeAddress& node, const std::vector<std::string>& names,
-                           Duration timeout, Callback<void> done) {
-  if (workload_.has_trouble()) return done(goakt::fail(ErrorCode::connection_lost));
-  const auto handler = [names](Runtime& peer, const Callback<void>& respond) {
-    for (const std::string& name : names) peer.registry_->forget_name(name);
-    respond({});
-  };
-  call<void>(machine_at(node.text()), timeout, handler, std::move(done));
-}
-
-void Runtime::report_singletons(const NodeAddress& node, const std::string& report,
-                                Duration timeout, Callback<void> done) {
-  const auto handler = [report, from = id_](Runtime& peer, const Callback<void>& respond) {
-    peer.singletons_->receive(report);
-    peer.reports_[from] = report;
-    respond({});
-  };
-  call<void>(machine_at(node.text()), timeout, handler, std::move(done));
-}
-
-void Runtime::spawn_on_go_node(const NodeAddress&, const std::string&, bool, Duration,
-                               Callback<void> done) {
-  done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
-}
-
-void Runtime::activate_grains(const NodeAddress&, const NodeAddress&,
-                              const std::vector<std::string>&, Duration,
-                              Callback<std::vector<Failure>> done) {
-  done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
-}
-
-void Runtime::go_actors(const NodeAddress&, Duration, Callback<std::vector<goakt::Address>> done) {
-  done(goakt::fail(ErrorCode::peer_not_found, "the simulation has no Go nodes"));
+  const auto start = [&](std::size_t i, Callback<void> started) { spawn(names[i], started); };
+  start_all(names.size(), start, [names, respond](const auto& results) {
+    std::vector<wire::NotRelocated> failures;
+    for (std::size_t i = 0; i < names.size(); ++i)
+      if (const Status& one = results->at(i);
+          !one && !one.error().is(ErrorCode::actor_already_exists))
+        failures.push_back({names[i], one.error().message()});
+    respond(std::move(failures));
+  });
 }
 
 // -- The machine

@@ -5,6 +5,7 @@
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/mover.h"
+#include "goakt/wire/member_requests.h"
 #include "tests/simulation/moves/ledger.h"
 #include "tests/simulation/pause.h"
 #include "tests/simulation/world.h"
@@ -28,8 +29,11 @@ class Workload;
 // The actors of one node, which count their messages and can move, and its requests to other nodes.
 // The registry, the mover, the routes, the search of forwarders for their actors, the plans and
 // their course are those of goaktd. Mailboxes and connections are a model (messages.cc).
-class Runtime final : public goakt::cluster::Peers {
+class Runtime final : public goakt::wire::Caller {
  public:
+  template <class T>
+  using Callback = goakt::wire::Callback<T>;
+
   enum class Phase : std::uint8_t { starting, running, moving };
 
   class Route;
@@ -107,25 +111,8 @@ class Runtime final : public goakt::cluster::Peers {
   // Runs the task in this process.
   void after(Duration delay, std::function<void()> task);
 
-  void load(const NodeAddress& node, Duration timeout, Callback<std::uint64_t> done) override;
-  void kinds(const NodeAddress& node, Duration timeout,
-             Callback<std::vector<std::string>> done) override;
-  void relocate(const NodeAddress& node, const NodeAddress& departed,
-                const std::vector<std::string>& records, Duration timeout,
-                Callback<std::vector<Failure>> done) override;
-  void take_over(const NodeAddress& node, const std::vector<MovingActor>& actors, Duration timeout,
-                 Callback<std::vector<goakt::Status>> done) override;
-  void forget_names(const NodeAddress& node, const std::vector<std::string>& names,
-                    Duration timeout, Callback<void> done) override;
-  void report_singletons(const NodeAddress& node, const std::string& report, Duration timeout,
-                         Callback<void> done) override;
-  void spawn_on_go_node(const NodeAddress& node, const std::string& record, bool may_run_elsewhere,
-                        Duration timeout, Callback<void> done) override;
-  void activate_grains(const NodeAddress& node, const NodeAddress& departed,
-                       const std::vector<std::string>& records, Duration timeout,
-                       Callback<std::vector<Failure>> done) override;
-  void go_actors(const NodeAddress& node, Duration timeout,
-                 Callback<std::vector<goakt::Address>> done) override;
+  void begin(const goakt::HostPort& node, std::shared_ptr<goakt::wire::AnyCall> open,
+             Duration timeout) override;
 
  private:
   class Movable;
@@ -158,9 +145,13 @@ class Runtime final : public goakt::cluster::Peers {
   void continue_operation();
   goakt::cluster::Mover::Node mover_node();
   // On the target of a move.
-  void arrive(const MovingActor& moving, const Callback<void>& done);
+  void arrive(const goakt::wire::TakeOver::Actor& arriving, const Callback<void>& done);
   void abandon_arrival(const std::string& name, const MovingName& moving);
   void finish_move(const std::string& name, MachineId target);
+
+  // On the target of a request.
+  void relocate(const std::vector<std::string>& records,
+                const Callback<std::vector<goakt::wire::NotRelocated>>& respond);
 
   void send(MachineId to, std::function<void(Runtime&)> task);
   // A request that may be handled late and whose response may be lost. The other node calls

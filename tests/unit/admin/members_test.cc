@@ -1,5 +1,6 @@
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/admin_request.h"
+#include "goakt/remoting/client.h"
 #include "tests/unit/admin/running_node.h"
 
 #include <fstream>
@@ -20,9 +21,9 @@ remoting::AdminResponse forward(Running& from, Running& to, remoting::AdminReque
   if (request.max_response == 0) request.max_response = 1 << 20;
   request.caller = "socket";
   const node::Remoting& remote = *to.node().remoting();
-  auto response = remoting::send_admin_request(from.node().remoting()->client(), remote.host(),
-                                               remote.port(), request, std::chrono::seconds(30))
-                      .get();
+  remoting::Client& client = from.node().remoting()->client();
+  auto response =
+      client.call({remote.host(), remote.port()}, request, std::chrono::seconds(30)).get();
   REQUIRE(response);
   return *std::move(response);
 }

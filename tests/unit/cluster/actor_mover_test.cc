@@ -11,6 +11,7 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/actor_queries.h"
 #include "goakt/remoting/client.h"
+#include "goakt/wire/member_requests.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
@@ -395,7 +396,10 @@ TEST_CASE_FIXTURE(Trio, "messages that reach the new node before the actor has s
   b.script.before_start.await();
   c.send(5);
   auto asked = AskFuture::ask(*c.system->actor_of("x"), Message::make<Empty>(), kLong);
-  REQUIRE(c.client->lookup("127.0.0.1", 4102, "agent-4102"));  // follows them on the cable
+  // This request follows them on the cable.
+  REQUIRE(
+      c.client->call({"127.0.0.1", 4102}, wire::FindActor{"agent-4102"}, std::chrono::seconds(30))
+          .get());
   // They do not hold up the messages for other actors.
   b.spawn("other");
   REQUIRE(c.system->actor_of("other")->tell(entry(0, 0)));
@@ -552,7 +556,10 @@ TEST_CASE_FIXTURE(Trio, "messages that reach a target on which the actor does no
   const Pid on_target = *c.system->actor_of("x");
   c.send(5);
   auto asked = AskFuture::ask(on_target, Message::make<Empty>(), kLong);
-  REQUIRE(c.client->lookup("127.0.0.1", 4102, "agent-4102"));  // follows them on the cable
+  // This request follows them on the cable.
+  REQUIRE(
+      c.client->call({"127.0.0.1", 4102}, wire::FindActor{"agent-4102"}, std::chrono::seconds(30))
+          .get());
   b.script.before_start.open();
   REQUIRE_FALSE(moved.get());
   CHECK(asked->get());

@@ -46,14 +46,18 @@ struct GoStarts {
     store.create("actors::" + name, actor(host, name).encode(), {}, [](const auto&) {});
   }
 
+  coro::Task<Status> spawn(std::string name) {
+    auto response =
+        strand->call<void>([this, name](auto done) { respond[name] = std::move(done); });
+    co_return co_await response;
+  }
+
   void begin(const std::string& name) {
-    const auto spawn = [this, name](Store::Callback<void> done) {
-      respond[name] = std::move(done);
-    };
     strand->serve<void>(
         [this, name](const Status& started) { results[name] = started.has_value(); },
         [&] {
-          return relocate_to_go_node({*strand, store}, name, actor("gone", name).encode(), spawn);
+          return relocate_to_go_node({*strand, store}, name, actor("gone", name).encode(),
+                                     spawn(name));
         });
   }
 

@@ -1,9 +1,11 @@
 #include "goakt/cluster/placement/relocator.h"
 
 #include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/wire/member_requests.h"
 #include "tests/unit/cluster_core/memory_store.h"
 
 #include <doctest/doctest.h>
@@ -37,7 +39,7 @@ std::string grain(const std::string& id, bool is_eager, const std::string& host 
 }
 
 // The relocator of a:1, whose only goaktd peer is b:1. Requests to start actors wait for the test.
-struct Leader final : Peers {
+struct Leader final : wire::Caller {
   Leader() {
     for (const char* node : {"a:1", "b:1"})
       view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
@@ -57,36 +59,29 @@ struct Leader final : Peers {
     relocator = std::make_unique<Relocator>(clock, post, store, *this, std::move(options));
   }
 
-  void load(const NodeAddress&, Duration, Callback<std::uint64_t> done) override { done(0u); }
-
-  void kinds(const NodeAddress&, Duration, Callback<std::vector<std::string>> done) override {
-    done(std::vector<std::string>{"kind"});
+  void begin(const HostPort& to, std::shared_ptr<wire::AnyCall> open, Duration) override {
+    const NodeAddress node(join_host_port(to.host, to.port));
+    if (const auto* load = open->as<wire::GetLoad>()) return load->done(0u);
+    if (const auto* kinds = open->as<wire::GetKinds>())
+      return kinds->done(std::vector<std::string>{"kind"});
+    if (silent.contains(node)) return open->finish(fail(ErrorCode::unreachable));
+    if (const auto* relocate = open->as<wire::Relocate>()) {
+      if (relocate->request.grains.empty()) return requests.push_back(relocate->done);
+      return relocate->done(activate_grains(node, relocate->request));
+    }
+    if (const auto* list = open->as<wire::GetChildren>()) {
+      if (list->request.name != names::kUserGuardian) return list->done(std::vector<Address>());
+      on_listing();
+      list->done(running[node]);
+    }
   }
-
-  void relocate(const NodeAddress&, const NodeAddress&, const std::vector<std::string>&, Duration,
-                Callback<std::vector<Failure>> done) override {
-    requests.push_back(std::move(done));
-  }
-
-  void take_over(const NodeAddress&, const std::vector<MovingActor>&, Duration,
-                 Callback<std::vector<Status>>) override {}
-
-  void forget_names(const NodeAddress&, const std::vector<std::string>&, Duration,
-                    Callback<void>) override {}
-
-  void report_singletons(const NodeAddress&, const std::string&, Duration,
-                         Callback<void>) override {}
-
-  void spawn_on_go_node(const NodeAddress&, const std::string&, bool, Duration,
-                        Callback<void>) override {}
 
   // As GoAkt does, it removes the record of each grain before it tries to activate it.
-  void activate_grains(const NodeAddress& node, const NodeAddress& departed,
-                       const std::vector<std::string>& records, Duration,
-                       Callback<std::vector<Failure>> done) override {
-    if (silent.contains(node)) return done(fail(ErrorCode::unreachable));
-    std::vector<Failure> failures;
-    for (const std::string& record : records) {
+  std::vector<wire::NotRelocated> activate_grains(const NodeAddress& node,
+                                                  const wire::Relocate& request) {
+    const NodeAddress departed(request.departed);
+    std::vector<wire::NotRelocated> failures;
+    for (const std::string& record : request.grains) {
       const std::string id = GrainRecord::decode(record)->id;
       const std::string key = std::string(kGrainPrefix) + id;
       const StoreEntry stored = get(key);
@@ -99,13 +94,7 @@ struct Leader final : Peers {
         activated.insert(id + " on " + node.text());
       }
     }
-    done(std::move(failures));
-  }
-
-  void go_actors(const NodeAddress& node, Duration, Callback<std::vector<Address>> done) override {
-    if (silent.contains(node)) return done(fail(ErrorCode::unreachable));
-    on_listing();
-    done(running[node]);
+    return failures;
   }
 
   void add_go_nodes(const std::vector<std::string>& nodes) {
@@ -162,7 +151,7 @@ struct Leader final : Peers {
   MemoryStore store{clock};
   ClusterView view;
   std::multimap<TimePoint, std::function<void()>> tasks;
-  std::vector<Callback<std::vector<Failure>>> requests;
+  std::vector<wire::Callback<std::vector<wire::NotRelocated>>> requests;
   std::vector<std::string> relocated, reports;
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
   // The Go nodes.
@@ -183,7 +172,7 @@ TEST_CASE("the relocator does not wait for one start before it requests another"
   leader.relocator->wake();
   leader.run_for(1ms);
   REQUIRE(leader.requests.size() == 2);
-  leader.requests[1](std::vector<Peers::Failure>());
+  leader.requests[1](std::vector<wire::NotRelocated>());
   leader.run_for(1ms);
   CHECK(leader.relocated == std::vector<std::string>{"fast"});
 }
@@ -231,7 +220,7 @@ TEST_CASE("members that stand by start the actors that remain missing, the oldes
     CHECK(member.requests.empty());
     member.run_for(2s);
     REQUIRE(member.requests.size() == 1);
-    member.requests[0](std::vector<Peers::Failure>());
+    member.requests[0](std::vector<wire::NotRelocated>());
     member.run_for(1s);
     CHECK(member.relocated == std::vector<std::string>{"x"});
     CHECK(member.reports == std::vector<std::string>{"finished"});
@@ -294,7 +283,7 @@ TEST_CASE("a relocator that is closed ignores late responses") {
   leader.abandon("x");
   leader.run_for(1s);
   leader.relocator.reset();
-  leader.requests.at(0)(std::vector<Peers::Failure>());
+  leader.requests.at(0)(std::vector<wire::NotRelocated>());
   leader.run_for(1min);
   CHECK(leader.relocated.empty());
   CHECK(leader.tasks.empty());

@@ -6,7 +6,6 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/remoting/peer.h"
 #include "goakt/remoting/server.h"
 #include "goakt/remoting/socket_dialer.h"
 #include "goakt/wire/batch.h"
@@ -190,59 +189,6 @@ TEST_CASE("an asynchronous request gets the reply or the error as a message") {
   CHECK(replies.read() == "0=re:hi 1=not enough 2=address not found");
 }
 
-TEST_CASE("a singleton is started again as a singleton, or else as an ordinary actor") {
-  Journal requests;
-  Fixture f;
-  f.b.service->handlers().set(
-      "internalpb.RemoteSpawnRequest", [&](const Request& request, Responder responder) {
-        internalpb::RemoteSpawnRequest spawn;
-        CHECK(spawn.ParseFromString(std::string(request.body)));
-        requests.write(spawn.actor_name() + (spawn.has_singleton() ? ":singleton" : ":ordinary"));
-        if (spawn.has_singleton() && spawn.actor_name() == "second")
-          return responder.fail({wire::RemoteCode::already_exists, "singleton already exists"});
-        responder.send(net::Bytes::own(frame_of(internalpb::RemoteSpawnResponse())));
-      });
-  for (const std::string name : {"first", "second"}) {
-    internalpb::Actor record;
-    record.set_address("goakt://sys@10.0.0.9:1/" + name);
-    record.mutable_singleton();
-    const Peer peer(*f.a.client, "127.0.0.1", 9002, kTimeout);
-    CHECK(await_call<void>(
-        [&](auto done) { peer.spawn_again(record.SerializeAsString(), true, done); }));
-  }
-  CHECK(requests.read() == "first:singleton second:singleton second:ordinary");
-}
-
-TEST_CASE("an actor is started again with reliable delivery, and with unknown fields") {
-  Journal requests;
-  Fixture f;
-  internalpb::Actor record;
-  record.set_address("goakt://sys@10.0.0.9:1/consumer");
-  record.set_relocatable(true);
-  record.mutable_reliable_delivery()->mutable_consumer()->set_producer_name("producer");
-  const std::string known = record.SerializeAsString();
-  const std::string newer = known + "\x7a\x03new";  // field 15
-  f.b.service->handlers().set(
-      "internalpb.RemoteSpawnRequest", [&](const Request& request, Responder responder) {
-        internalpb::RemoteSpawnRequest spawn;
-        CHECK(spawn.ParseFromString(std::string(request.body)));
-        requests.write("spawn:" + spawn.reliable_delivery().consumer().producer_name());
-        responder.send(net::Bytes::own(frame_of(internalpb::RemoteSpawnResponse())));
-      });
-  f.b.service->handlers().set(
-      "internalpb.RelocateBatchRequest", [&](const Request& request, Responder responder) {
-        CHECK(request.body.ends_with(newer));
-        requests.write("relocate");
-        // The third request finds GoAkt 4.2.13.
-        if (requests.count() == 3) return responder.abort();
-        responder.send(net::Bytes::own(frame_of(internalpb::RelocateBatchResponse())));
-      });
-  const Peer peer(*f.a.client, "127.0.0.1", 9002, kTimeout);
-  for (const std::string& sent : {known, newer, newer})
-    CHECK(await_call<void>([&](auto done) { peer.spawn_again(sent, true, done); }));
-  CHECK(requests.read() == "spawn:producer relocate relocate spawn:producer");
-}
-
 TEST_CASE("tells to a remote actor arrive in order") {
   Fixture f;
   const Pid far = f.a.pid(9002, "scribe");
@@ -321,7 +267,7 @@ TEST_CASE("a legacy ask without a reply times out, and the next one succeeds") {
 TEST_CASE("a request has its own timeout on a connection that has had a longer one") {
   Fixture f;
   const auto lookup = [&](Duration timeout) {
-    return f.a.client->send("127.0.0.1", 9002, internalpb::RemoteLookupRequest(), timeout);
+    return send_message(*f.a.client, 9002, internalpb::RemoteLookupRequest(), timeout);
   };
   REQUIRE(lookup(std::chrono::hours(1)).get());
   f.cable->discard_sent(true);
@@ -380,19 +326,6 @@ TEST_CASE("close sends queued messages and rejects later ones") {
   CHECK(late.error().code() == ErrorCode::remoting_disabled);
 }
 
-TEST_CASE("remote actors are looked up by name") {
-  Fixture f;
-  const auto found = f.a.client->lookup("127.0.0.1", 9002, "scribe");
-  REQUIRE(found);
-  CHECK(found->path() == "goakt://sys@127.0.0.1:9002/scribe");
-  const auto nobody = f.a.client->lookup("127.0.0.1", 9002, "ghost");
-  REQUIRE(nobody);
-  CHECK_FALSE(*nobody);
-  const auto refused = f.a.client->lookup("localhost", 9002, "scribe");
-  REQUIRE(!refused);
-  CHECK(refused.error().message() == "invalid argument: invalid host");
-}
-
 TEST_CASE("requests to several nodes wait for their responses at the same time") {
   Fixture f({.protocols = {Protocol::legacy}});  // a lost request then disturbs no later one
   internalpb::RemoteLookupRequest request;
@@ -400,13 +333,13 @@ TEST_CASE("requests to several nodes wait for their responses at the same time")
   request.set_port(9002);
   request.set_name("scribe");
   f.cable->discard_sent(true);
-  auto silent = f.a.client->send("127.0.0.1", 9002, request, kTimeout);
-  const auto unreachable = f.a.client->send("127.0.0.1", 9009, request, kTimeout).get();
+  auto silent = send_message(*f.a.client, 9002, request, kTimeout);
+  const auto unreachable = send_message(*f.a.client, 9009, request, kTimeout).get();
   REQUIRE(!unreachable);
   CHECK(unreachable.error().is(ErrorCode::unreachable));
   CHECK(silent.wait_for(std::chrono::seconds(0)) == std::future_status::timeout);
   f.cable->discard_sent(false);
-  CHECK(f.a.client->send("127.0.0.1", 9002, request, kTimeout).get());
+  CHECK(send_message(*f.a.client, 9002, request, kTimeout).get());
   f.cable->cut();
   const auto lost = silent.get();
   REQUIRE(!lost);
@@ -491,7 +424,10 @@ TEST_CASE("a system message is handled once, and its repetition gets the same re
     message.set_number(number);
     message.set_frame(frame_of(query));
     goaktd::v1::SystemMessagesResponse response;
-    REQUIRE(f.a.client->call("127.0.0.1", 9002, request, response, kTimeout));
+    const auto received = send_message(*f.a.client, 9002, request).get();
+    REQUIRE(received);
+    REQUIRE(response.ParseFromString(
+        std::string(wire::parse_frame(*received, wire::FrameKind::response)->body)));
     REQUIRE(response.frames_size() == 1);
     return std::string(response.frames(0));
   };

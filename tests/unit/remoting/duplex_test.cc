@@ -3,7 +3,7 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/remoting/internal/tell_order.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 #include "tests/unit/net/identity.h"
 #include "tests/unit/remoting/sockets.h"
 
@@ -217,7 +217,7 @@ TEST_CASE("ten thousand requests in flight share one duplex connection") {
     internalpb::RemoteAskRequest ask;
     REQUIRE(
         ask.ParseFromString(std::string(wire::parse_frame(frame, wire::FrameKind::request)->body)));
-    replies.push_back(near.client->send("127.0.0.1", far.endpoint().port(), ask, kTimeout));
+    replies.push_back(send_message(*near.client, far.endpoint().port(), ask, kTimeout));
   }
   for (std::size_t i = 0; i < replies.size(); ++i)
     REQUIRE(replies[i].get().value_or("").ends_with("ask " + std::to_string(i) + '.'));
@@ -299,7 +299,7 @@ TEST_CASE("a blocked mailbox causes back-pressure and no loss, while other calls
     ++accepted;
 
   CHECK(near.pid(port, "echo").ask<StringValue>(words("x"), kTimeout));
-  CHECK(Peer(*near.client, "127.0.0.1", port, kTimeout).find("gated"));
+  CHECK(near.client->call({"127.0.0.1", port}, wire::FindActor{"gated"}, kTimeout).get());
   auto flushed = begin_call<void>([&](auto done) {
     near.client->runtime().command(gated, RemoteCommand::flush, kTimeout, std::move(done));
   });
@@ -456,7 +456,7 @@ TEST_CASE("a closed client fails requests to a node that it has not used before"
   SocketNode near;
   near.client->close(Duration::zero());
   near.loops.stop();
-  const auto found = Peer(*near.client, "127.0.0.1", 9, kTimeout).find("actor");
+  const auto found = near.client->call({"127.0.0.1", 9}, wire::FindActor{"actor"}, kTimeout).get();
   CHECK((!found && found.error().is(ErrorCode::remoting_disabled)));
 }
 

@@ -1,7 +1,7 @@
 // What a node does with the links to its peers over time.
 
 #include "goakt/actor/internal/remote_watches.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 #include "tests/unit/remoting/sockets.h"
 
 #include <atomic>
@@ -56,8 +56,7 @@ TEST_CASE(
   const auto firewall = std::make_shared<Firewall>(near.loops);
   Client client(*near.system, firewall);
   const auto call = [&] {
-    return client.send("127.0.0.1", far.endpoint().port(), internalpb::RemoteLookupRequest(),
-                       kNever);
+    return send_message(client, far.endpoint().port(), internalpb::RemoteLookupRequest(), kNever);
   };
   const auto advance = [&](Duration duration) {
     clock->advance(duration);
@@ -87,7 +86,7 @@ TEST_CASE("idle connections are closed, and an endpoint is removed unless a hand
     const SocketNode far;
     REQUIRE(far.system->spawn<Echo>("echo"));
     const std::uint16_t port = far.endpoint().port();
-    CHECK(Peer(*near.client, "127.0.0.1", port, kTimeout).find("echo"));
+    CHECK(near.client->call({"127.0.0.1", port}, wire::FindActor{"echo"}, kTimeout).get());
     CHECK(eventually([&] { return near.client->stats().endpoints == 0; }));
     CHECK(near.client->stats().requests == 1);
 
@@ -118,7 +117,7 @@ TEST_CASE("each legacy call has a connection to itself, and some are kept for la
   });
   const SocketNode near({}, {.max_idle_connections = 2, .protocols = kFakeNodeProtocol});
   const auto call = [&] {
-    return near.client->send("127.0.0.1", far.port(), internalpb::RemoteTellRequest(), kNever);
+    return send_message(*near.client, far.port(), internalpb::RemoteTellRequest(), kNever);
   };
   std::vector<decltype(call())> calls;
   for (int i = 0; i < kCalls; ++i) calls.push_back(call());

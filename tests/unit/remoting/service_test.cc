@@ -4,7 +4,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote.h"
 #include "goakt/base/type_names.h"
-#include "goakt/remoting/placement_requests.h"
+#include "goakt/remoting/placement_handler.h"
 #include "goakt/wire/batch.h"
 #include "goakt/wire/serializers.h"
 #include "tests/unit/remoting/support.h"

@@ -1,6 +1,8 @@
 #pragma once
 
 #include "goakt/actor/system.h"
+#include "goakt/base/pending_call.h"
+#include "goakt/remoting/client.h"
 #include "goakt/remoting/service.h"
 #include "goakt/remoting/session.h"
 #include "goakt/wire/frame.h"
@@ -13,6 +15,7 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -40,6 +43,15 @@ inline StringValue words(std::string text) {
   StringValue message;
   message.set_value(std::move(text));
   return message;
+}
+
+// Sends any message as a request to a node of this machine. The result is the frame of the
+// response.
+inline std::future<Result<std::string>> send_message(Client& client, std::uint16_t port,
+                                                     const google::protobuf::MessageLite& request,
+                                                     Duration timeout = kTimeout) {
+  return begin_call<std::string>(
+      [&](auto done) { client.send("127.0.0.1", port, request, timeout, std::move(done)); });
 }
 
 // The connection of a session without a socket. The test runs the session on its own thread,

@@ -5,6 +5,7 @@
 #include "goakt/net/endpoint.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
+#include "goakt/remoting/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -51,8 +52,7 @@ using Pending = std::future<Result<remoting::AdminResponse>>;
 Pending send_to(const cluster::MemberInfo& member, const remoting::AdminRequest& request,
                 Duration timeout, node::Node& node) {
   if (!is_goaktd(member)) return {};
-  return remoting::send_admin_request(node.remoting()->client(), member.node->host,
-                                      member.node->remoting_port, request, timeout);
+  return node.remoting()->client().call(member.node->remoting_address(), request, timeout).start();
 }
 
 Response wait_for(Pending pending, const cluster::MemberInfo& member, const Request& request) {

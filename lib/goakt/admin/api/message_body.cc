@@ -5,7 +5,8 @@
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/remoting.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/remoting/actor_calls.h"
+#include "goakt/remoting/client.h"
 
 #include <chrono>
 
@@ -70,9 +71,8 @@ const Kind* kind_of_actor(const Pid& actor, const node::Node& node) {
   if (actor.is_local()) return node.kinds().find(actor.kind());
   const auto address = Address::parse(actor.path());
   if (!address) return nullptr;
-  const remoting::Peer peer(node.remoting()->client(), std::string(address->host()),
-                            static_cast<std::uint16_t>(address->port()), kKindTimeout);
-  const auto kind = peer.kind(peer_name(*address));
+  const Peer peer{node.remoting()->client(), wire::node_of(*address), kKindTimeout};
+  const auto kind = peer.ask(remoting::GetKind{peer_name(*address)});
   return kind ? node.kinds().find(*kind) : nullptr;
 }
 

@@ -6,6 +6,8 @@
 #include "goakt/base/names.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/node/node.h"
+#include "goakt/remoting/actor_calls.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <optional>
@@ -14,13 +16,12 @@
 
 namespace goakt::admin {
 
-using remoting::Peer;
 using remoting::RemoteState;
 
 namespace {
 
 std::string node_id(const Peer& peer) {
-  return join_host_port(peer.host(), peer.port());
+  return join_host_port(peer.address.host, peer.address.port);
 }
 
 // Returns nothing instead of address_not_found. Nodes provide only the state of an actor that is
@@ -36,12 +37,12 @@ Result<Json> peer_actor_header(const Peer& peer, const Address& actor, const cha
   const std::string name = peer_name(actor);
   Json json;
   json.set("kind", document).set("name", actor.name()).set("address", actor.text());
-  GOAKT_TRY(const auto kind, if_known(peer.kind(name)));
+  GOAKT_TRY(const auto kind, if_known(peer.ask(remoting::GetKind{name})));
   if (kind) json.set("actorKind", *kind);
   json.set("node", node_id(peer));
   if (actor.has_parent()) json.set("parent", actor.parent_name());
   GOAKT_TRY(const std::string state, peer_state(peer, name));
-  GOAKT_TRY(const bool relocatable, peer.is(name, RemoteState::relocatable));
+  GOAKT_TRY(const bool relocatable, peer.ask(remoting::IsInState{name, RemoteState::relocatable}));
   json.set("state", state).set("relocatable", relocatable);
   if (names::is_reserved(actor.name())) json.set("system", true);
   return json;
@@ -63,18 +64,18 @@ std::string peer_name(const Address& actor) {
   return std::string(actor.qualified_name());
 }
 
-Result<std::string> peer_state(const Peer& peer, std::string_view name) {
-  GOAKT_TRY(const bool suspended, peer.is(name, RemoteState::suspended));
+Result<std::string> peer_state(const Peer& peer, const std::string& name) {
+  GOAKT_TRY(const bool suspended, peer.ask(remoting::IsInState{name, RemoteState::suspended}));
   if (suspended) return "suspended";
-  GOAKT_TRY(const bool stopping, peer.is(name, RemoteState::stopping));
+  GOAKT_TRY(const bool stopping, peer.ask(remoting::IsInState{name, RemoteState::stopping}));
   if (stopping) return "stopping";
-  GOAKT_TRY(const bool running, peer.is(name, RemoteState::running));
+  GOAKT_TRY(const bool running, peer.ask(remoting::IsInState{name, RemoteState::running}));
   return running ? "running" : "stopped";
 }
 
 Result<Json> peer_actor_summary(const Peer& peer, const Address& actor) {
   GOAKT_TRY(Json json, peer_actor_header(peer, actor, "ActorSummary"));
-  GOAKT_TRY(const auto metric, if_known(peer.metric(peer_name(actor))));
+  GOAKT_TRY(const auto metric, if_known(peer.ask(remoting::GetMetric{peer_name(actor)})));
   json.set("metrics", peer_metrics(metric));
   return json;
 }
@@ -82,19 +83,19 @@ Result<Json> peer_actor_summary(const Peer& peer, const Address& actor) {
 Result<Json> peer_actor_document(const Peer& peer, const Address& actor) {
   const std::string name = peer_name(actor);
   GOAKT_TRY(Json json, peer_actor_header(peer, actor, "Actor"));
-  GOAKT_TRY(const bool singleton, peer.is(name, RemoteState::singleton));
+  GOAKT_TRY(const bool singleton, peer.ask(remoting::IsInState{name, RemoteState::singleton}));
   json.set("singleton", singleton);
-  GOAKT_TRY(const auto role, if_known(peer.role(name)));
+  GOAKT_TRY(const auto role, if_known(peer.ask(remoting::GetRole{name})));
   if (role && !role->empty()) json.set("role", *role);
-  GOAKT_TRY(const auto passivation, if_known(peer.passivation(name)));
+  GOAKT_TRY(const auto passivation, if_known(peer.ask(remoting::GetPassivation{name})));
   if (passivation) json.set("passivation", passivation_json(*passivation));
-  GOAKT_TRY(const auto dependencies, if_known(peer.dependencies(name)));
+  GOAKT_TRY(const auto dependencies, if_known(peer.ask(remoting::GetDependencies{name})));
   if (dependencies) {
     Json ids = Json::array();
-    for (const auto& dependency : *dependencies) ids.push_back(dependency.id);
+    for (const std::string& id : *dependencies) ids.push_back(id);
     json.set("dependencies", std::move(ids));
   }
-  GOAKT_TRY(const auto metric, if_known(peer.metric(name)));
+  GOAKT_TRY(const auto metric, if_known(peer.ask(remoting::GetMetric{name})));
   Json metrics = peer_metrics(metric);
   if (metric) {
     metrics.set("reinstated", metric->reinstated).set("deadLetters", metric->dead_letters);
@@ -128,22 +129,22 @@ Result<Json> remote_actor_document(const Request& request, const Peer& peer, con
   return document;
 }
 
-Result<Json> peer_subtree(const Peer& peer, std::string_view name, std::int64_t depth,
+Result<Json> peer_subtree(const Peer& peer, const std::string& name, std::int64_t depth,
                           PeerTreeShape& shape) {
   Json json;
   json.set("name", name.substr(name.rfind('/') + 1));
   if (!names::is_reserved(name)) {
-    GOAKT_TRY(const auto kind, if_known(peer.kind(name)));
+    GOAKT_TRY(const auto kind, if_known(peer.ask(remoting::GetKind{name})));
     GOAKT_TRY(const std::string state, peer_state(peer, name));
     if (kind) json.set("kind", *kind);
     json.set("state", state);
-    GOAKT_TRY(const auto metric, if_known(peer.metric(name)));
+    GOAKT_TRY(const auto metric, if_known(peer.ask(remoting::GetMetric{name})));
     if (metric) {
       json.set("processed", metric->processed).set("restarts", metric->restarts);
       json.set("failures", metric->failures);
     }
   }
-  GOAKT_TRY(auto known, if_known(peer.children(name)));
+  GOAKT_TRY(auto known, if_known(peer.ask(wire::GetChildren{name})));
   if (!known) return json;
   std::vector<Address> children = *std::move(known);
   json.set("childCount", children.size());

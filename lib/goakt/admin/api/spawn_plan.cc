@@ -8,7 +8,6 @@
 #include "goakt/node/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
 
 #include <chrono>
 #include <cstdint>
@@ -31,8 +30,7 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::N
     document = actor_document(pid, node);
   } else {
     const Address address = Address::parse(pid.path()).value_or(Address());
-    const remoting::Peer peer(node.remoting()->client(), std::string(address.host()),
-                              static_cast<std::uint16_t>(address.port()), kMemberTimeout);
+    const Peer peer{node.remoting()->client(), wire::node_of(address), kMemberTimeout};
     auto received = remote_actor_document(request, peer, address, node);
     if (!received) return problem(received.error());
     document = *std::move(received);

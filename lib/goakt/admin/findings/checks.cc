@@ -20,8 +20,8 @@
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
 #include "goakt/state/client.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -135,9 +135,10 @@ void inspect_ports(Inspection& in) {
     connect_to("gossip", meta.discovery_port);
     if (in.node.map() != nullptr) connect_to("map", meta.peers_port);
     if (meta.remoting_port == 0) continue;
-    const remoting::Peer peer(*remoting.probe_client(meta.goaktd.has_value()), meta.host,
-                              meta.remoting_port, kProbeTimeout);
-    probe_port("remoting", meta.remoting_port, [&](auto done) { peer.load(done); });
+    const auto client = remoting.probe_client(meta.goaktd.has_value());
+    probe_port("remoting", meta.remoting_port, [&](auto done) {
+      client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
+    });
   }
 }
 
@@ -214,7 +215,7 @@ void inspect_congestion(Inspection& in) {
 }
 
 // Returns for example "a, b: REASON; c: REASON".
-std::string names_by_reason(const std::vector<cluster::Peers::Failure>& actors) {
+std::string names_by_reason(const std::vector<wire::NotRelocated>& actors) {
   std::string text;
   for (std::size_t i = 0; i < actors.size(); ++i) {
     const bool is_last = i + 1 == actors.size();

@@ -7,12 +7,13 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/remoting/client.h"
 
 #include <cstdint>
 #include <functional>
@@ -62,10 +63,9 @@ std::optional<std::string> list_goaktd_names(Request request, const cluster::Mem
 
 std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::Node& node,
                                          const OnName& on_name) {
-  const remoting::Peer peer(*node.remoting()->probe_client(/*is_goaktd=*/false), member.host,
-                            member.remoting_port, cluster::kProbeTimeout);
+  const auto client = node.remoting()->probe_client(/*is_goaktd=*/false);
   const auto actors =
-      await_call<std::vector<Address>>([&](auto done) { peer.go_actors(std::move(done)); });
+      cluster::await_go_actors(*client, member.remoting_address(), cluster::kProbeTimeout);
   if (!actors) return errors::in_one_line(actors.error().message());
   for (const Address& actor : *actors) on_name(std::string(actor.name()));
   return std::nullopt;

@@ -14,6 +14,7 @@
 #include "goakt/net/endpoint.h"
 #include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <optional>
@@ -124,10 +125,11 @@ tl::expected<std::string, ProblemDetails> find_current_node(const Request& reque
     const auto other = node.find_other_node(request.actor);
     if (!other) return problem(other.error());
     if (*other) return **other;
-    if (!node.find(request.actor)) return problem(errors::actor_not_found(request.actor));
+    if (!node.find(request.actor))
+      return problem(errors::actor_not_found(request.actor));
     return std::string();
   }
-  const auto found = peer_of(request, node).find(request.actor);
+  const auto found = peer_of(request, node).ask(wire::FindActor{request.actor});
   if (!found && found.error().is(ErrorCode::address_not_found)) return problem(found.error());
   if (!found) return problem(no_response(request.target_node, found.error()));
   const bool is_here = found->host_port() == own_remoting_address(node);

@@ -18,16 +18,18 @@
 #include "goakt/net/endpoint.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
+#include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 #include <vector>
 
 namespace goakt::admin {
 
-using remoting::Peer;
+using remoting::CommandActor;
 
 namespace {
 
@@ -69,14 +71,13 @@ struct Found {
 };
 
 Peer peer_at(const Address& actor, node::Node& node, Duration timeout) {
-  return Peer(node.remoting()->client(), std::string(actor.host()),
-              static_cast<std::uint16_t>(actor.port()), timeout);
+  return {node.remoting()->client(), wire::node_of(actor), timeout};
 }
 
 tl::expected<Found, ProblemDetails> find_actor(const Request& request, node::Node& node,
                                                Duration timeout = kCallTimeout) {
   Peer peer = peer_of(request, node, timeout);
-  auto address = peer.find(name_of(request));
+  auto address = peer.ask(wire::FindActor{std::string(name_of(request))});
   if (!address) return call_problem(request, address.error());
   // A member of a cluster also finds the actors of others, but commands must reach their own node.
   const bool is_elsewhere = address->host_port() != request.target_node;
@@ -107,20 +108,23 @@ HandlerResult document_of(const Request& request, const Found& actor, node::Node
 Prepared ping_peer(const Request& request, node::Node& node) {
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
-  return PlannedChange{"node.ping", request.target_node,
-                       "would ping " + std::to_string(*count) + " times",
-                       [&request, &node, count = *count]() -> HandlerResult {
-                         const Peer peer = peer_of(request, node);
-                         Json times = Json::array();
-                         for (std::int64_t i = 0; i < count; ++i) {
-                           const auto took = peer.ping();
-                           if (!took) return call_problem(request, took.error());
-                           times.push_back(took->count());
-                         }
-                         Json json;
-                         json.set("node", request.target_node).set("rttNanos", std::move(times));
-                         return json_response(json);
-                       }};
+  return PlannedChange{
+      "node.ping", request.target_node, "would ping " + std::to_string(*count) + " times",
+      [&request, &node, count = *count]() -> HandlerResult {
+        const Peer peer = peer_of(request, node);
+        Json times = Json::array();
+        for (std::int64_t i = 0; i < count; ++i) {
+          const auto begin = std::chrono::steady_clock::now();
+          // No actor has an empty name, so the node responds without a lookup.
+          const auto found = peer.ask(wire::FindActor{""});
+          if (!found && !found.error().is(ErrorCode::address_not_found))
+            return call_problem(request, found.error());
+          times.push_back(Duration(std::chrono::steady_clock::now() - begin).count());
+        }
+        Json json;
+        json.set("node", request.target_node).set("rttNanos", std::move(times));
+        return json_response(json);
+      }};
 }
 
 HandlerResult get_peer_actor(const Request& request, node::Node& node) {
@@ -133,7 +137,7 @@ HandlerResult get_peer_actor(const Request& request, node::Node& node) {
 // sorted by name. A cursor is a position in this order, so it must be stable.
 Status walk(const Peer& peer, std::string_view above, bool deep, std::size_t most,
             std::vector<Address>& actors) {
-  auto children = peer.children(above);
+  auto children = peer.ask(wire::GetChildren{std::string(above)});
   if (!children) {
     if (children.error().is(ErrorCode::address_not_found)) return {};
     return unexpected(std::move(children).error());
@@ -201,12 +205,13 @@ HandlerResult get_peer_tree(const Request& request, node::Node& node) {
   const Peer peer = peer_of(request, node);
   PeerTreeShape shape{*most, kMaxTreeNodes};
   const std::string root(request.query_value("root"));
-  const auto user = peer.find(root.empty() ? names::kUserGuardian : std::string_view(root));
+  const auto user =
+      peer.ask(wire::FindActor{root.empty() ? std::string(names::kUserGuardian) : root});
   if (!user) return call_problem(request, user.error());
   Json children = Json::array();
   if (root.empty()) {
     const std::int64_t below = query_flag(request, "system") ? *depth : 0;
-    auto system = peer_subtree(peer, names::kSystemGuardian, below, shape);
+    auto system = peer_subtree(peer, std::string(names::kSystemGuardian), below, shape);
     if (!system) return call_problem(request, system.error());
     system->set("name", "system");
     children.push_back(*std::move(system));
@@ -228,10 +233,10 @@ HandlerResult get_peer_tree(const Request& request, node::Node& node) {
 tl::expected<bool, ProblemDetails> exists_already(const Request& request, const Peer& peer,
                                                   const node::SpawnRequest& spawn,
                                                   const std::string& full) {
-  const auto there = peer.find(full);
+  const auto there = peer.ask(wire::FindActor{full});
   if (!there && there.error().is(ErrorCode::address_not_found)) return false;
   if (!there) return call_problem(request, there.error());
-  const auto kind = peer.kind(full);
+  const auto kind = peer.ask(remoting::GetKind{full});
   if (spawn.if_absent && kind && names::is_same_type(*kind, spawn.kind)) return true;
   return problem(Problem::already_exists,
                  "the actor " + full + " exists" + (kind ? " and is of kind " + *kind : ""));
@@ -256,8 +261,9 @@ Prepared spawn_peer_actor(const Request& request, node::Node& node) {
       *there ? "would do nothing: " + full + " exists" : "would start " + what,
       [&request, &node, spawn = *std::move(spawn), there = *there, full]() -> HandlerResult {
         const Peer starter = peer_of(request, node, kCommandTimeout);
-        auto made = there ? starter.find(full)
-                          : starter.spawn({spawn.name, spawn.kind, spawn.parent, spawn.options});
+        auto made = there ? starter.ask(wire::FindActor{full})
+                          : starter.ask(remoting::RemoteSpawn{spawn.name, spawn.kind, spawn.parent,
+                                                              spawn.options});
         if (!made) return call_problem(request, made.error());
         HandlerResult reply = document_of(request, {starter, *made}, node, 201);
         if (reply) {
@@ -278,7 +284,8 @@ Prepared stop_peer_actor(const Request& request, node::Node& node) {
   return PlannedChange{
       "actor.stop", name, "would stop " + name + " at " + std::string(actor->address.host_port()),
       [&request, &node, name, address = actor->address]() -> HandlerResult {
-        const Status stopped = peer_at(address, node, kCommandTimeout).stop(name);
+        const Status stopped = peer_at(address, node, kCommandTimeout)
+                                   .ask(CommandActor{CommandActor::Verb::stop, name});
         if (stopped ||
             (stopped.error().is(ErrorCode::address_not_found) && query_flag(request, "ifExists")))
           return no_content();
@@ -287,9 +294,7 @@ Prepared stop_peer_actor(const Request& request, node::Node& node) {
 }
 
 // A command for an existing actor.
-using Act = Status (Peer::*)(std::string_view) const;
-
-Preparer on_peer_actor(node::Node& node, const char* verb, Act act) {
+Preparer on_peer_actor(node::Node& node, const char* verb, CommandActor::Verb act) {
   return [&node, verb, act](const Request& request) -> Prepared {
     auto actor = find_peer_user_actor(request, node);
     if (!actor) return problem(actor.error());
@@ -300,7 +305,7 @@ Preparer on_peer_actor(node::Node& node, const char* verb, Act act) {
             std::string(actor->address.host_port()),
         [&request, &node, actor = *std::move(actor), name, act]() -> HandlerResult {
           const Peer peer = peer_at(actor.address, node, kCommandTimeout);
-          if (const Status done = (peer.*act)(name); !done)
+          if (const Status done = peer.ask(CommandActor{act, name}); !done)
             return call_problem(request, done.error());
           return document_of(request, actor, node);
         }};
@@ -323,7 +328,7 @@ tl::expected<Receiver, ProblemDetails> peer_receiver(const Request& request, nod
   const auto pid = node.remoting()->client().pid_of(actor->address);
   if (!pid) return problem(pid.error());
   const auto find_kind = [peer = actor->peer, name = peer_name(actor->address), &node] {
-    const auto kind = peer.kind(name);
+    const auto kind = peer.ask(remoting::GetKind{name});
     return kind ? node.kinds().find(*kind) : nullptr;
   };
   return actor_receiver(request, *pid, find_kind, node);
@@ -342,8 +347,7 @@ HandlerResult from_grain_records(const Request& request, node::Node& node) {
 }  // namespace
 
 Peer peer_of(const Request& request, node::Node& node, Duration timeout) {
-  auto address = parse_host_port(request.target_node).value_or(HostPort());
-  return {node.remoting()->client(), std::move(address.host), address.port,
+  return {node.remoting()->client(), parse_host_port(request.target_node).value_or(HostPort()),
           time_for_peer(request, timeout)};
 }
 
@@ -361,9 +365,9 @@ void add_peer_routes(Router& router, const Router& here, node::Node& node,
   router.add("GET", "/v1/actors/{name}", Role::operate, with(get_peer_actor));
   router.change("DELETE", "/v1/actors/{name}", Role::operate, prepared(stop_peer_actor));
   router.change("POST", "/v1/actors/{name}/restart", Role::operate,
-                on_peer_actor(node, "restart", &Peer::restart));
+                on_peer_actor(node, "restart", CommandActor::Verb::restart));
   router.change("POST", "/v1/actors/{name}/reinstate", Role::operate,
-                on_peer_actor(node, "reinstate", &Peer::reinstate));
+                on_peer_actor(node, "reinstate", CommandActor::Verb::reinstate));
   router.add("GET", "/v1/tree", Role::operate, with(get_peer_tree));
   router.add("GET", kGrainsPath, Role::viewer, with(from_grain_records<list_registered_grains>));
   router.add("GET", "/v1/grains/{kind}/{name}", Role::viewer,

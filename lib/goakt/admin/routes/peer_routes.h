@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/admin/api/peer_actor.h"
 #include "goakt/admin/router.h"
-#include "goakt/remoting/peer.h"
 
 #include <chrono>
 
@@ -17,7 +17,7 @@ class AdminMetrics;
 inline constexpr std::chrono::seconds kCallTimeout{5};
 
 // Returns the request's `target_node`, which must be set, for calls with that timeout.
-remoting::Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout);
+Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout);
 
 // Adds the routes of `here` for requests about another node. Those about actors use only remoting
 // calls that every GoAkt node supports. The others are forwarded if that node is a goaktd of this

@@ -83,25 +83,25 @@ std::vector<DepartedGoNodes::Change> yield_to_go_actors(const std::vector<StoreE
 }
 
 coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
-                                    GoSpawn spawn) {
+                                    coro::Task<Status> spawn) {
   const std::string key = actor_key(name);
   GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
   if (stored && stored->value == record)
     GOAKT_CO_CHECK(co_await store.remove(key, unchanged(*stored)));
-  auto response = store.strand().call<void>(std::move(spawn));
-  GOAKT_CO_CHECK(co_await response);
+  GOAKT_CO_CHECK(co_await spawn);
   co_await await_record(store, key);
   co_return Status();
 }
 
 coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
-                                       GoSpawn spawn) {
+                                       coro::Task<Status> spawn) {
   GOAKT_CO_TRY(const StoreWrite copy,
                co_await store.create(copy_key(record), record, Duration::zero()));
   if (copy.entry.value != record)
     co_return fail(ErrorCode::relocation_in_progress,
                    "the record of " + name + " has the same hash as that of another actor");
-  Status started = co_await start_on_go_node(store, name, record, std::move(spawn));
+  auto start = start_on_go_node(store, name, record, std::move(spawn));
+  Status started = co_await start;
   if (!started && !started.error().is(ErrorCode::actor_already_exists)) {
     const auto restored = co_await store.create(actor_key(name), record, Duration::zero());
     if (!restored) co_return std::move(started);
@@ -112,7 +112,7 @@ coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std:
 }
 
 coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, std::string record,
-                                       GoSpawn request) {
+                                       std::function<void(wire::Callback<void>)> request) {
   const std::string name(grain.qualified_name());
   const std::string key = actor_key(name);
   GOAKT_CO_TRY(const StoreWrite written,

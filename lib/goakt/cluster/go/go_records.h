@@ -5,6 +5,7 @@
 #include "goakt/base/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/store/store_client.h"
+#include "goakt/wire/call.h"
 
 #include <cstddef>
 #include <functional>
@@ -35,23 +36,20 @@ coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
 std::vector<DepartedGoNodes::Change> yield_to_go_actors(const std::vector<StoreEntry>& records,
                                                         const std::vector<Address>& running);
 
-// Sends the request that lets a Go node spawn an actor.
-using GoSpawn = std::function<void(Store::Callback<void>)>;
-
 // Starts an actor on a Go node, and returns the result of `spawn`. GoAkt refuses a name that has a
 // record, so that is removed first, unless it differs from `record`.
 coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
-                                    GoSpawn spawn);
+                                    coro::Task<Status> spawn);
 
 // The same for an actor of which nothing but the record remains. That is copied to another key
 // meanwhile, and returns if the start fails.
 coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
-                                       GoSpawn spawn);
+                                       coro::Task<Status> spawn);
 
 // Activates a grain on the Go node of its address, and returns the result of `request`. GoAkt
 // expects the caller to have written the record. Error: also actor_already_exists.
 coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, std::string record,
-                                       GoSpawn request);
+                                       std::function<void(wire::Callback<void>)> request);
 
 // Removes the record of a grain if a Go node has written it for the node of that address. Returns
 // that record, or an empty text.

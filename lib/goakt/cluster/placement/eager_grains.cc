@@ -4,7 +4,6 @@
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -49,16 +48,14 @@ std::vector<GrainBatch> share_grains(std::vector<StoreEntry> entries,
 }
 
 // Returns the failures of the last target.
-coro::Task<std::vector<Peers::Failure>> activate_batch(coro::Strand& strand, Peers& peers,
-                                                       GrainBatch batch) {
-  std::vector<Peers::Failure> failures;
+coro::Task<std::vector<wire::NotRelocated>> activate_batch(coro::Strand& strand,
+                                                           wire::Caller& peers, GrainBatch batch) {
+  std::vector<wire::NotRelocated> failures;
   for (const NodeAddress& target : batch.targets) {
     if (batch.records.empty()) break;
-    std::vector<std::string> records;
-    for (const auto& [id, record] : batch.records) records.push_back(record);
-    auto response = strand.call<std::vector<Peers::Failure>>(
-        std::bind_front(&Peers::activate_grains, &peers, target, batch.departed, std::move(records),
-                        kRelocationStartTimeout));
+    wire::Relocate request{batch.departed.text()};
+    for (const auto& [id, record] : batch.records) request.grains.push_back(record);
+    auto response = peers.call(target, std::move(request), kRelocationStartTimeout).on(strand);
     auto answer = co_await response;
     failures.clear();
     if (answer)
@@ -67,7 +64,7 @@ coro::Task<std::vector<Peers::Failure>> activate_batch(coro::Strand& strand, Pee
       for (const auto& [id, record] : batch.records)
         failures.push_back({id, answer.error().message()});
     std::map<std::string, std::string> remaining;
-    for (const Peers::Failure& failure : failures)
+    for (const wire::NotRelocated& failure : failures)
       remaining.insert(batch.records.extract(failure.name));
     batch.records = std::move(remaining);
   }
@@ -76,11 +73,12 @@ coro::Task<std::vector<Peers::Failure>> activate_batch(coro::Strand& strand, Pee
 
 }  // namespace
 
-coro::Task<std::vector<Peers::Failure>> activate_eager_grains(coro::Strand& strand, Peers& peers,
-                                                              std::vector<StoreEntry> entries,
-                                                              std::vector<NodeAddress> go_nodes,
-                                                              std::size_t max_batch_bytes) {
-  std::vector<Peers::Failure> failures;
+coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(coro::Strand& strand,
+                                                                  wire::Caller& peers,
+                                                                  std::vector<StoreEntry> entries,
+                                                                  std::vector<NodeAddress> go_nodes,
+                                                                  std::size_t max_batch_bytes) {
+  std::vector<wire::NotRelocated> failures;
   // One after another, so that no request times out while it waits for the others.
   auto batches = share_grains(std::move(entries), std::move(go_nodes), max_batch_bytes);
   for (GrainBatch& batch : batches) {

@@ -1,8 +1,9 @@
 #pragma once
 
 #include "goakt/base/strand.h"
-#include "goakt/cluster/placement/peers.h"
+#include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/wire/member_requests.h"
 
 #include <cstddef>
 #include <vector>
@@ -16,9 +17,10 @@ namespace goakt::cluster {
 //
 // GoAkt replaces the record of each grain, or removes it if the activation fails. Therefore only
 // grains whose requests have not arrived remain released.
-coro::Task<std::vector<Peers::Failure>> activate_eager_grains(coro::Strand& strand, Peers& peers,
-                                                              std::vector<StoreEntry> entries,
-                                                              std::vector<NodeAddress> go_nodes,
-                                                              std::size_t max_batch_bytes);
+coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(coro::Strand& strand,
+                                                                  wire::Caller& peers,
+                                                                  std::vector<StoreEntry> entries,
+                                                                  std::vector<NodeAddress> go_nodes,
+                                                                  std::size_t max_batch_bytes);
 
 }  // namespace goakt::cluster

@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
@@ -14,8 +15,8 @@ namespace goakt::cluster {
 
 namespace {
 
-// Snapshots are not added to a request beyond this size.
-constexpr std::size_t kSnapshotBytesPerRequest = std::size_t{256} * 1024;
+// Actors are not added to a request beyond this size.
+constexpr std::size_t kMoveBytesPerRequest = std::size_t{256} * 1024;
 
 }  // namespace
 
@@ -23,7 +24,7 @@ constexpr std::size_t kSnapshotBytesPerRequest = std::size_t{256} * 1024;
 struct Mover::Batch {
   // An actor that waits for the next request.
   struct Waiting {
-    Peers::MovingActor actor;
+    wire::TakeOver::Actor actor;
     coro::Waiters<void> started = {};
   };
 
@@ -37,11 +38,13 @@ struct Mover::Batch {
         all_decided(strand) {}
 
   // Returns the actors of the next request.
-  std::vector<Waiting> take_waiting() {
+  std::vector<Waiting> take_waiting(std::size_t max_bytes) {
     std::vector<Waiting> taken;
     for (std::size_t bytes = 0; !waiting.empty(); waiting.pop_front()) {
-      if (const auto& snapshot = waiting.front().actor.snapshot) bytes += snapshot->size();
-      if (bytes > kSnapshotBytesPerRequest && !taken.empty()) break;
+      const wire::TakeOver::Actor& actor = waiting.front().actor;
+      bytes += actor.record.size() + actor.store.size();
+      if (actor.snapshot) bytes += actor.snapshot->size();
+      if (bytes > max_bytes && !taken.empty()) break;
       taken.push_back(std::move(waiting.front()));
     }
     return taken;
@@ -49,6 +52,7 @@ struct Mover::Batch {
 
   const NodeAddress& node() const { return target.status.remoting; }
 
+  NodeAddress source;
   Host target;
   // An error if the target has not told its kinds.
   Status surveyed;
@@ -68,7 +72,7 @@ struct Mover::Batch {
   coro::Wakeup all_decided;
 };
 
-Mover::Mover(PostTask post, Store& store, Peers& peers, Node node)
+Mover::Mover(PostTask post, Store& store, wire::Caller& peers, Node node)
     : node_(std::move(node)),
       strand_(std::make_shared<coro::Strand>(node_.names->clock, std::move(post))),
       store_(*strand_, store),
@@ -83,7 +87,7 @@ void Mover::close() {
 }
 
 void Mover::move(std::vector<std::string> names, Host target, MoveOptions options,
-                 Peers::Callback<std::vector<Status>> done) {
+                 wire::Callback<std::vector<Status>> done) {
   strand_->serve<std::vector<Status>>(std::move(done), [&] {
     return move_batch(std::move(names), std::move(target), std::move(options));
   });
@@ -94,8 +98,7 @@ void Mover::move(std::vector<std::string> names, Host target, MoveOptions option
 coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::string> names,
                                                           Host target, MoveOptions options) {
   const auto batch = std::make_shared<Batch>(*strand_, std::move(target), options, names.size());
-  auto response = strand_->call<std::vector<std::string>>(
-      std::bind_front(&Peers::kinds, &peers_, batch->node(), options.start_timeout));
+  auto response = peers_.call(batch->node(), wire::GetKinds(), options.start_timeout).on(*strand_);
   if (auto kinds = co_await response)
     batch->target.kinds = *std::move(kinds);
   else
@@ -139,11 +142,12 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
   while (!batch->waiting.empty()) {
     // Those that have stopped do not wait long for slower ones.
     if (!batch->stopping.empty()) co_await batch->all_stopped.wait_for(kMoveGatherTime);
-    std::vector<Batch::Waiting> sent = batch->take_waiting();
-    std::vector<Peers::MovingActor> actors;
-    for (Batch::Waiting& one : sent) actors.push_back(std::move(one.actor));
-    auto response = strand_->call<std::vector<Status>>(std::bind_front(
-        &Peers::take_over, &peers_, batch->node(), std::move(actors), batch->start_timeout));
+    std::vector<Batch::Waiting> sent =
+        batch->take_waiting(std::min(kMoveBytesPerRequest, peers_.max_batch_bytes()));
+    wire::TakeOver request{batch->source.text()};
+    for (Batch::Waiting& one : sent) request.actors.push_back(std::move(one.actor));
+    auto response =
+        peers_.call(batch->node(), std::move(request), batch->start_timeout).on(*strand_);
     const auto started = co_await response;
     for (std::size_t i = 0; i < sent.size(); ++i) {
       if (started)
@@ -158,8 +162,8 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
 coro::Task<> Mover::announce(std::vector<std::string> names) {
   std::vector<coro::Pending<Status>> responses;
   for (const NodeAddress& node : node_.goaktd_peers())
-    responses.push_back(strand_->call<void>(
-        std::bind_front(&Peers::forget_names, &peers_, node, names, kMoveQuestionTimeout)));
+    responses.push_back(
+        peers_.call(node, wire::ForgetNames{names}, kMoveQuestionTimeout).on(*strand_));
   for (auto& response : responses) static_cast<void>(co_await response);
 }
 
@@ -231,14 +235,17 @@ coro::Task<Result<MovableActor::Snapshot>> Mover::stop(Batch& batch, MovableActo
 
 coro::Task<Status> Mover::transfer(BatchPtr batch, const MovingName& moving,
                                    MovableActor::Snapshot snapshot) {
+  const std::string name(moving.record.address.name());
   if (!batch->target.is_goaktd) {
-    auto start = start_on_go_node(
-        store_, std::string(moving.record.address.name()), moving.encoded,
-        std::bind_front(&Peers::spawn_on_go_node, &peers_, batch->node(), moving.encoded,
-                        /*may_run_elsewhere=*/false, batch->start_timeout));
+    auto start =
+        start_on_go_node(store_, name, moving.encoded,
+                         spawn_on_go_node(*strand_, peers_, batch->node(), moving.encoded,
+                                          /*may_run_elsewhere=*/false, batch->start_timeout));
     co_return co_await start;
   }
-  batch->waiting.push_back({{moving, std::move(snapshot)}});
+  batch->source = moving.record.owner.node;
+  batch->waiting.push_back(
+      {{name, moving.encoded, moving.store, moving.version, std::move(snapshot)}});
   auto started = batch->waiting.back().started.add();
   if (!batch->is_sending) strand_->start(send_waiting(batch));
   co_return co_await started;

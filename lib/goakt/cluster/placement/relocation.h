@@ -3,9 +3,9 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/choose_node.h"
-#include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -53,7 +53,7 @@ class GOAKT_API Relocation {
     std::vector<std::string> records;  // encoded
   };
 
-  using Failure = Peers::Failure;
+  using Failure = wire::NotRelocated;
 
   // The actors of one node that has left, when all of them have been started or have failed.
   struct Summary {

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/relocator.h"
 
 #include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/placement/eager_grains.h"
 #include "goakt/cluster/placement/ended_sessions.h"
 #include "goakt/cluster/placement/orphaned_grains.h"
@@ -12,7 +13,7 @@
 
 namespace goakt::cluster {
 
-Relocator::Relocator(Clock& clock, PostTask post, Store& store, Peers& peers,
+Relocator::Relocator(Clock& clock, PostTask post, Store& store, wire::Caller& peers,
                      RelocatorOptions options)
     : strand_(std::make_shared<coro::Strand>(clock, std::move(post))),
       store_(*strand_, store),
@@ -278,8 +279,8 @@ coro::Task<> Relocator::clear_grains() {
 coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {
   std::vector<coro::Pending<Result<std::vector<Address>>>> lists;
   for (const NodeAddress& node : present_go_nodes())
-    lists.push_back(strand_->call<std::vector<Address>>(
-        std::bind_front(&Peers::go_actors, &peers_, node, kSurveyTimeout)));
+    lists.push_back(
+        strand_->executor().spawn(list_go_actors(*strand_, peers_, node, kSurveyTimeout)));
   if (lists.empty()) co_return Status();
   // A node that does not respond is asked again with the next read.
   std::vector<Address> running;
@@ -317,25 +318,26 @@ coro::Task<> Relocator::send(Relocation::Batch batch) {
   wakeup_.set();
 }
 
-coro::Task<std::vector<Peers::Failure>> Relocator::send_to_goaktd(const Relocation::Batch& batch) {
-  auto response = strand_->call<std::vector<Peers::Failure>>(
-      std::bind_front(&Peers::relocate, &peers_, batch.target, batch.departed, batch.records,
-                      kRelocationStartTimeout));
+coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_goaktd(
+    const Relocation::Batch& batch) {
+  const wire::Relocate request{batch.departed.text(), batch.records};
+  auto response = peers_.call(batch.target, request, kRelocationStartTimeout).on(*strand_);
   auto answer = co_await response;
   if (answer) co_return *std::move(answer);
-  std::vector<Peers::Failure> failures;
+  std::vector<wire::NotRelocated> failures;
   for (const std::string& name : batch.names) failures.push_back({name, answer.error().message()});
   co_return std::move(failures);
 }
 
-coro::Task<std::vector<Peers::Failure>> Relocator::send_to_go_node(const Relocation::Batch& batch) {
+coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_go_node(
+    const Relocation::Batch& batch) {
   std::vector<coro::Pending<Status>> starts;
   for (std::size_t i = 0; i < batch.names.size(); ++i)
     starts.push_back(strand_->executor().spawn(relocate_to_go_node(
         store_, batch.names[i], batch.records[i],
-        std::bind_front(&Peers::spawn_on_go_node, &peers_, batch.target, batch.records[i],
-                        /*may_run_elsewhere=*/true, kRelocationStartTimeout))));
-  std::vector<Peers::Failure> failures;
+        spawn_on_go_node(*strand_, peers_, batch.target, batch.records[i],
+                         /*may_run_elsewhere=*/true, kRelocationStartTimeout))));
+  std::vector<wire::NotRelocated> failures;
   for (std::size_t i = 0; i < starts.size(); ++i) {
     auto& start = starts[i];
     const Status started = co_await start;

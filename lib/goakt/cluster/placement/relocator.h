@@ -7,12 +7,12 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/partition_recovery.h"
-#include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/placement/relocation.h"
 #include "goakt/cluster/placement/relocator_status.h"
 #include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store_client.h"
+#include "goakt/wire/member_requests.h"
 
 #include <atomic>
 #include <cstddef>
@@ -86,7 +86,8 @@ struct RelocatorOptions {
 class Relocator {
  public:
   // `store` and `peers` must exist until close().
-  Relocator(Clock& clock, PostTask post, Store& store, Peers& peers, RelocatorOptions options);
+  Relocator(Clock& clock, PostTask post, Store& store, wire::Caller& peers,
+            RelocatorOptions options);
   // Calls close().
   ~Relocator();
   Relocator(const Relocator&) = delete;
@@ -106,7 +107,7 @@ class Relocator {
   // The outcome of a request to start actors.
   struct Response {
     Relocation::Batch batch;
-    std::vector<Peers::Failure> failures;
+    std::vector<wire::NotRelocated> failures;
   };
 
   coro::Task<> run();
@@ -149,15 +150,15 @@ class Relocator {
   coro::Task<> start_missing();
   coro::Task<> send(Relocation::Batch batch);
   // These return the actors that the target has not started.
-  coro::Task<std::vector<Peers::Failure>> send_to_goaktd(const Relocation::Batch& batch);
-  coro::Task<std::vector<Peers::Failure>> send_to_go_node(const Relocation::Batch& batch);
+  coro::Task<std::vector<wire::NotRelocated>> send_to_goaktd(const Relocation::Batch& batch);
+  coro::Task<std::vector<wire::NotRelocated>> send_to_go_node(const Relocation::Batch& batch);
   void take_responses();
   void report();
   void report_loss(std::size_t partitions);
 
   const std::shared_ptr<coro::Strand> strand_;
   StoreClient store_;
-  Peers& peers_;
+  wire::Caller& peers_;
   const RelocatorOptions options_;
 
   SingletonReporter reporter_;

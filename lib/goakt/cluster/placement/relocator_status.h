@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/placement/peers.h"
+#include "goakt/wire/member_requests.h"
 
 #include <cstddef>
 #include <string>
@@ -12,7 +12,7 @@ namespace goakt::cluster {
 struct RelocatorStatus {
   // The number of actors without a node, and the first of them by name, each with the reason.
   std::size_t waiting = 0;
-  std::vector<Peers::Failure> examples = {};
+  std::vector<wire::NotRelocated> examples = {};
   // The nodes that have a session but are not present. Their actors can neither be reached nor
   // relocated.
   std::vector<std::string> absent = {};

@@ -2,7 +2,7 @@
 
 #include "goakt/cluster/timing.h"
 
-#include <functional>
+#include <utility>
 
 namespace goakt::cluster {
 
@@ -24,8 +24,8 @@ void SingletonReporter::update(const std::vector<KnownMember>& members) {
 coro::Task<> SingletonReporter::inform(NodeAddress node, Receiver& receiver) {
   for (int failures = 0; receiver.is_present && receiver.sequence < singletons_.sequence();) {
     const KnownSingletons::Report report = singletons_.report();
-    auto response = strand_.call<void>(std::bind_front(&Peers::report_singletons, &peers_, node,
-                                                       report.encoded, kSingletonReportTimeout));
+    const wire::ReportSingletons request{report.encoded};
+    auto response = peers_.call(node, request, kSingletonReportTimeout).on(strand_);
     const Status sent = co_await response;
     if (sent) {
       receiver.sequence = report.sequence;

@@ -4,8 +4,8 @@
 #include "goakt/base/log.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/placement/known_singletons.h"
-#include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/placement/survey.h"
+#include "goakt/wire/member_requests.h"
 
 #include <cstdint>
 #include <map>
@@ -18,7 +18,7 @@ namespace goakt::cluster {
 // cluster at rest sends nothing. Is used inside a strand that has a PostTask.
 class SingletonReporter {
  public:
-  SingletonReporter(coro::Strand& strand, Peers& peers, const KnownSingletons& singletons,
+  SingletonReporter(coro::Strand& strand, wire::Caller& peers, const KnownSingletons& singletons,
                     Logger log)
       : strand_(strand), peers_(peers), singletons_(singletons), log_(std::move(log)) {}
 
@@ -39,7 +39,7 @@ class SingletonReporter {
   coro::Task<> inform(NodeAddress node, Receiver& receiver);
 
   coro::Strand& strand_;
-  Peers& peers_;
+  wire::Caller& peers_;
   const KnownSingletons& singletons_;
   const Logger log_;
   std::map<Process, Receiver> receivers_;

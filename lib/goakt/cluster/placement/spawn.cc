@@ -143,8 +143,8 @@ class Spawn {
       if (strategy == Strategy::local && members[i].is_self) co_return i;
     std::vector<coro::Pending<Result<std::uint64_t>>> loads;
     for (const KnownMember& member : members)
-      loads.push_back(strand_.call<std::uint64_t>(
-          std::bind_front(&Peers::load, &environment_.peers, member.address(), kLoadTimeout)));
+      loads.push_back(
+          environment_.peers.call(member.address(), wire::GetLoad(), kLoadTimeout).on(strand_));
     std::vector<double> ranks;
     for (auto& load : loads) {
       const auto actors = co_await load;

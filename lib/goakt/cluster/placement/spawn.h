@@ -5,9 +5,9 @@
 #include "goakt/base/random.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/placement/choose_node.h"
-#include "goakt/cluster/placement/peers.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/wire/member_requests.h"
 
 #include <cstdint>
 #include <functional>
@@ -32,7 +32,7 @@ struct NewActor : PlacedActor {
 struct SpawnEnvironment {
   // Has the round-robin counters. May be null unless the actor is a singleton.
   Store* store;
-  Peers& peers;
+  wire::Caller& peers;
   Rng& random;
   // The oldest first.
   std::function<std::vector<KnownMember>()> members;
@@ -40,11 +40,11 @@ struct SpawnEnvironment {
   // Increments a counter of this node, which replaces that of a store that fails.
   std::function<std::uint64_t(const std::string& counter)> count_here;
   // Starts the actor on the member. Error: actor_already_exists if the name is taken.
-  std::function<void(const KnownMember&, Peers::Callback<void>)> start;
+  std::function<void(const KnownMember&, wire::Callback<void>)> start;
   // Makes a running singleton the result of the spawn. Error: actor_not_found.
   std::function<Status(const Address&)> use_existing;
   // Fails if the node stops meanwhile.
-  std::function<void(Duration, Peers::Callback<void>)> wait;
+  std::function<void(Duration, wire::Callback<void>)> wait;
 };
 
 // Chooses the members that may run the actor, and tries one after the other while they certainly

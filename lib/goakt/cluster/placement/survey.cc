@@ -2,20 +2,17 @@
 
 #include "goakt/cluster/timing.h"
 
-#include <cstdint>
-#include <functional>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
 
-coro::Task<Result<Host>> survey_host(coro::Strand& strand, Peers& peers, Host host,
+coro::Task<Result<Host>> survey_host(coro::Strand& strand, wire::Caller& peers, Host host,
                                      Duration timeout) {
   const NodeAddress& node = host.status.remoting;
-  auto load = strand.call<std::uint64_t>(std::bind_front(&Peers::load, &peers, node, timeout));
-  auto kinds =
-      strand.call<std::vector<std::string>>(std::bind_front(&Peers::kinds, &peers, node, timeout));
+  auto load = peers.call(node, wire::GetLoad(), timeout).on(strand);
+  auto kinds = peers.call(node, wire::GetKinds(), timeout).on(strand);
   GOAKT_CO_TRY(host.actors, co_await load);
   GOAKT_CO_TRY(host.kinds, co_await kinds);
   co_return std::move(host);
@@ -35,7 +32,7 @@ std::optional<Duration> duty_delay(const std::vector<KnownMember>& members) {
   return std::nullopt;
 }
 
-coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& peers,
+coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, wire::Caller& peers,
                                                    std::vector<KnownMember> members,
                                                    Duration timeout) {
   std::vector<coro::Pending<Result<Host>>> answers;

@@ -5,7 +5,7 @@
 #include "goakt/base/strand.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/host.h"
-#include "goakt/cluster/placement/peers.h"
+#include "goakt/wire/member_requests.h"
 
 #include <optional>
 #include <vector>
@@ -36,7 +36,7 @@ GOAKT_API std::optional<Duration> duty_delay(const std::vector<KnownMember>& mem
 
 // Asks the active members that are working for their kinds and loads, and returns those that
 // respond in time, in the order of `members`. Does not fail.
-coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, Peers& peers,
+coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, wire::Caller& peers,
                                                    std::vector<KnownMember> members,
                                                    Duration timeout);
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/host_port.h"
 
 #include <compare>
 #include <cstddef>
@@ -25,6 +26,11 @@ class NodeAddress {
   static NodeAddress of(const Address& actor) { return NodeAddress(actor.host_port()); }
 
   const std::string& text() const { return text_; }
+
+  // For calls to the node. They fail if the text is not valid.
+  operator HostPort() const {  // NOLINT(google-explicit-constructor)
+    return parse_host_port(text_).value_or(HostPort());
+  }
 
   auto operator<=>(const NodeAddress&) const = default;
 

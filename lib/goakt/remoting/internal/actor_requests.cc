@@ -7,8 +7,8 @@
 #include "goakt/base/text.h"
 #include "goakt/remoting/internal/actor_spec.h"
 #include "goakt/remoting/internal/typed_handlers.h"
-#include "goakt/remoting/peer.h"
 #include "goakt/wire/durations.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -142,7 +142,7 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
     if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
       return responder.abort();
     const wire::Header* const meant =
-        wire::find_header(request.metadata.headers, kDatacenterHeader);
+        wire::find_header(request.metadata.headers, wire::kDatacenterHeader);
     if (meant != nullptr && meant->value != node.options.datacenter)
       return responder.fail(wire::to_remote(RemoteCode::failed_precondition,
                                             Error(ErrorCode::datacenter_record_not_found)));
@@ -168,7 +168,7 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
   });
 }
 
-// The responses are those that GoAkt (Go) gives to the same request: see Peer::has_actor.
+// The responses are those that GoAkt (Go) gives to the same request: see wire::HasActor.
 RequestResult<RemoteStateResponse> has_actor(const LocalNode& node, const RemoteStateRequest& query,
                                              const Request& request) {
   if (auto checked = check_request(node, query, request, kNothing); !checked)
@@ -248,7 +248,7 @@ void add_queries(Handlers& handlers, LocalNode& node) {
       });
   handle<RemoteStateRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteStateResponse> {
-        if (wire::find_header(r.metadata.headers, kHasActorHeader) != nullptr)
+        if (wire::find_header(r.metadata.headers, wire::kHasActorHeader) != nullptr)
           return has_actor(node, q, r);
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kNothing));
         RemoteStateResponse response;

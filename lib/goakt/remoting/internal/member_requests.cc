@@ -1,9 +1,10 @@
+#include "goakt/wire/member_requests.h"
+
 #include "goakt/actor/directory.h"
 #include "goakt/actor/grain_access.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"
-#include "goakt/remoting/placement_requests.h"
 
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
@@ -37,7 +38,7 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
         GetNodeMetricResponse response;
         response.set_node_address(query.node_address());
         response.set_load(is_cordoned(node)
-                              ? kCordonedLoad
+                              ? wire::kCordonedLoad
                               : node.system.num_actors() + GrainAccess(node.system).count());
         return response;
       });

@@ -3,9 +3,10 @@
 #include "goakt/base/address.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/local_node.h"
-#include "goakt/remoting/placement_requests.h"
+#include "goakt/remoting/placement_handler.h"
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -18,16 +19,25 @@ namespace {
 
 constexpr std::chrono::seconds kRedirectTimeout{30};
 
+// Passes the request of another node on.
+struct RedirectSpawn {
+  using Response = RemoteSpawnResponse;
+  RemoteSpawnRequest original;
+
+  wire::Encoded<Response> encode(const HostPort& member) const {
+    RemoteSpawnRequest query = original;
+    query.set_host(member.host);
+    query.set_port(member.port);
+    // Only a goaktd sends the extension, so a request is redirected once at most.
+    query.mutable_extension();
+    return wire::expect<Response, Response>(std::move(query), std::identity());
+  }
+};
+
 Result<RemoteSpawnResponse> spawn_at(const LocalNode& node, const HostPort& member,
                                      RemoteSpawnRequest request) {
-  request.set_host(member.host);
-  request.set_port(member.port);
-  // Only a goaktd sends the extension, so a request is redirected once at most.
-  request.mutable_extension();
-  RemoteSpawnResponse response;
-  GOAKT_CHECK(
-      node.options.client->call(member.host, member.port, request, response, kRedirectTimeout));
-  return response;
+  return node.options.client->call(member, RedirectSpawn{std::move(request)}, kRedirectTimeout)
+      .get();
 }
 
 // Returns the request for an ordinary actor with the options that GoAkt gives to a singleton.

@@ -7,7 +7,7 @@
 #include "goakt/remoting/internal/actor_spec.h"
 #include "goakt/remoting/internal/spawn_redirect.h"
 #include "goakt/remoting/internal/typed_handlers.h"
-#include "goakt/remoting/placement_requests.h"
+#include "goakt/remoting/placement_handler.h"
 #include "goakt/wire/durations.h"
 
 #include <algorithm>

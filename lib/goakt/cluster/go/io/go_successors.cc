@@ -8,7 +8,7 @@
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -23,10 +23,6 @@ namespace {
 
 // GoAkt sends the actors to so many members too, because the leader may fail.
 constexpr std::size_t kReceivers = 3;
-
-remoting::Peer peer_of(remoting::Client& client, const NodeMeta& node) {
-  return remoting::Peer(client, node.host, node.remoting_port, kGoHandOverTimeout);
-}
 
 // Returns the records of the node's relocatable actors whose kinds are in `kinds`.
 std::vector<std::string> find_records(Store& store, const NodeAddress& node,
@@ -83,11 +79,12 @@ void hand_over_to_go_members(const MemberList& membership, remoting::Client& cli
       successors.push_back(&*member.node);
   }
   if (self == nullptr || successors.empty()) return;
-  const auto kinds = await_call<std::vector<std::string>>(
-      [&](auto done) { peer_of(client, *successors.front()).kinds(std::move(done)); });
+  const auto kinds =
+      client.call(successors.front()->remoting_address(), wire::GetKinds(), kGoHandOverTimeout)
+          .get();
   if (!kinds)
     return log.warn("the actors are not relocated", {{"reason", kinds.error().message()}});
-  const remoting::Peer::LeavingNode leaving{
+  const wire::AnnounceLeave leaving{
       .host = self->host,
       .remoting_port = self->remoting_port,
       .peers_port = self->peers_port,
@@ -95,7 +92,9 @@ void hand_over_to_go_members(const MemberList& membership, remoting::Client& cli
                           find_records(store, self->remoting_address(), *kinds), log)};
   if (leaving.records.empty()) return;
   for (const NodeMeta* successor : successors)
-    if (const Status told = peer_of(client, *successor).announce_leave(leaving); !told)
+    if (const Status told =
+            client.call(successor->remoting_address(), leaving, kGoHandOverTimeout).get();
+        !told)
       log.warn("a member cannot relocate the actors",
                {{"member", successor->peers_address()}, {"reason", told.error().message()}});
 }

@@ -3,9 +3,12 @@
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/placement_requests.h"
+#include "goakt/remoting/client.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
+#include <chrono>
+#include <future>
 #include <set>
 
 namespace goakt::cluster {
@@ -86,12 +89,17 @@ std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& m
     }
     std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
   }
-  if (uninformed.empty()) return {};
-  const auto responses =
-      remoting::send_status(client, uninformed, ours.encode(), kStatusExchangeTimeout);
+  // The timeouts of the client are timers of the actor system, which never fire after it has
+  // stopped.
+  const auto deadline = std::chrono::steady_clock::now() + kStatusExchangeTimeout;
+  std::vector<std::future<Result<std::string>>> responses;
+  for (const HostPort& node : uninformed)
+    responses.push_back(
+        client.call(node, wire::ExchangeStatus{ours.encode()}, kStatusExchangeTimeout).start());
   std::vector<std::string> silent;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (const auto theirs = read_status(responses[i].value_or("")))
+    const bool is_ready = responses[i].wait_until(deadline) == std::future_status::ready;
+    if (const auto theirs = read_status(is_ready ? responses[i].get().value_or("") : ""))
       remember(*theirs, ours.sequence);
     else
       silent.push_back(ids[i]);

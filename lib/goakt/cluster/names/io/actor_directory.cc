@@ -11,8 +11,8 @@
 #include "goakt/cluster/names/run_claim.h"
 #include "goakt/cluster/names/run_claimer.h"
 #include "goakt/cluster/store/cluster_name.h"
+#include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
 
 #include <chrono>
 #include <utility>

@@ -2,7 +2,7 @@
 
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <optional>
 #include <vector>
@@ -27,10 +27,9 @@ std::uint64_t ActorQueries::lost_connections(const Address& actor) const {
 }
 
 void ActorQueries::send(const Address& actor, Done done) {
-  remoting::Peer(*client_, std::string(actor.host()), static_cast<std::uint16_t>(actor.port()),
-                 kActorQueryTimeout)
-      .has_actor(actor.name(), [self = shared_from_this(), node = NodeAddress::of(actor),
-                                done = std::move(done)](Result<bool> answer) {
+  client_->call(wire::node_of(actor), wire::HasActor{std::string(actor.name())}, kActorQueryTimeout)
+      .then([self = shared_from_this(), node = NodeAddress::of(actor),
+             done = std::move(done)](Result<bool> answer) {
         self->on_ended(node, answer || answer.error().is(ErrorCode::relocation_in_progress));
         done(std::move(answer));
       });

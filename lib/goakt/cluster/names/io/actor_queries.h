@@ -36,7 +36,7 @@ class GOAKT_API ActorQueries : public std::enable_shared_from_this<ActorQueries>
       : runtime_(runtime), client_(std::move(client)) {}
 
   // Gets RemoteAccess::has_actor of the node of that address, which may be this one. Calls `done`
-  // once, on any thread, possibly before it returns. Errors: also those of remoting::Peer.
+  // once, on any thread, possibly before it returns. Errors: also those of wire::Caller.
   void has_actor(const Address& actor, Done done);
   // Returns remoting::Client::lost_connections of the node of that address.
   std::uint64_t lost_connections(const Address& actor) const;

@@ -6,7 +6,7 @@
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <utility>
@@ -86,11 +86,10 @@ void NameResolver::resolve(const std::string& name, Found done) const {
   const TimePoint limit = runtime_.clock().now() + kRelocationWait;
   const Receiver known = cached_at(registry_->cached(name), {});
   if (!known.remote) return resolve_until(limit, name, std::move(done));
-  const Address& address = known.remote->address;
-  remoting::Peer(*client_, std::string(address.host()), static_cast<std::uint16_t>(address.port()),
-                 kCacheConfirmationTimeout)
-      .has_actor(name, [self = shared_from_this(), limit, name, known,
-                        done = std::move(done)](const Result<bool>& has_actor) {
+  client_
+      ->call(wire::node_of(known.remote->address), wire::HasActor{name}, kCacheConfirmationTimeout)
+      .then([self = shared_from_this(), limit, name, known,
+             done = std::move(done)](const Result<bool>& has_actor) {
         if (has_actor.value_or(true)) return done(known);
         self->registry_->forget(known.remote->address);
         self->resolve_until(limit, name, done);

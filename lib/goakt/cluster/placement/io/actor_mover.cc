@@ -7,6 +7,7 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/remoting/client.h"
 
 #include <utility>
 
@@ -22,7 +23,7 @@ class LocalActor final : public MovableActor {
 
   bool is_running() const override { return actor_.is_running(); }
 
-  void stop(Duration grace, Peers::Callback<Snapshot> done) override {
+  void stop(Duration grace, wire::Callback<Snapshot> done) override {
     cancel_ = begin_move(actor_, grace, std::move(done));
   }
 
@@ -30,7 +31,7 @@ class LocalActor final : public MovableActor {
 
   void resume() override { cancel_move(actor_); }
 
-  void forward(const Address& address, Peers::Callback<void> done) override {
+  void forward(const Address& address, wire::Callback<void> done) override {
     auto route = directory_.route_after_move(actor_, address);
     if (!route) return done({});  // this node has stopped
     finish_move(actor_, address.text(), std::move(route), [done = std::move(done)] { done({}); });
@@ -65,9 +66,8 @@ Mover::Node node_of(ActorSystem& system, const ActorMover::Cluster& cluster) {
 ActorMover::ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster)
     : system_(system),
       cluster_(std::move(cluster)),
-      peers_(*cluster_.client),
       bulk_(std::move(bulk)),
-      mover_(bulk_, *cluster_.store, peers_, node_of(system, cluster_)) {}
+      mover_(bulk_, *cluster_.store, *cluster_.client, node_of(system, cluster_)) {}
 
 void ActorMover::begin_move(std::vector<std::string> names, const NodeMeta& target,
                             MoveOptions options,

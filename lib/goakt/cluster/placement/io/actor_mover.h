@@ -5,7 +5,6 @@
 #include "goakt/base/result.h"
 #include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/node_meta.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/mover.h"
 
 #include <atomic>
@@ -16,6 +15,10 @@
 
 namespace goakt {
 class ActorSystem;
+}
+
+namespace goakt::remoting {
+class Client;
 }
 
 namespace goakt::cluster {
@@ -55,7 +58,6 @@ class GOAKT_API ActorMover {
   const Cluster cluster_;
   std::atomic<bool> is_closed_{false};
   std::atomic<int> running_{0};
-  RemotePeers peers_;
   const PostTask bulk_;
   Mover mover_;
 };

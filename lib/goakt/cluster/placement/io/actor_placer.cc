@@ -4,13 +4,14 @@
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/run_blocking.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
+#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/store/cluster_name.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/wire/member_requests.h"
 
 #include <chrono>
 #include <optional>
@@ -39,11 +40,12 @@ NewActor new_actor(std::string_view name, std::string_view kind, const SpawnOnOp
 
 Result<Pid> spawn_remotely(const KnownMember& member, remoting::Client& client,
                            const remoting::RemoteSpawn& actor) {
-  const remoting::Peer peer = peer_at(client, member.address(), kRemoteSpawnTimeout);
+  const HostPort node = member.address();
   // A Go node would return its running actor of that name.
-  if (!member.host.is_goaktd && peer.find(actor.name))
+  if (!member.host.is_goaktd &&
+      client.call(node, wire::FindActor{actor.name}, kRemoteSpawnTimeout).get())
     return unexpected(errors::actor_already_exists(actor.name));
-  GOAKT_TRY(const Address address, peer.spawn(actor));
+  GOAKT_TRY(const Address address, client.call(node, actor, kRemoteSpawnTimeout).get());
   return client.pid_of(address);
 }
 
@@ -128,9 +130,8 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
     return {};
   };
   remoting::Client& client = *cluster->client;
-  RemotePeers peers(client);
   // All of these run on this thread, and so does the pre_start of an actor on this node.
-  const auto start = [&](const KnownMember& member, const Peers::Callback<void>& done) {
+  const auto start = [&](const KnownMember& member, const wire::Callback<void>& done) {
     if (member.is_self) return done(keep(spawn_here_(name, kind, options.actor)));
     const remoting::RemoteSpawn actor{.name = std::string(name),
                                       .kind = std::string(kind),
@@ -143,14 +144,14 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
   };
   const SpawnEnvironment environment{
       .store = cluster->store.get(),
-      .peers = peers,
+      .peers = client,
       .random = Rng::local(),
       .members = [&] { return known_members(*cluster->membership, cluster->states.get()); },
       .rules = rules,
       .count_here = std::bind_front(&ActorPlacer::count_here, this),
       .start = start,
       .use_existing = [&](const Address& address) { return keep(client.pid_of(address)); },
-      .wait = [this](Duration delay, const Peers::Callback<void>& done) { done(wait(delay)); }};
+      .wait = [this](Duration delay, const wire::Callback<void>& done) { done(wait(delay)); }};
   GOAKT_CHECK(run_spawn(client.runtime(), [&](coro::Strand& strand) {
     return spawn_actor(strand, environment, new_actor(name, kind, options));
   }));

@@ -9,7 +9,7 @@
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/registry.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
+#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/timing.h"
@@ -74,7 +74,6 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
         store_(*strand, *cluster.store),
-        peers_(*cluster.client),
         go_route_(remoting::make_go_grain_route(cluster.client)) {
     for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
       if (member.is_self) self_ = member.host;
@@ -208,13 +207,13 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const auto attempts = std::make_shared<Attempts>();
     SpawnEnvironment environment{
         .store = cluster.store.get(),
-        .peers = peers_,
+        .peers = *cluster.client,
         .random = random_,
         .members = [&members] { return members; },
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
-            [this, id, go_record, attempts](const KnownMember& member, Peers::Callback<void> done) {
+            [this, id, go_record, attempts](const KnownMember& member, wire::Callback<void> done) {
               strand->serve<void>(std::move(done),
                                   [&] { return try_member(id, go_record, member, attempts); });
             },
@@ -238,7 +237,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const std::string_view system = member.host.is_goaktd ? runtime_.system().name() : "";
     const Address grain = wire::grain_address(id, system, node.host, node.port);
     const std::string record = wire::encode_grain_like(grain, go_record);
-    const GoSpawn request = [this, grain, record](Store::Callback<void> done) {
+    const std::function<void(wire::Callback<void>)> request = [this, grain,
+                                                               record](Store::Callback<void> done) {
       remoting::request_activation(*cluster.client, grain, record, kRemoteActivationTimeout,
                                    std::move(done));
     };
@@ -308,7 +308,6 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   const RemoteAccess runtime_;
   const GrainAccess grains_;
   StoreClient store_;
-  RemotePeers peers_;
   const std::shared_ptr<RemoteRoute> go_route_;
   Host self_;  // constant after the constructor; its state and weight are outdated
   Rng random_{Rng::local()()};

@@ -7,16 +7,20 @@
 #include "goakt/base/run_blocking.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
+#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/peer.h"
+#include "goakt/remoting/actor_calls.h"
+#include "goakt/remoting/client.h"
 
 #include <algorithm>
+#include <chrono>
+#include <future>
 #include <map>
 #include <thread>
 #include <utility>
@@ -63,13 +67,12 @@ bool is_record_owner(const MemberInfo& member, const NodeSession& owner) {
 // Moves an actor of a GoAkt (Go) node, which has no request for that.
 Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
                       const PlacementService::Cluster& cluster) {
-  const remoting::Peer source(cluster.client, from.host, from.remoting_port, kDelegationTimeout);
-  const remoting::Peer target(cluster.client, to.host, to.remoting_port, kDelegationTimeout);
   GOAKT_TRY(const auto entries, read_actor_entries(cluster.store, name));
   const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
   if (!record || record->owner.node != from.remoting_address())
     return unexpected(errors::actor_not_found(name));
-  if (Status stopped = source.stop(name);
+  const remoting::CommandActor stop{remoting::CommandActor::Verb::stop, name};
+  if (Status stopped = cluster.client.call(from.remoting_address(), stop, kDelegationTimeout).get();
       !stopped && !stopped.error().is(ErrorCode::address_not_found))
     return stopped;
 
@@ -80,11 +83,14 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
     std::this_thread::sleep_for(kGoRecordInterval);
   cluster.directory.forget_node(from.remoting_address().text());
 
-  const auto spawn_on = [&](const remoting::Peer& node) {
-    return await_call<void>([&](auto done) { node.spawn_again(entries[0].value, false, done); });
+  const auto spawn_on = [&](const NodeMeta& node) {
+    return coro::run_blocking<void>([&](coro::Strand& strand) {
+      return spawn_on_go_node(strand, cluster.client, node.remoting_address(), entries[0].value,
+                              /*may_run_elsewhere=*/false, kDelegationTimeout);
+    });
   };
-  Status started = spawn_on(target);
-  if (started || spawn_on(source)) return started;
+  Status started = spawn_on(to);
+  if (started || spawn_on(from)) return started;
   // With a session that has ended, the record lets the leader try again.
   if (record->relocatable)
     GOAKT_CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
@@ -141,8 +147,8 @@ std::vector<MemberStatus> PlacementService::others() const {
 std::vector<Host> PlacementService::survey() const {
   const auto cluster = this->cluster();
   if (!cluster) return {};
-  return RemotePeers(cluster->client)
-      .survey(known_members(cluster->membership, states_.get()), kSurveyTimeout);
+  return await_survey(cluster->client, known_members(cluster->membership, states_.get()),
+                      kSurveyTimeout);
 }
 
 Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {
@@ -196,11 +202,16 @@ Result<std::set<std::string>> PlacementService::find_spared(const std::vector<Pl
   for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
   std::set<std::string> spared;
   for (const Host& host : hosts) {
-    const auto address = parse_host_port(host.status.remoting.text());
-    if (!host.is_goaktd || !address) continue;
-    GOAKT_TRY(const auto found, remoting::request_spared(cluster->client, *address,
-                                                         names[host.id()], limits, kSurveyTimeout));
-    spared.insert(found.begin(), found.end());
+    if (!host.is_goaktd) continue;
+    const std::vector<std::string>& own = names[host.id()];
+    for (auto name = own.begin(); name != own.end();) {
+      remoting::FindSpared request{limits};
+      while (name != own.end() && request.names.size() < remoting::FindSpared::kMaxNames)
+        request.names.push_back(*name++);
+      GOAKT_TRY(const auto found,
+                cluster->client.call(host.status.remoting, request, kSurveyTimeout).get());
+      spared.insert(found.begin(), found.end());
+    }
   }
   return spared;
 }
@@ -220,9 +231,15 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
     results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
   } else if (from.goaktd) {
-    GOAKT_TRY(results, remoting::request_move(cluster->client, {from.host, from.remoting_port},
-                                              {batch.names, batch.to, grace},
-                                              grace + kDelegationTimeout, abandons_delegated_));
+    constexpr std::chrono::milliseconds kStopCheckInterval{250};
+    const remoting::MoveRequest request{batch.names, batch.to, grace};
+    auto moved =
+        cluster->client.call(from.remoting_address(), request, grace + kDelegationTimeout).start();
+    while (moved.wait_for(kStopCheckInterval) != std::future_status::ready)
+      if (abandons_delegated_)
+        return fail(ErrorCode::system_shutting_down,
+                    "this node stops, and does not wait for the result");
+    return moved.get();
   } else {
     for (const std::string& name : batch.names)
       results.push_back(stop_and_start(name, from, to, *cluster));

@@ -5,7 +5,7 @@
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
-#include "goakt/remoting/placement_requests.h"
+#include "goakt/remoting/placement_handler.h"
 
 #include <atomic>
 #include <functional>
@@ -19,6 +19,10 @@
 
 namespace goakt {
 class Directory;
+}
+
+namespace goakt::remoting {
+class Client;
 }
 
 namespace goakt::cluster {

@@ -9,10 +9,12 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <future>
@@ -26,7 +28,7 @@ namespace {
 // So many failures are named in one event. The log has all.
 constexpr std::size_t kMaxNamed = 20;
 
-std::string describe_failures(const std::vector<Peers::Failure>& failures) {
+std::string describe_failures(const std::vector<wire::NotRelocated>& failures) {
   std::string text;
   for (std::size_t i = 0; i < std::min(failures.size(), kMaxNamed); ++i)
     text += (i == 0 ? "" : "; ") + failures[i].name + ": " + failures[i].reason;
@@ -39,9 +41,8 @@ RelocationService::RelocationService(ActorSystem& system, PostTask bulk, Cluster
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
-      peers_(*cluster_.client),
-      relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store, peers_,
-                                             relocator_options())) {}
+      relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store,
+                                             *cluster_.client, relocator_options())) {}
 
 RelocationService::~RelocationService() = default;
 
@@ -118,8 +119,9 @@ void RelocationService::hand_over_singletons() {
   std::erase_if(singletons,
                 [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
-  const std::vector<Host> hosts = peers_.survey(
-      known_members(*cluster_.membership, cluster_.states.get()), kRelocationSurveyTimeout);
+  const std::vector<Host> hosts =
+      await_survey(*cluster_.client, known_members(*cluster_.membership, cluster_.states.get()),
+                   kRelocationSurveyTimeout);
   // At the same time, so that a slow start delays no other. If the process cannot have another
   // thread, a call is deferred.
   std::vector<std::future<void>> transfers;
@@ -145,9 +147,9 @@ void RelocationService::hand_over(const Pid& actor, const Host& target) {
   if (offered.wait_for(kOfferTimeout) != std::future_status::ready) return;
   const auto record = offered.get();
   if (!record || !*record) return;
-  const auto failures = await_call<std::vector<Peers::Failure>>([&](auto done) {
-    peers_.relocate(target.status.remoting, self, {**record}, kRelocationStartTimeout, done);
-  });
+  const wire::Relocate request{self.text(), {**record}};
+  const auto failures =
+      cluster_.client->call(target.status.remoting, request, kRelocationStartTimeout).get();
   if (failures && failures->empty()) {
     cluster_.log.info("a singleton continues on another node",
                       {{"actor", name}, {"node", target.id()}});

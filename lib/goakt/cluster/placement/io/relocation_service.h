@@ -5,7 +5,6 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/base/task_thread.h"
-#include "goakt/cluster/placement/io/remote_peers.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocator_status.h"
@@ -22,6 +21,10 @@ namespace goakt {
 class ActorSystem;
 class Pid;
 }  // namespace goakt
+
+namespace goakt::remoting {
+class Client;
+}
 
 namespace goakt::cluster {
 
@@ -102,7 +105,6 @@ class GOAKT_API RelocationService {
   std::atomic<std::uint64_t> failed_{0};
   std::atomic<std::uint64_t> lost_partitions_{0};
   std::atomic<WallTime> last_loss_{WallTime()};
-  RemotePeers peers_;
   const std::unique_ptr<Relocator> relocator_;  // last: uses everything above
 };
 

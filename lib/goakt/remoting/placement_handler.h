@@ -5,8 +5,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
+#include "goakt/wire/call.h"
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -18,13 +18,11 @@
 
 namespace goakt::remoting {
 
-class Client;
+// Calls PlacementHandler::move_away of another goaktd. After an error of the call, it is unknown
+// whether the actors have moved.
+struct GOAKT_API MoveRequest {
+  using Response = std::vector<Status>;
 
-// The load that a node reports while it accepts no actors. An error instead would fail the whole
-// placement of a GoAkt (Go) node.
-inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
-
-struct MoveRequest {
   static constexpr std::size_t kMaxNames = 500;
   static constexpr std::chrono::milliseconds kMaxGrace = std::chrono::minutes(10);
 
@@ -32,12 +30,25 @@ struct MoveRequest {
   std::string target;  // the id of a member
   // How long an actor may take to finish its message.
   Duration grace{};
+  wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
 // A rebalance spares actors that are younger, or have more waiting messages.
 struct SpareLimits {
   std::uint32_t min_age_ms = 0;
   std::uint64_t max_mailbox_depth = 0;
+};
+
+// Gets those of the top-level actors of a goaktd that are outside the limits.
+struct GOAKT_API FindSpared {
+  using Response = std::vector<std::string>;
+
+  // Limits the time for which a request occupies the event loop of the receiver.
+  static constexpr std::size_t kMaxNames = 2'000;
+
+  SpareLimits limits;
+  std::vector<std::string> names = {};
+  wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
 // An actor that a GoAkt (Go) node wants to spawn here, but that this node cannot run.
@@ -88,23 +99,5 @@ class PlacementHandler {
   // Moves actors of this node, and returns a result for each. Blocks.
   virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
 };
-
-// Calls PlacementHandler::exchange_status of other goaktd concurrently, and returns a result for
-// each. Blocks for `timeout` at most, even if the actor system stops meanwhile. Errors: those of
-// Client::call.
-[[nodiscard]] GOAKT_API std::vector<Result<std::string>> send_status(
-    Client& client, const std::vector<HostPort>& nodes, const std::string& status,
-    Duration timeout);
-// Calls PlacementHandler::move_away of another goaktd. Blocks, but not after `is_stopping` has
-// become true. After an error, which is system_shutting_down or one of Client::call, it is unknown
-// whether the actors have moved.
-[[nodiscard]] GOAKT_API Result<std::vector<Status>> request_move(
-    Client& client, const HostPort& node, const MoveRequest& request, Duration timeout,
-    const std::atomic<bool>& is_stopping);
-// Returns those of the top-level actors of a goaktd that are outside the limits. Blocks; `timeout`
-// applies to each of several requests. Errors: those of Client::call.
-[[nodiscard]] GOAKT_API Result<std::vector<std::string>> request_spared(
-    Client& client, const HostPort& node, const std::vector<std::string>& names, SpareLimits limits,
-    Duration timeout);
 
 }  // namespace goakt::remoting

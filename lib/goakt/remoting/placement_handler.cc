@@ -1,11 +1,7 @@
-#include "goakt/remoting/placement_requests.h"
+#include "goakt/remoting/placement_handler.h"
 
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/internal/response.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 
-#include <algorithm>
-#include <future>
 #include <internal/placement.pb.h>
 #include <utility>
 
@@ -21,14 +17,10 @@ using goaktd::v1::StatusExchange;
 
 namespace {
 
-// Limits the time for which a request occupies the event loop of the receiver.
-constexpr int kMaxSparedNames = 2'000;
-constexpr std::chrono::milliseconds kStopCheckInterval{250};
-
 RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
                                                   const SparedActorsRequest& query) {
   if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
-  if (query.names_size() > kMaxSparedNames)
+  if (std::cmp_greater(query.names_size(), FindSpared::kMaxNames))
     return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
   const std::chrono::milliseconds min_age(query.min_age_ms());
   SparedActorsResponse response;
@@ -61,62 +53,28 @@ Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
 
 }  // namespace
 
-std::vector<Result<std::string>> send_status(Client& client, const std::vector<HostPort>& nodes,
-                                             const std::string& status, Duration timeout) {
-  StatusExchange ours;
-  ours.set_status(status);
-  // The timeouts of the client are timers of the actor system, which never fire after it has
-  // stopped.
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
-  std::vector<std::future<Result<std::string>>> pending;
-  for (const HostPort& node : nodes)
-    pending.push_back(client.send(node.host, node.port, ours, timeout));
-  std::vector<Result<std::string>> statuses;
-  for (auto& response : pending) {
-    StatusExchange theirs;
-    if (response.wait_until(deadline) == std::future_status::ready)
-      statuses.push_back(
-          read_response(response.get(), theirs).map([&] { return theirs.status(); }));
-    else
-      statuses.emplace_back(fail(ErrorCode::request_timeout));
-  }
-  return statuses;
-}
-
-Result<std::vector<Status>> request_move(Client& client, const HostPort& node,
-                                         const MoveRequest& request, Duration timeout,
-                                         const std::atomic<bool>& is_stopping) {
+wire::Encoded<std::vector<Status>> MoveRequest::encode(const HostPort&) const {
   MoveActorsRequest query;
-  for (const std::string& name : request.names) query.add_names(name);
-  query.set_target(request.target);
-  query.set_grace_ms(static_cast<std::uint32_t>(request.grace / std::chrono::milliseconds(1)));
-  auto pending = client.send(node.host, node.port, query, timeout);
-  while (pending.wait_for(kStopCheckInterval) != std::future_status::ready)
-    if (is_stopping)
-      return fail(ErrorCode::system_shutting_down,
-                  "this node stops, and does not wait for the result");
-  MoveActorsResponse response;
-  GOAKT_CHECK(read_response(pending.get(), response));
-  if (response.outcomes_size() != query.names_size()) return fail(ErrorCode::invalid_response);
-  std::vector<Status> results;
-  for (const auto& outcome : response.outcomes()) results.push_back(read_outcome(outcome));
-  return results;
+  for (const std::string& name : names) query.add_names(name);
+  query.set_target(target);
+  query.set_grace_ms(static_cast<std::uint32_t>(grace / std::chrono::milliseconds(1)));
+  return wire::expect<Response, MoveActorsResponse>(
+      std::move(query), [this](const MoveActorsResponse& answer) -> Result<Response> {
+        Response results;
+        for (const auto& outcome : answer.outcomes()) results.push_back(read_outcome(outcome));
+        if (results.size() != names.size()) return fail(ErrorCode::invalid_response);
+        return results;
+      });
 }
 
-Result<std::vector<std::string>> request_spared(Client& client, const HostPort& node,
-                                                const std::vector<std::string>& names,
-                                                SpareLimits limits, Duration timeout) {
-  std::vector<std::string> spared;
-  for (auto name = names.begin(); name != names.end();) {
-    SparedActorsRequest query;
-    query.set_min_age_ms(limits.min_age_ms);
-    query.set_max_mailbox_depth(limits.max_mailbox_depth);
-    while (name != names.end() && query.names_size() < kMaxSparedNames) query.add_names(*name++);
-    SparedActorsResponse response;
-    GOAKT_CHECK(client.call(node.host, node.port, query, response, timeout));
-    spared.insert(spared.end(), response.names().begin(), response.names().end());
-  }
-  return spared;
+wire::Encoded<std::vector<std::string>> FindSpared::encode(const HostPort&) const {
+  SparedActorsRequest query;
+  query.set_min_age_ms(limits.min_age_ms);
+  query.set_max_mailbox_depth(limits.max_mailbox_depth);
+  for (const std::string& name : names) query.add_names(name);
+  return wire::expect<Response, SparedActorsResponse>(std::move(query), [](const auto& answer) {
+    return Response(answer.names().begin(), answer.names().end());
+  });
 }
 
 bool is_cordoned(const LocalNode& node) {

@@ -1,18 +1,19 @@
-#include "goakt/remoting/peer.h"
+#include "goakt/remoting/actor_calls.h"
 
 #include "goakt/actor/extension.h"
 #include "goakt/actor/inspect.h"
 #include "goakt/base/names.h"
-#include "goakt/base/pending_call.h"
 #include "goakt/remoting/client.h"
+#include "goakt/wire/member_requests.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
 
 #include <algorithm>
 #include <atomic>
 #include <internal/actor.pb.h>
+#include <internal/remoting.pb.h>
 
-namespace peer_test {
+namespace actor_calls_test {
 
 using namespace goakt;
 using namespace goakt::remoting;
@@ -98,31 +99,50 @@ struct Fixture {
     return *made;
   }
 
+  template <class Query>
+  Result<typename Query::Response> ask(Query query) {
+    return client.call({"127.0.0.1", 9002}, std::move(query), kTimeout).get();
+  }
+
+  // For the requests of GoAkt that a goaktd answers, but never sends.
+  template <class Answer, class Query>
+  Answer ask_about(const std::string& name) {
+    const auto frame =
+        send_message(client, 9002, wire::about<Query>({"127.0.0.1", 9002}, name)).get();
+    REQUIRE(frame);
+    const auto parsed = wire::parse_frame(*frame, wire::FrameKind::response);
+    Answer answer;
+    REQUIRE(parsed->type_name == answer.GetTypeName());
+    REQUIRE(answer.ParseFromString(std::string(parsed->body)));
+    return answer;
+  }
+
+  std::string marshalled_label(const std::string& name) {
+    const auto answer =
+        ask_about<internalpb::RemoteDependenciesResponse, internalpb::RemoteDependenciesRequest>(
+            name);
+    REQUIRE(answer.dependencies_size() == 1);
+    CHECK(answer.dependencies(0).type_name() == "test.Label");
+    return answer.dependencies(0).bytea();
+  }
+
   std::shared_ptr<Cable> cable = std::make_shared<Cable>();
   Node here{9001};
   Node there{9002};
   Client client{*here.system, cable};
-  Peer peer{client, "127.0.0.1", 9002, kTimeout};
 };
 
 }  // namespace
 
-TEST_CASE("ping returns the duration of a round trip") {
-  const Fixture f;
-  const auto took = f.peer.ping();
-  REQUIRE(took);
-  CHECK(*took > Duration::zero());
-}
-
 TEST_CASE("a node rejects requests that name another host") {
   Fixture f;
-  const auto took = Peer(f.client, "localhost", 9002, kTimeout).ping();
-  REQUIRE(!took);
-  CHECK(took.error().message() == "invalid argument: invalid host");
+  const auto answer = f.client.call({"localhost", 9002}, wire::FindActor{"one"}, kTimeout).get();
+  REQUIRE(!answer);
+  CHECK(answer.error().message() == "invalid argument: invalid host");
 }
 
 TEST_CASE("an actor is spawned on another node with all supported options") {
-  const Fixture f;
+  Fixture f;
   RemoteSpawn spawn{.name = "one", .kind = "test.echo"};
   spawn.options.passivation = Passivation::messages_count_based(7);
   spawn.options.stashing = true;
@@ -133,25 +153,25 @@ TEST_CASE("an actor is spawned on another node with all supported options") {
   supervisor->any_error(Directive::resume);
   spawn.options.supervisor = supervisor;
   spawn.options.dependencies = {std::make_shared<Label>("red")};
-  const auto made = f.peer.spawn(spawn);
+  const auto made = f.ask(spawn);
   REQUIRE(made);
   CHECK(made->text() == "goakt://sys@127.0.0.1:9002/one");
 
-  CHECK(f.peer.find("one")->text() == made->text());
-  CHECK(*f.peer.kind("one") == "test.echo");
-  CHECK(*f.peer.role("one") == "web");
-  CHECK(f.peer.parent("one")->name() == names::kUserGuardian);
-  CHECK(*f.peer.is("one", RemoteState::running));
-  CHECK_FALSE(*f.peer.is("one", RemoteState::relocatable));
-  CHECK_FALSE(*f.peer.is("one", RemoteState::suspended));
-  CHECK(f.peer.passivation("one")->messages() == 7);
-  CHECK(*f.peer.stash_size("one") == 0);
-  CHECK(f.peer.metric("one")->restarts == 0);
-  const auto dependencies = f.peer.dependencies("one");
-  REQUIRE(dependencies);
-  REQUIRE(dependencies->size() == 1);
-  CHECK(dependencies->front().type_name == "test.Label");
-  CHECK(dependencies->front().bytes == "red");
+  CHECK(f.ask(wire::FindActor{"one"})->text() == made->text());
+  CHECK(*f.ask(GetKind{"one"}) == "test.echo");
+  CHECK(*f.ask(GetRole{"one"}) == "web");
+  const auto parent =
+      f.ask_about<internalpb::RemoteParentResponse, internalpb::RemoteParentRequest>("one");
+  CHECK(parent.address().ends_with(names::kUserGuardian));
+  CHECK(*f.ask(IsInState{"one", RemoteState::running}));
+  CHECK_FALSE(*f.ask(IsInState{"one", RemoteState::relocatable}));
+  CHECK_FALSE(*f.ask(IsInState{"one", RemoteState::suspended}));
+  CHECK(f.ask(GetPassivation{"one"})->messages() == 7);
+  CHECK(f.ask_about<internalpb::RemoteStashSizeResponse, internalpb::RemoteStashSizeRequest>("one")
+            .size() == 0);
+  CHECK(f.ask(GetMetric{"one"})->restarts == 0);
+  CHECK(f.ask(GetDependencies{"one"}) == std::vector<std::string>{"label"});
+  CHECK(f.marshalled_label("one") == "red");
   const auto facts = inspect(*f.there.system->actor_of("one"));
   REQUIRE(facts);
   CHECK(facts->stashing);
@@ -162,89 +182,94 @@ TEST_CASE("an actor is spawned on another node with all supported options") {
 }
 
 TEST_CASE("a child is spawned on another node under its parent") {
-  const Fixture f;
-  REQUIRE(f.peer.spawn({.name = "parent", .kind = "test.echo"}));
-  const auto made = f.peer.spawn({.name = "child", .kind = "test.echo", .parent = "parent"});
+  Fixture f;
+  REQUIRE(f.ask(RemoteSpawn{.name = "parent", .kind = "test.echo"}));
+  const auto made = f.ask(RemoteSpawn{.name = "child", .kind = "test.echo", .parent = "parent"});
   REQUIRE(made);
   CHECK(made->text() == "goakt://sys@127.0.0.1:9002/parent/child");
-  CHECK(*f.peer.kind("parent/child") == "test.echo");
-  CHECK(f.peer.children("parent")->front().text() == made->text());
-  const auto top = f.peer.children(names::kUserGuardian);
+  CHECK(*f.ask(GetKind{"parent/child"}) == "test.echo");
+  CHECK(f.ask(wire::GetChildren{"parent"})->front().text() == made->text());
+  const auto top = f.ask(wire::GetChildren{std::string(names::kUserGuardian)});
   REQUIRE(top);
   CHECK(std::count_if(top->begin(), top->end(),
                       [](const Address& a) { return a.name() == "parent"; }) == 1);
 }
 
 TEST_CASE("spawning an unknown kind on another node fails") {
-  const Fixture f;
-  const auto unknown = f.peer.spawn({.name = "one", .kind = "test.ghost"});
+  Fixture f;
+  const auto unknown = f.ask(RemoteSpawn{.name = "one", .kind = "test.ghost"});
   REQUIRE(!unknown);
   CHECK(unknown.error().code() == ErrorCode::type_not_registered);
-  const auto nowhere = f.peer.kind("one");
+  const auto nowhere = f.ask(GetKind{"one"});
   REQUIRE(!nowhere);
   CHECK(nowhere.error().code() == ErrorCode::address_not_found);
 }
 
 TEST_CASE("a node starts the actors of another one again, with their options") {
-  const Fixture f;
-  REQUIRE(f.peer.spawn({.name = "runs", .kind = "test.echo"}));
+  Fixture f;
+  REQUIRE(f.ask(RemoteSpawn{.name = "runs", .kind = "test.echo"}));
   KindOptions options{.passivation = Passivation::messages_count_based(7), .role = "web"};
   options.dependencies = {std::make_shared<Label>("red")};
-  const auto failures = await_call<std::vector<Peer::NotRelocated>>([&](auto done) {
-    f.peer.relocate("10.0.0.9:1",
-                    {record_of("one", options), record_of("two", {}, "test.ghost"),
-                     record_of("runs", {}), record_of("bound", {.relocatable = false})},
-                    done);
-  });
+  const auto failures =
+      f.ask(wire::Relocate{"10.0.0.9:1",
+                           {record_of("one", options), record_of("two", {}, "test.ghost"),
+                            record_of("runs", {}), record_of("bound", {.relocatable = false})}});
   REQUIRE(failures);
   REQUIRE(failures->size() == 1);
   CHECK(failures->front().name == "two");
   CHECK(failures->front().reason == "actor type is not registered");
-  CHECK(*f.peer.role("one") == "web");
-  CHECK(f.peer.passivation("one")->messages() == 7);
-  CHECK(f.peer.dependencies("one")->front().bytes == "red");
-  CHECK(*f.peer.is("one", RemoteState::relocatable));
-  CHECK_FALSE(f.peer.find("bound"));
-  const auto kinds = await_call<std::vector<std::string>>([&](auto done) { f.peer.kinds(done); });
+  CHECK(*f.ask(GetRole{"one"}) == "web");
+  CHECK(f.ask(GetPassivation{"one"})->messages() == 7);
+  CHECK(f.marshalled_label("one") == "red");
+  CHECK(*f.ask(IsInState{"one", RemoteState::relocatable}));
+  CHECK_FALSE(f.ask(wire::FindActor{"bound"}));
+  const auto kinds = f.ask(wire::GetKinds());
   CHECK(kinds == std::vector<std::string>{"test.echo"});
 }
 
 TEST_CASE("a remote actor is restarted and stopped, and only a stop reports that it is missing") {
-  const Fixture f;
-  REQUIRE(f.peer.spawn({.name = "one", .kind = "test.echo"}));
-  REQUIRE(f.peer.restart("one"));
-  CHECK(f.peer.metric("one")->restarts == 1);
-  REQUIRE(f.peer.stop("one"));
-  CHECK_FALSE(f.peer.find("one"));
-  const Status missed = f.peer.stop("one");
+  Fixture f;
+  REQUIRE(f.ask(RemoteSpawn{.name = "one", .kind = "test.echo"}));
+  REQUIRE(f.ask(CommandActor{CommandActor::Verb::restart, "one"}));
+  CHECK(f.ask(GetMetric{"one"})->restarts == 1);
+  REQUIRE(f.ask(CommandActor{CommandActor::Verb::stop, "one"}));
+  CHECK_FALSE(f.ask(wire::FindActor{"one"}));
+  const Status missed = f.ask(CommandActor{CommandActor::Verb::stop, "one"});
   REQUIRE_FALSE(missed);
   CHECK(missed.error().is(ErrorCode::address_not_found));
-  CHECK(f.peer.restart("one"));
-  CHECK(f.peer.reinstate("one"));
+  CHECK(f.ask(CommandActor{CommandActor::Verb::restart, "one"}));
+  CHECK(f.ask(CommandActor{CommandActor::Verb::reinstate, "one"}));
 }
 
 TEST_CASE("a handle stops, restarts and reinstates a remote actor") {
   Fixture f;
-  const auto made = f.peer.spawn({.name = "one", .kind = "test.echo"});
+  const auto made = f.ask(RemoteSpawn{.name = "one", .kind = "test.echo"});
   REQUIRE(made);
   const Pid pid = f.pid(*made);
   REQUIRE(pid.restart_blocking());
-  CHECK(f.peer.metric("one")->restarts == 1);
+  CHECK(f.ask(GetMetric{"one"})->restarts == 1);
   CHECK(pid.tell(words("fail")));
-  REQUIRE(eventually([&] { return *f.peer.is("one", RemoteState::suspended); }));
+  REQUIRE(eventually([&] { return *f.ask(IsInState{"one", RemoteState::suspended}); }));
   CHECK(pid.reinstate());
-  REQUIRE(eventually([&] { return *f.peer.is("one", RemoteState::running); }));
+  REQUIRE(eventually([&] { return *f.ask(IsInState{"one", RemoteState::running}); }));
   CHECK(pid.ask<StringValue>(words("again"), kTimeout)->value() == "again");
   REQUIRE(pid.stop_blocking());
-  CHECK_FALSE(f.peer.find("one"));
+  CHECK_FALSE(f.ask(wire::FindActor{"one"}));
   CHECK(pid.stop_blocking());
+}
+
+TEST_CASE("a node that lacks an actor says so without an error") {
+  Fixture f;
+  REQUIRE(f.ask(RemoteSpawn{.name = "one", .kind = "test.echo"}));
+  CHECK(f.ask(wire::HasActor{"one"}).value_or(false));
+  CHECK_FALSE(f.ask(wire::HasActor{"two"}).value_or(true));
 }
 
 TEST_CASE("a call fails after the transport has stopped") {
   Fixture f;
   f.cable->stop();
-  const auto took = f.peer.ping();
-  REQUIRE(!took);
+  const auto answer = f.ask(wire::GetKinds());
+  REQUIRE(!answer);
 }
 
-}  // namespace peer_test
+}  // namespace actor_calls_test

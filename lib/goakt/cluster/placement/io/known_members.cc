@@ -1,0 +1,33 @@
+#include "goakt/cluster/placement/io/known_members.h"
+
+#include "goakt/base/run_blocking.h"
+#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/members/io/membership.h"
+
+#include <utility>
+
+namespace goakt::cluster {
+
+std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states) {
+  std::vector<KnownMember> known;
+  for (const MemberInfo& member : membership.members()) {
+    if (!member.node) continue;
+    const MemberStatus unreported{.id = member.id, .remoting = member.node->remoting_address()};
+    known.push_back({.host = {.status = states != nullptr ? states->of(member) : unreported,
+                              .roles = member.node->roles,
+                              .is_goaktd = member.node->goaktd.has_value()},
+                     .birthdate = member.birthdate,
+                     .health = member.health,
+                     .is_self = member.self});
+  }
+  return known;
+}
+
+std::vector<Host> await_survey(wire::Caller& peers, std::vector<KnownMember> members,
+                               Duration timeout) {
+  return *coro::run_blocking<std::vector<Host>>([&](coro::Strand& strand) {
+    return survey_hosts(strand, peers, std::move(members), timeout);
+  });
+}
+
+}  // namespace goakt::cluster
