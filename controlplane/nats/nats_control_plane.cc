@@ -1,6 +1,7 @@
 #include "controlplane/nats/nats_control_plane.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 
 #include <optional>
 #include <string>
@@ -105,6 +106,7 @@ class NatsWatch final : public Watch {
 
  private:
   void run() {
+    name_thread("goakt-dc-watch", ThreadRole::application);
     for (;;) {
       // Errors are not reported here: the other calls of the control plane have the same ones.
       static_cast<void>(bucket_.use([this](const nats::Bucket& open) { return follow(open); }));

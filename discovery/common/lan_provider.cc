@@ -1,6 +1,7 @@
 #include "discovery/common/lan_provider.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -8,7 +9,6 @@
 #include <map>
 #include <optional>
 #include <poll.h>
-#include <pthread.h>
 #include <sys/eventfd.h>
 #include <thread>
 #include <unistd.h>
@@ -121,7 +121,7 @@ Status LanProvider::publish(Duration) {
   started_ = last_announcement_ = now();
   is_stopped_ = false;
   thread_ = std::thread([this] {
-    ::pthread_setname_np(::pthread_self(), "goakt-discovery");
+    name_thread("goakt-discovery", ThreadRole::application);
     run();
   });
   return {};

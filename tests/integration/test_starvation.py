@@ -3,6 +3,7 @@ import contextlib
 import ctypes
 import os
 import pathlib
+import re
 import signal
 
 import pytest
@@ -101,3 +102,18 @@ def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
         first.ctl("actor", "move", "remote", "--to", cluster.id(0))
         assert "remote" in actors_of(first)
         assert metric(first, 'goakt_pool_threads{pool="blocking"}') == 64
+
+
+def test_every_thread_has_a_name_that_the_documentation_lists(folder):
+    listed = set(re.findall(r"`(goakt-[\w-]+)`", (build.SOURCE / "docs/threads.md").read_text(encoding="utf-8")))
+    with two_nodes(Cluster(folder, 2)) as (node, _):
+        def names():
+            found = set()
+            for task in pathlib.Path(f"/proc/{node.process.pid}/task").iterdir():
+                with contextlib.suppress(OSError):  # The thread has ended.
+                    if task.name != str(node.process.pid):
+                        found.add((task / "comm").read_text(encoding="utf-8").strip())
+            return found
+
+        # A thread has the name of its creator until it runs.
+        eventually("names of the documentation", lambda: {"goakt-maintain", "goakt-worker"} <= names() <= listed)

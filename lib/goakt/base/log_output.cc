@@ -2,6 +2,7 @@
 
 #include "goakt/base/log_file.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -99,6 +100,7 @@ class LogOutput::Writer {
 
  private:
   void run() {
+    name_thread("goakt-log", ThreadRole::application);
     MutexLock lock(mutex_);
     for (bool is_last = false; !is_last;) {
       while (queue_.empty() && !is_reopen_requested_ && !is_stopping_) has_work_.wait(lock);

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "goakt/base/export.h"
+
 #include <algorithm>
 #include <cstdint>
 #include <utility>
@@ -21,8 +23,9 @@ enum class ThreadRole : std::uint8_t {
 // The role of the calling thread. It is not exported, so only libgoakt can use it.
 extern constinit thread_local ThreadRole thread_role __attribute__((tls_model("initial-exec")));
 
-// Gives the calling thread its name, of at most 15 characters, and its role.
-void name_thread(const char* name, ThreadRole role);
+// Gives the calling thread its name, of at most 15 characters, and its role. Every thread of a
+// node begins with this call, and is listed in docs/threads.md.
+GOAKT_API void name_thread(const char* name, ThreadRole role);
 
 // While it exists, the calling thread has at least that role.
 class RoleScope {

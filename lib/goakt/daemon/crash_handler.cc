@@ -3,6 +3,7 @@
 #include "goakt/actor/running_actor.h"
 #include "goakt/actor/state_access.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/daemon/crash_line.h"
@@ -22,7 +23,6 @@
 #include <execinfo.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
 #include <semaphore.h>
 #include <span>
 #include <string_view>
@@ -211,7 +211,7 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
 
 CrashCounter::CrashCounter(node::Node& node, Logger log)
     : thread_([&node, log = std::move(log)] {
-        ::pthread_setname_np(::pthread_self(), "goakt-crashes");
+        name_thread("goakt-crashes", ThreadRole::application);
         while (::sem_wait(&the_crash.wakes_counter) != 0) {
         }
         if (!the_crash.is_described) return;

@@ -3,6 +3,7 @@
 #include "goakt/admin/service.h"
 #include "goakt/admin/settings_check.h"
 #include "goakt/api/service.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/settings.h"
@@ -159,6 +160,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
   std::optional<Status> outcome;
   std::atomic<bool> done = false;
   std::thread stopper([&] {
+    name_thread("goakt-stop", ThreadRole::application);
     // First, so that the calls in flight end while all actors can still be reached.
     if (running.api != nullptr) running.api->stop();
     outcome.emplace(running.node.stop());
@@ -222,6 +224,7 @@ std::optional<int> start_actors(const Running& running,
   Status started;
   std::atomic<bool> done = false;
   std::thread starter([&] {
+    name_thread("goakt-start", ThreadRole::application);
     started = start_initial_actors(running.node, actors, running.log.logger);
     done.store(true, std::memory_order_release);
     running.signals.wake();

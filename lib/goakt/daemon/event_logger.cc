@@ -1,5 +1,7 @@
 #include "goakt/daemon/event_logger.h"
 
+#include "goakt/base/thread_role.h"
+
 #include <variant>
 
 namespace goakt::daemon {
@@ -65,6 +67,7 @@ EventLogger::EventLogger(ActorSystem& system, const Logger& log)
   if (!events) return;  // The system has stopped, so there will be no events.
   events_ = *std::move(events);
   thread_ = std::thread([this] {
+    name_thread("goakt-events", ThreadRole::application);
     while (events_->active()) {
       if (const auto event = events_->next(std::chrono::hours(1)))
         std::visit(EventWriter{log_}, *event);

@@ -1,6 +1,7 @@
 #include "goakt/datacenter/datacenters.h"
 
 #include "goakt/base/random.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/datacenter/selection.h"
 
 #include <algorithm>
@@ -42,7 +43,10 @@ Datacenters::~Datacenters() {
 }
 
 void Datacenters::start(Hooks hooks) {
-  thread_ = std::thread([this, hooks = std::move(hooks)] { run(hooks); });
+  thread_ = std::thread([this, hooks = std::move(hooks)] {
+    name_thread("goakt-dc", ThreadRole::application);
+    run(hooks);
+  });
 }
 
 void Datacenters::stop() {

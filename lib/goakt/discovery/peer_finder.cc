@@ -3,11 +3,11 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/discovery/host_names.h"
 
 #include <algorithm>
 #include <future>
-#include <pthread.h>
 #include <thread>
 #include <utility>
 
@@ -74,7 +74,11 @@ void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_e
     } else {
       const bool is_parallel = names.size() < kMaxParallelNames;
       names.push_back(std::async(is_parallel ? std::launch::async : std::launch::deferred,
-                                 resolve_address, std::string_view(address), default_port));
+                                 [is_parallel, name = std::string_view(address), default_port] {
+                                   if (is_parallel)
+                                     name_thread("goakt-resolve", ThreadRole::application);
+                                   return resolve_address(name, default_port);
+                                 }));
     }
   }
   const auto deadline = std::chrono::steady_clock::now() + kResolveGrace;
@@ -190,7 +194,7 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
   // The threads read all sources.
   for (Source& source : sources_) {
     source.thread = std::thread([this, &source] {
-      ::pthread_setname_np(::pthread_self(), "goakt-discovery");
+      name_thread("goakt-discovery", ThreadRole::application);
       run(source);
     });
   }

@@ -3,6 +3,7 @@
 #include "goakt/base/cpu_time.h"
 #include "goakt/base/histogram.h"
 #include "goakt/base/text.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/base/ulid.h"
 #include "goakt/node/node.h"
 
@@ -194,6 +195,7 @@ BenchResult run_senders(std::size_t senders, Send send) {
   std::vector<std::thread> threads;
   for (std::size_t i = 0; i < senders; ++i) {
     threads.emplace_back([&, i] {
+      name_thread("goakt-bench", ThreadRole::application);
       BenchResult own = send(i);
       std::lock_guard lock(mutex);
       all.count += own.count;

@@ -1,5 +1,7 @@
 #include "goakt/node/log_level.h"
 
+#include "goakt/base/thread_role.h"
+
 namespace goakt::node {
 
 LogLevelControl::~LogLevelControl() {
@@ -36,6 +38,7 @@ void LogLevelControl::configure(LogLevel level) {
 }
 
 void LogLevelControl::end_overrides() {
+  name_thread("goakt-log-level", ThreadRole::application);
   MutexLock lock(mutex_);
   while (!stopping_) {
     if (!override_end_) {

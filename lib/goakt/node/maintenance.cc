@@ -1,5 +1,7 @@
 #include "goakt/node/maintenance.h"
 
+#include "goakt/base/thread_role.h"
+
 #include <utility>
 
 namespace goakt::node {
@@ -33,6 +35,7 @@ void Maintenance::set_weight(int weight) {
 }
 
 void Maintenance::run() {
+  name_thread("goakt-maintain", ThreadRole::application);
   MutexLock lock(mutex_);
   while (!closed_.wait_for(lock, kMaintenanceInterval,
                            [this]() GOAKT_REQUIRES(mutex_) { return is_closed_; })) {

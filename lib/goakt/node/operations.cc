@@ -2,6 +2,7 @@
 
 #include "goakt/base/hash.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/base/ulid.h"
 
 #include <algorithm>
@@ -215,6 +216,7 @@ void Operations::forget_old() {
 }
 
 void Operations::run() {
+  name_thread("goakt-operation", ThreadRole::application);
   MutexLock lock(mutex_);
   while (!queue_.empty()) {
     const QueuedOperation next = std::move(queue_.front());

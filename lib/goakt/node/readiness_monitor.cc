@@ -1,6 +1,7 @@
 #include "goakt/node/readiness_monitor.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/node/internal/timed_call.h"
 
 #include <chrono>
@@ -18,6 +19,7 @@ constexpr std::chrono::seconds kReadinessTimeout{5};
 
 struct ReadinessMonitor::State {
   void repeat(const std::function<Status()>& check, const Logger& log) {
+    name_thread("goakt-readiness", ThreadRole::application);
     bool has_failed = false;
     MutexLock lock(mutex);
     while (!is_stopped) {

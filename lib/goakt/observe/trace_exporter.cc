@@ -1,6 +1,7 @@
 #include "goakt/observe/trace_exporter.h"
 
 #include "goakt/base/random.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <chrono>
@@ -67,6 +68,7 @@ void TraceExporter::close() {
 }
 
 void TraceExporter::run() {
+  name_thread("goakt-spans", ThreadRole::application);
   using Clock = std::chrono::steady_clock;
   std::vector<SpanRecord> batch;  // stays until the collector has taken or rejected it
   Clock::time_point end = Clock::time_point::max();

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 
 #include <utility>
 
@@ -62,7 +63,10 @@ void HookExecution::execute() {
 }
 
 void HookExecution::begin(const std::shared_ptr<HookExecution>& run) {
-  run->thread_ = std::thread([run] { run->execute(); });
+  run->thread_ = std::thread([run] {
+    name_thread("goakt-hook", ThreadRole::application);
+    run->execute();
+  });
 }
 
 bool HookExecution::wait(Duration timeout) {

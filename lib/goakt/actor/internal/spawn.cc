@@ -368,13 +368,17 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
       start(i);
     }
   };
+  const auto work_apart = [&] {
+    name_thread("goakt-spawn", ThreadRole::application);
+    work();
+  };
   std::vector<std::jthread> threads;
   try {
-    threads.emplace_back(work);
+    threads.emplace_back(work_apart);
     await_claims();
     while (!all_begun.wait(kMaxWait))
       for (const auto wanted = std::min(2 * threads.size(), limit); threads.size() < wanted;)
-        threads.emplace_back(work);
+        threads.emplace_back(work_apart);
   } catch (const std::system_error&) {
     work();  // The process cannot have more threads.
   }

@@ -13,6 +13,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/state/client.h"
 
 #include <algorithm>
@@ -40,7 +41,10 @@ struct SystemGuardian final : Actor {
     ActorSystem& system = ctx.system();
     system.internals().options.logger.error("a system actor failed: stopping the actor system",
                                             {{"reason", signal.reason}});
-    std::thread([&system] { static_cast<void>(system.stop()); }).detach();
+    std::thread([&system] {
+      name_thread("goakt-stop", ThreadRole::application);
+      static_cast<void>(system.stop());
+    }).detach();
   }
 
  public:

@@ -3,7 +3,6 @@
 #include "goakt/base/thread_role.h"
 
 #include <algorithm>
-#include <pthread.h>
 
 namespace goakt::internal {
 
@@ -23,7 +22,6 @@ Timers::~Timers() {
 
 void Timers::start() {
   thread_ = std::thread([this] { run(); });
-  pthread_setname_np(thread_.native_handle(), "goakt-timers");
 }
 
 void Timers::stop() {
@@ -140,7 +138,7 @@ void Timers::wake() {
 }
 
 void Timers::run() {
-  thread_role = ThreadRole::shared;
+  name_thread("goakt-timers", ThreadRole::shared);
   while (!stopping_.load(std::memory_order_relaxed)) {
     fire_due();
     // From here on every new timer wakes this thread, because the loop below may miss it.

@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/watchdog.h"
 
-#include <pthread.h>
+#include "goakt/base/thread_role.h"
 
 namespace goakt::internal {
 
@@ -10,7 +10,6 @@ Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
 
 void Watchdog::start() {
   thread_ = std::thread([this] { run(); });
-  pthread_setname_np(thread_.native_handle(), "goakt-watchdog");
 }
 
 void Watchdog::stop() {
@@ -38,6 +37,7 @@ void Watchdog::wake_thread() {
 }
 
 void Watchdog::run() {
+  name_thread("goakt-watchdog", ThreadRole::application);
   MutexLock lock(mutex_);
   while (!stopping_) {
     // seq_cst pairs with wake(), before which the pool counts the worker as awake: either wake()

@@ -3,12 +3,12 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/signal_stack.h"
 #include "goakt/actor/internal/spin.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <linux/futex.h>
-#include <pthread.h>
 #include <sched.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -71,11 +71,7 @@ WorkerPool::~WorkerPool() {
 }
 
 void WorkerPool::start() {
-  for (auto& worker : workers_) {
-    worker->thread = std::thread([this, w = worker.get()] { run(*w); });
-    pthread_setname_np(worker->thread.native_handle(),
-                       with_lanes_ ? "goakt-worker" : "goakt-system");
-  }
+  for (auto& worker : workers_) worker->thread = std::thread([this, w = worker.get()] { run(*w); });
 }
 
 bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
@@ -101,6 +97,7 @@ bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
 }
 
 void WorkerPool::run(Worker& worker) {
+  name_thread(with_lanes_ ? "goakt-worker" : "goakt-system", ThreadRole::application);
   this_thread.worker = &worker;
   ensure_signal_stack();
   worker.busy.store(true, std::memory_order_relaxed);

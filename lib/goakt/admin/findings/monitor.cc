@@ -1,12 +1,12 @@
 #include "goakt/admin/findings/monitor.h"
 
 #include "goakt/admin/findings/checks.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/exposition.h"
 
 #include <algorithm>
-#include <pthread.h>
 #include <set>
 #include <span>
 #include <string>
@@ -53,7 +53,7 @@ FindingMonitor::~FindingMonitor() {
 }
 
 void FindingMonitor::run() {
-  ::pthread_setname_np(::pthread_self(), "goakt-checks");
+  name_thread("goakt-checks", ThreadRole::application);
   MutexLock lock(mutex_);
   while (!stopping_.wait_for(lock, cluster::kCheckInterval,
                              [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; })) {

@@ -1,5 +1,7 @@
 #include "goakt/admin/http/worker_pool.h"
 
+#include "goakt/base/thread_role.h"
+
 #include <thread>
 
 namespace goakt::admin {
@@ -23,6 +25,7 @@ bool WorkerPool::submit(net::Function<void()> task) {
 }
 
 void WorkerPool::run() {
+  name_thread("goakt-admin-job", ThreadRole::application);
   MutexLock lock(mutex_);
   for (;;) {
     if (tasks_.empty() && !stopping_) {

@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
+#include "goakt/base/thread_role.h"
 
 #include <httplib.h>
 #include <openssl/err.h>
@@ -70,6 +71,7 @@ class ResponseTimeout {
   ResponseTimeout(httplib::ClientImpl& client, std::chrono::milliseconds time) {
     if (time.count() == 0) return;
     thread_ = std::thread([this, &client, time] {
+      name_thread("goakt-timeout", ThreadRole::application);
       MutexLock lock(mutex_);
       is_expired_ =
           !changed_.wait_for(lock, time, [this]() GOAKT_REQUIRES(mutex_) { return is_cancelled_; });

@@ -1,6 +1,7 @@
 #include "goakt/node/internal/timed_call.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/node/application.h"
 
 #include <atomic>
@@ -46,7 +47,10 @@ std::optional<Status> call_within(Duration timeout, std::function<Status()> func
   const TimePoint deadline = time_after(SystemClock::instance().now(), timeout);
   std::packaged_task<Status()> task(std::bind_front(call_guarded, std::move(function)));
   std::future<Status> result = task.get_future();
-  std::thread thread(std::move(task));
+  std::thread thread([run = std::move(task)]() mutable {
+    name_thread("goakt-hook", ThreadRole::application);
+    run();
+  });
   while (result.wait_for(kPollInterval) != std::future_status::ready) {
     if (SystemClock::instance().now() < deadline && !is_cancelled()) continue;
     abandon(std::move(thread));
@@ -59,6 +63,7 @@ std::optional<Status> call_within(Duration timeout, std::function<Status()> func
 void abandon(std::thread thread) {
   ++abandoned_calls;
   std::thread([late = std::move(thread)]() mutable {
+    name_thread("goakt-hook", ThreadRole::application);
     late.join();
     --abandoned_calls;
   }).detach();

@@ -15,7 +15,6 @@
 
 #include <algorithm>
 #include <map>
-#include <pthread.h>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -346,7 +345,7 @@ bool Membership::Impl::has_running_peer() const {
 Status Membership::Impl::open() {
   GOAKT_CHECK(start_service());
   join_thread_ = std::thread([this] {
-    ::pthread_setname_np(::pthread_self(), "goakt-cluster");
+    name_thread("goakt-cluster", ThreadRole::application);
     run_join_loop();
   });
   return {};

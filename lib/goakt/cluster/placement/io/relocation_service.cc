@@ -6,6 +6,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
@@ -133,7 +134,10 @@ void RelocationService::hand_over_singletons() {
     const NodeChoice choice = choose_node(singleton, hosts, {}, {.is_live_move = true});
     if (choice.eligible.empty()) continue;
     transfers.push_back(std::async(std::launch::async | std::launch::deferred,
-                                   &RelocationService::hand_over, this, actor, hosts[choice.best]));
+                                   [this, actor, target = hosts[choice.best]] {
+                                     name_thread("goakt-handover", ThreadRole::application);
+                                     hand_over(actor, target);
+                                   }));
   }
   for (const auto& transfer : transfers) transfer.wait();
 }

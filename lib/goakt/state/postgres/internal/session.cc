@@ -1,5 +1,6 @@
 #include "goakt/state/postgres/internal/session.h"
 
+#include "goakt/base/thread_role.h"
 #include "goakt/state/engine.h"
 
 #include <climits>
@@ -91,6 +92,7 @@ Session::Session(Handle handle, std::string name)
 // libpq blocks while it looks up a host name, so this happens on a thread that can be left behind.
 Result<Session::Handle> Session::start(const Target& target, TimePoint deadline) {
   std::packaged_task<Handle()> task([target] {
+    name_thread("goakt-resolve", ThreadRole::application);
     std::vector<const char*> keywords, values;
     for (const auto& [keyword, value] : target) {
       keywords.push_back(keyword.c_str());
