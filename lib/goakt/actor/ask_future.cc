@@ -32,10 +32,11 @@ Result<AskFuture> AskFuture::open(const Pid& to, Message& message,
   if (internal::this_thread.gate != nullptr)
     return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
   std::string type(message.type_name());
-  ReplySlot& slot = internal::acquire_slot();
-  AskFuture pending(slot, to, std::move(type), timeout);
-  message.get()->origin = internal::origin_of(slot);
-  internal::set_ask_deadline(slot, pending.deadline_);
+  ReplySlot* const slot = internal::acquire_slot();
+  if (slot == nullptr) return unexpected(internal::too_many_asks());
+  AskFuture pending(*slot, to, std::move(type), timeout);
+  message.get()->origin = internal::origin_of(*slot);
+  internal::set_ask_deadline(*slot, pending.deadline_);
   return pending;
 }
 

@@ -219,7 +219,9 @@ void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& 
                             const Send& send) const {
   internal::System& system = system_;  // when the reply arrives, the handler may delete this object
   const Pid sender = from ? from : facade_.no_sender();
-  internal::ReplySlot& slot = internal::acquire_slot();
+  internal::ReplySlot* const acquired = internal::acquire_slot();
+  if (acquired == nullptr) return handler.on_reply(unexpected(internal::too_many_asks()));
+  internal::ReplySlot& slot = *acquired;
   slot.asker.store(internal::PidAccess::cell(sender), std::memory_order_relaxed);
   slot.asker_generation.store(internal::PidAccess::generation(sender), std::memory_order_relaxed);
   slot.waiter = &handler;

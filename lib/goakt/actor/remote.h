@@ -98,7 +98,8 @@ class RemoteAskHandler {
   RemoteAskHandler& operator=(const RemoteAskHandler&) = delete;
   virtual ~RemoteAskHandler() = default;
 
-  // Called before the ask is sent, with its origin, which RemoteAccess::answer takes.
+  // Called before the ask is sent, with its origin, which RemoteAccess::answer takes. It is not
+  // called if the process has too many open asks.
   virtual void on_started(std::uint64_t origin) = 0;
   // Called once per ask, on any thread, possibly before ask() returns. Must be short.
   virtual void on_reply(Result<Message> reply) = 0;

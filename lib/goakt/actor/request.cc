@@ -135,7 +135,12 @@ RequestCall ReceiveContext::send_request(const Result<Pid>& to, Envelope* envelo
     return failed(ErrorCode::reentrancy_in_flight_limit);
   if ((cell.masked & internal::kMaskStopping) != 0) return failed(ErrorCode::request_canceled);
 
-  internal::ReplySlot& slot = internal::acquire_slot();
+  internal::ReplySlot* const acquired = internal::acquire_slot();
+  if (acquired == nullptr) {
+    err(internal::too_many_asks());
+    return RequestCall();
+  }
+  internal::ReplySlot& slot = *acquired;
   auto* record = new RequestRecord;
   record->self = self_;
   record->slot = &slot;

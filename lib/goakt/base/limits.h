@@ -14,6 +14,7 @@
   X(dead_letters, evicted) \
   X(dead_letter_receivers, evicted) \
   X(subscriber_events, evicted) \
+  X(open_asks, refused) \
   X(forwarders, evicted) \
   X(unused_handles, evicted) \
   X(handles, refused) \

@@ -100,7 +100,12 @@ Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nano
       return fail(ErrorCode::ask_cycle, "ask cycle: " + cycle);
     }
   }
-  ReplySlot& slot = acquire_slot();
+  ReplySlot* const acquired = acquire_slot();
+  if (GOAKT_UNLIKELY(acquired == nullptr)) {
+    delete_envelope(message);
+    return unexpected(too_many_asks());
+  }
+  ReplySlot& slot = *acquired;
   const std::uint64_t origin = message->origin = origin_of(slot);
   std::optional<std::stop_callback<AskCanceled>> on_cancel;
   if (GOAKT_UNLIKELY(canceled != nullptr)) on_cancel.emplace(*canceled, AskCanceled{origin});
@@ -153,7 +158,9 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
   if (system.state < System::State::running) return fail(ErrorCode::actor_system_not_started);
   if (this_thread.gate != nullptr) return blocking_ask_in_durable_actor();
-  ReplySlot& slot = acquire_slot();
+  ReplySlot* const acquired = acquire_slot();
+  if (acquired == nullptr) return unexpected(too_many_asks());
+  ReplySlot& slot = *acquired;
   message.get()->origin = origin_of(slot);
   set_ask_deadline(slot, time_after(system.clock.now(), timeout));
   const std::string_view type = message.type().name;

@@ -110,8 +110,14 @@ PendingReply::State* new_state(ReceiveContext& ctx) {
   return state;
 }
 
+// Leaves the state with either a slot or an error.
 void open_slot(PendingReply::State& state) {
-  ReplySlot& slot = acquire_slot();
+  ReplySlot* const acquired = acquire_slot();
+  if (acquired == nullptr) {
+    state.error = std::make_unique<Error>(too_many_asks());
+    return;
+  }
+  ReplySlot& slot = *acquired;
   slot.asker.store(PidAccess::cell(state.self), std::memory_order_relaxed);
   slot.asker_generation.store(PidAccess::generation(state.self), std::memory_order_relaxed);
   slot.waiter = &state;
@@ -234,8 +240,9 @@ bool PendingReply::begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& m
   const bool holds = !(x.reentrancy && x.reentrancy->mode == ReentrancyMode::allow_all);
   if (std::string cycle; holds && closes_ask_cycle(self, PidAccess::cell(target), cycle))
     return refuse(ErrorCode::ask_cycle, "ask cycle: " + cycle);
-  state.target = PidAccess::cell(target);
   open_slot(state);
+  if (state.slot == nullptr) return false;
+  state.target = PidAccess::cell(target);
   if (ctx.context() != nullptr) inherit_context(*ctx.context(), message);
   if (message.context != nullptr) state.span = begin_ask_span(ctx.system(), message);
   message.origin = origin_of(*state.slot);

@@ -48,7 +48,7 @@ namespace {
 // Passes the result of an ask, which owns it, to the callback.
 class CallbackAsk final : public RemoteAskHandler {
  public:
-  // `origin` is set before the ask is sent.
+  // `origin` is set before the ask is sent, and stays 0 if too many asks are open.
   CallbackAsk(System& system, std::function<void(Result<Message>)> callback,
               std::unique_ptr<Span> span, std::uint64_t& origin)
       : runtime_(system),
@@ -124,7 +124,7 @@ void ActorSystem::ask_with_callback(const AskTarget& to, Message message,
   else
     runtime.ask(*actor, std::move(message), {}, limit, ask);
   // The system may have stopped before the ask was open.
-  if (system_->callback_asks.is_closed())
+  if (origin != 0 && system_->callback_asks.is_closed())
     internal::complete_with_error(origin, Error(ErrorCode::system_shutting_down));
 }
 

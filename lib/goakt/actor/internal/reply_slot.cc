@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/spin.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/problem/ask_outcome.h"
 
@@ -31,11 +32,15 @@ struct Table {
   Mutex mutex;
   ReplySlot* free GOAKT_GUARDED_BY(mutex) = nullptr;
   std::uint32_t chunks GOAKT_GUARDED_BY(mutex) = 0;
+  bool is_frozen GOAKT_GUARDED_BY(mutex) = false;
   std::atomic<ReplySlot*> chunk[kChunks] = {};
 
   ReplySlot* take() {
     MutexLock lock(mutex);
-    if (free == nullptr) grow();
+    if (free == nullptr) {
+      if (at_limit(Limit::open_asks, chunks == kChunks || is_frozen)) return nullptr;
+      grow();
+    }
     ReplySlot* slot = free;
     free = slot->next_free;
     return slot;
@@ -49,7 +54,6 @@ struct Table {
 
  private:
   void grow() GOAKT_REQUIRES(mutex) {
-    if (chunks == kChunks) std::abort();
     auto* slots = new ReplySlot[kSlotsPerChunk];
     for (std::uint32_t i = 0; i < kSlotsPerChunk; ++i) {
       slots[i].index = chunks * kSlotsPerChunk + i;
@@ -164,13 +168,14 @@ ReplySlot& slot_of(std::uint64_t origin) {
       std::memory_order_acquire)[index % kSlotsPerChunk];
 }
 
-ReplySlot& acquire_slot() {
+ReplySlot* acquire_slot() {
   ReplySlot* slot = local.head;
   if (slot != nullptr) {
     local.head = slot->next_free;
     --local.count;
   } else {
     slot = table.take();
+    if (slot == nullptr) return nullptr;
   }
   const std::uint64_t generation =
       ReplySlot::generation_of(slot->word.load(std::memory_order_relaxed)) + 1;
@@ -178,7 +183,17 @@ ReplySlot& acquire_slot() {
   slot->waiter = nullptr;
   slot->asker.store(nullptr, std::memory_order_relaxed);
   slot->word.store(generation << 8 | ReplySlot::waiting, std::memory_order_release);
-  return *slot;
+  return slot;
+}
+
+Error too_many_asks() {
+  return Error(ErrorCode::mailbox_full, "too many asks are open in this process; the limit is " +
+                                            std::to_string(kChunks * kSlotsPerChunk));
+}
+
+void freeze_slots(bool is_frozen) {
+  MutexLock lock(table.mutex);
+  table.is_frozen = is_frozen;
 }
 
 void release_slot(ReplySlot& slot) noexcept {

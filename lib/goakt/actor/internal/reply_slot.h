@@ -52,8 +52,12 @@ struct alignas(64) ReplySlot {
 
 // -- The waiting side
 
-// Returns a slot in state `waiting` with a new generation.
-ReplySlot& acquire_slot();
+// Returns a slot in state `waiting` with a new generation, or null if the process has no more.
+// The ask must then fail with too_many_asks().
+[[nodiscard]] ReplySlot* acquire_slot();
+[[gnu::cold]] Error too_many_asks();
+// For tests: while `is_frozen`, the process has only the slots that it has allocated so far.
+void freeze_slots(bool is_frozen);
 // Frees a slot and destroys the reply that it holds.
 void release_slot(ReplySlot& slot) noexcept;
 // The value of Envelope::origin that names this use of the slot (origin.h).
