@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/admin/request_metrics.h"
+#include "goakt/base/quota.h"
 
 #include <atomic>
 #include <cstddef>
@@ -20,7 +21,7 @@ namespace goakt::admin {
 class AdminMetrics {
  public:
   AdminMetrics(std::size_t max_streams, std::size_t max_waits)
-      : max_streams_(max_streams), max_waits_(max_waits) {}
+      : streams_(Limit::admin_streams, max_streams), waits_(Limit::admin_waits, max_waits) {}
 
   RequestMetrics requests;
   // Refused requests that have no entry in the audit log, because there were too many.
@@ -30,17 +31,17 @@ class AdminMetrics {
 
   // A permit to occupy a server thread for long. Released when the last copy is destroyed. Null if
   // the limit is reached.
-  using Slot = std::shared_ptr<void>;
+  using Slot = Quota::Share;
 
-  Slot open_stream() { return acquire(streams_, max_streams_); }
+  Slot open_stream() { return streams_.take(); }
 
   // For a request that waits for a reply of an actor.
-  Slot begin_wait() { return acquire(waits_, max_waits_); }
+  Slot begin_wait() { return waits_.take(); }
 
   // The number of open streams.
-  std::size_t streams() const { return streams_.load(std::memory_order_relaxed); }
+  std::size_t streams() const { return streams_.used(); }
 
-  std::size_t max_streams() const { return max_streams_; }
+  std::size_t max_streams() const { return streams_.capacity(); }
 
   // The certificates of the admin API; null without TLS. Set them before the first request.
   void set_tls(std::shared_ptr<const net::TlsContext> tls) { tls_ = std::move(tls); }
@@ -48,13 +49,9 @@ class AdminMetrics {
   const net::TlsContext* tls() const { return tls_.get(); }
 
  private:
-  static Slot acquire(std::atomic<std::size_t>& counter, std::size_t max);
-
-  const std::size_t max_streams_;
-  const std::size_t max_waits_;
   std::shared_ptr<const net::TlsContext> tls_;
-  std::atomic<std::size_t> streams_{0};
-  std::atomic<std::size_t> waits_{0};
+  Quota streams_;
+  Quota waits_;
 };
 
 }  // namespace goakt::admin

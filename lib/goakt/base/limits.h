@@ -32,6 +32,8 @@
   X(unwritten_messages, refused) \
   X(large_transfers, refused) \
   X(open_requests, refused) \
+  X(requests_pool, refused) \
+  X(placement_pool, refused) \
   X(system_messages, refused) \
   X(system_senders, evicted) \
   X(remote_watches, refused) \
@@ -64,7 +66,9 @@
   X(api_calls, refused) \
   X(feed_requests, refused) \
   X(remote_kinds, evicted) \
-  X(admin_slots, refused) \
+  X(admin_requests, refused) \
+  X(admin_streams, refused) \
+  X(admin_waits, refused) \
   X(admin_callers, evicted) \
   X(idempotent_responses, evicted) \
   X(rate_samples, evicted) \

@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/quota.h"
 #include "goakt/base/result.h"
 #include "goakt/message/context.h"
 #include "goakt/net/endpoint.h"
@@ -78,6 +79,8 @@ struct ServiceOptions {
   // The id of this node's datacenter. Lookups that are meant for another one are rejected.
   std::string datacenter = {};
   ProtocolOptions protocols = {};
+  // The bytes of the requests that one pool of threads has accepted. Further ones are rejected.
+  std::size_t max_pool_bytes = Quota::kRequestBytes;
 };
 
 // Handles the requests of other nodes about the actors of a system. Requests must name the system's

@@ -340,4 +340,12 @@ TEST_CASE("an address in use is rejected, and the socket of a program that has e
   CHECK(must(parse_listen_address("localhost:1")) == net::Endpoint::loopback(1));
 }
 
+TEST_CASE("a request gets status 429 while too many wait for a thread") {
+  HttpServer::Options options;
+  options.max_request_bytes = 0;
+  const ServerPtr server = serve_on(free_port(), std::move(options), echo);
+  auto client = client_of(server);
+  CHECK(must(client.send(get("/"))).status == 429);
+}
+
 }  // namespace http_server_test

@@ -626,4 +626,11 @@ TEST_CASE("requests that change the node are reported with the peer and the resu
         "10.0.0.9:77 stop scribe (actor address=" + f.at("scribe") + ") address not found");
 }
 
+TEST_CASE("a request that needs a thread is rejected while its pool is full, and others are not") {
+  Fixture f({.max_pool_bytes = 0});
+  CHECK(f.error_of(frame_of(named<internalpb::RemoteStopRequest>("scribe"))) ==
+        "8 too many requests wait for a thread of this node");
+  f.call<internalpb::RemoteLookupResponse>(named<internalpb::RemoteLookupRequest>("scribe"));
+}
+
 }  // namespace service_test

@@ -116,9 +116,14 @@ httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
   return httpd::Server::Handler([this, request = std::move(request)](
                                     httpd::Request&& received, httpd::Responder responder) mutable {
     request.body = std::move(received.body);
-    pool_.submit([this, admitted = std::move(request), responder = std::move(responder)]() mutable {
-      serve(admitted, responder);
-    });
+    Quota::Share share = in_pool_.take_request(request.body.size());
+    if (!share) {
+      Response busy = ProblemDetails(Problem::rate_limited, "too many requests wait for this node")
+                          .to_response(request);
+      return responder.send(to_httpd(busy, request));
+    }
+    pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
+                  share = std::move(share)]() mutable { serve(admitted, responder); });
   });
 }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/admin/http/message.h"
 #include "goakt/admin/http/worker_pool.h"
+#include "goakt/base/quota.h"
 #include "goakt/httpd/server.h"
 
 #include <atomic>
@@ -21,6 +22,8 @@ class HttpServer {
   struct Options {
     Role role = Role::none;  // of every caller, before credentials are checked
     std::size_t threads = 64;
+    // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
+    std::size_t max_request_bytes = Quota::kRequestBytes;
     httpd::Limits limits = {};
     std::vector<std::string> names;  // accepted in Host, in addition to IP addresses and localhost
     std::shared_ptr<net::TlsContext> tls;  // null for plain HTTP
@@ -59,6 +62,8 @@ class HttpServer {
   const Options options_;
   const Handle handle_;
   std::atomic<bool> is_stopping_ = false;
+  // A request stays in the pool after its client has gone, so connections do not limit it.
+  Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
   WorkerPool pool_;
   std::unique_ptr<httpd::Server> server_;
 };

@@ -23,15 +23,26 @@ bool trusts_nodes(node::Node& node) {
          (node.remoting()->is_secured() && settings.flag("tls.client-auth"));
 }
 
+remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwarded) {
+  Request request;
+  request.path = forwarded.path;
+  request.request_id = forwarded.request_id;
+  Response response =
+      ProblemDetails(Problem::rate_limited, "too many requests of other nodes wait for this node")
+          .to_response(request);
+  return {response.status, std::move(response.content_type), std::move(response.body)};
+}
+
 }  // namespace
 
 ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
     : node_(node), pipeline_(pipeline) {
   if (node_.remoting() == nullptr) return;
   node_.remoting()->set_admin_handler([this](remoting::AdminRequest forwarded, auto respond) {
-    workers_.submit([this, forwarded = std::move(forwarded), respond = std::move(respond)] {
-      respond(handle(forwarded));
-    });
+    Quota::Share share = in_pool_.take_request(forwarded.body.size());
+    if (!share) return respond(refusal_of_forwarded(forwarded));
+    workers_.submit([this, forwarded = std::move(forwarded), respond = std::move(respond),
+                     share = std::move(share)] { respond(handle(forwarded)); });
   });
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/admin/http/worker_pool.h"
+#include "goakt/base/quota.h"
 
 #include <cstddef>
 
@@ -38,6 +39,7 @@ class ForwardedRequests {
 
   node::Node& node_;
   RequestPipeline& pipeline_;
+  Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
   WorkerPool workers_{kThreads};
 };
 

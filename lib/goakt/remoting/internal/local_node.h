@@ -5,6 +5,7 @@
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/quota.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/remoting/request.h"
@@ -48,6 +49,9 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   // The requests that wait for room in a mailbox, and their tells.
   std::atomic<std::size_t> parked_frames{0};
   std::atomic<std::size_t> parked_tells{0};
+  // A request stays in its pool after its connection has closed, so connections do not limit it.
+  Quota in_requests_pool{Limit::requests_pool, options.max_pool_bytes};
+  Quota in_placement_pool{Limit::placement_pool, options.max_pool_bytes};
 
   // Returns goakt://SYSTEM@HOST:PORT/NAME.
   std::string address_of(std::string_view name) const { return prefix_ + std::string(name); }

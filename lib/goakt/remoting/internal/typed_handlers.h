@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/thread_pool.h"
+#include "goakt/base/quota.h"
 #include "goakt/remoting/internal/local_node.h"
 
 #include <functional>
@@ -71,12 +72,17 @@ void handle_change(Handlers& handlers, LocalNode& node, std::string_view action,
                                 node.runtime.clock().now() - begin});
       send_result(to, result);
     };
+    Quota& quota = kPool == ThreadPool::placement ? node.in_placement_pool : node.in_requests_pool;
+    Quota::Share share = quota.take_request(request.body.size());
+    if (!share)
+      return finish(responder, reject(RemoteCode::resource_exhausted,
+                                      "too many requests wait for a thread of this node"));
     RequestResult<BlockingWork<Response>> work = function(query, request);
     if (!work) return finish(responder, tl::unexpected<wire::RemoteError>(work.error()));
-    node.runtime.run_in(kPool, [owner = node.shared_from_this(), work = *std::move(work), finish,
-                                shared = std::make_shared<Responder>(std::move(responder))] {
-      finish(*shared, work());
-    });
+    node.runtime.run_in(
+        kPool,
+        [owner = node.shared_from_this(), work = *std::move(work), finish, share = std::move(share),
+         shared = std::make_shared<Responder>(std::move(responder))] { finish(*shared, work()); });
   });
 }
 
