@@ -54,6 +54,7 @@
   X(link_checks, refused) \
   X(failed_members, evicted) \
   X(gossip_packets, refused) \
+  X(map_size, refused) \
   X(map_connections, refused) \
   X(map_open_requests, delayed) \
   X(map_incomplete_requests, refused) \

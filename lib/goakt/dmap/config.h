@@ -19,6 +19,9 @@ struct Config {
   // The minimum number of copies that must have been written, or read.
   std::size_t write_quorum = 1;
   std::size_t read_quorum = 1;
+  // The bytes of all entries, not counting backups. Each partition has an equal part, so the room
+  // does not shrink when members fail. See Core::has_room.
+  std::size_t max_size = std::size_t{4} << 30;
 
   // How often the coordinator sends the routing table again.
   Duration push_interval = std::chrono::seconds(60);

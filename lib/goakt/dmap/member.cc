@@ -52,6 +52,8 @@ void remove_expired(Partition::Maps& maps, WallTime now) {
     });
     for (const auto& [hash, key] : expired) fragment.erase(hash, key);
   }
+  // Otherwise the names of maps would use up the room of the partition.
+  std::erase_if(maps, [](const auto& map) { return map.second.empty(); });
 }
 
 }  // namespace

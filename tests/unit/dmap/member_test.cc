@@ -1,5 +1,6 @@
 #include "goakt/dmap/member.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/dmap/entry.h"
 #include "goakt/dmap/hash.h"
 #include "tests/unit/dmap/map_cluster.h"
@@ -253,6 +254,81 @@ TEST_CASE("a conditional write depends on the version") {
              .items)
       listed.insert(std::string(Entry::decode(entry.text)->key));
   CHECK(listed.size() == 20);
+}
+
+// The only partition of small_map() takes nine entries with this value.
+const std::string kLarge(1'000, 'x');
+
+Config small_map() {
+  Config config;
+  config.partitions = 1;
+  config.max_size = 10'000;
+  return config;
+}
+
+// Writes keys until the map refuses one, and returns their number.
+int fill(MapCluster& cluster, const std::string& prefix) {
+  int count = 0;
+  while (count < 100 &&
+         !cluster.request(kFirst, {"dm.put", kMap, prefix + key(count), kLarge}).is_error())
+    ++count;
+  return count;
+}
+
+TEST_CASE("a full map refuses new names, but takes changes, sessions, renewals and removals") {
+  for (const bool has_backup : {false, true}) {
+    MapCluster cluster(small_map());
+    cluster.add(kFirst);
+    if (has_backup) cluster.add(kSecond);
+    cluster.advance(2s);
+    const auto before = times_reached(Limit::map_size);
+    CHECK(fill(cluster, "") == 9);
+    CHECK(times_reached(Limit::map_size) == before + 1);
+    const auto request = [&](const Arguments& words) { return cluster.request(kFirst, words); };
+    CHECK(request({"dm.put", kMap, "new", "value"}).text.find("is full") != std::string::npos);
+    CHECK(request({"dm.put", "other", "new", "value"}).is_error());
+    CHECK(request({"dm.put", kMap, key(0), kLarge + "longer"}).text == "OK");
+    CHECK(request({"dm.put", kMap, "goaktd.nodes::a", "session"}).text == "OK");
+    CHECK(request({"dm.put", kMap, "actor-locks::a", "lock", "EX", "60"}).text == "OK");
+
+    // The reserve ends, too.
+    CHECK(fill(cluster, "goaktd.") < 20);
+    CHECK(request({"dm.put", kMap, key(1), kLarge + "longer"}).is_error());
+    CHECK(request({"goaktd.renew", kMap, "goaktd.nodes::a", "PX", "60000"}).integer == 1);
+    for (int i = 0; i < 20; ++i) {
+      CHECK(!request({"dm.del", kMap, key(i)}).is_error());
+      CHECK(!request({"dm.del", kMap, "goaktd." + key(i)}).is_error());
+    }
+    CHECK(request({"dm.put", kMap, "new", "value"}).text == "OK");
+  }
+}
+
+TEST_CASE("the entries of a full map move to new members, and survive the loss of their owner") {
+  MapCluster cluster(small_map());
+  cluster.add(kFirst);
+  const int count = fill(cluster, "");
+  cluster.add(kSecond);
+  cluster.advance(3s);
+  cluster.remove(kFirst);
+  cluster.advance(3s);
+  for (int i = 0; i < count; ++i)
+    CHECK(cluster.request(kSecond, {"dm.get", kMap, key(i)}).text == kLarge);
+}
+
+TEST_CASE("a backup takes more than its owner would, but not without bound") {
+  MapCluster cluster(small_map());
+  cluster.add(kFirst);
+  cluster.add(kSecond);
+  cluster.advance(3s);
+  int refused = 0;
+  for (int i = 0; i < 40; ++i) {
+    const std::string name = key(i);
+    const std::string entry = Entry{.key = name, .value = kLarge}.encode();
+    // The owner ignores the request.
+    for (const std::string& member : {kFirst, kSecond})
+      if (cluster.request(member, {"dm.putentry", kMap, name, entry}).is_error()) ++refused;
+  }
+  CHECK(refused == 12);
 }
 
 }  // namespace dmap_member_test

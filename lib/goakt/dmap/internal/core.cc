@@ -1,5 +1,7 @@
 #include "goakt/dmap/internal/core.h"
 
+#include "goakt/base/limits.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -80,6 +82,24 @@ std::vector<MemberRecord> Core::holders(const Route& route, CopyKind kind) const
 bool Core::has_earlier_operations() const {
   return std::any_of(earlier_operations.begin(), earlier_operations.end(),
                      [](const auto& operation) { return !operation.expired(); });
+}
+
+bool Core::has_room(const Partition::Maps& copy, std::string_view map, std::uint64_t hash,
+                    const Entry& entry, Writer writer) const {
+  // With this cost, a partition has few enough maps to add them up for each write.
+  constexpr std::size_t kBytesPerMap = 1'024;
+  // More than twice, because both sides of a split may have filled the map when they merge.
+  constexpr std::size_t kReserveFactor = 3;
+  std::size_t used = 0;
+  for (const auto& [name, fragment] : copy) used += kBytesPerMap + name.size() + fragment.used();
+  const std::size_t part = std::max(config.max_size / config.partitions, 2 * kBytesPerMap);
+  if (used < part) return true;
+  const auto found = copy.find(map);
+  const auto current = found == copy.end() ? std::nullopt : found->second.find(hash, entry.key);
+  if (current && entry.size() <= current->size()) return true;
+  const bool may_use_reserve = writer == Writer::member || current || entry.expiry != 0 ||
+                               entry.key.starts_with(Fragment::kIndexedPrefix);
+  return !at_limit(Limit::map_size, !may_use_reserve || used >= kReserveFactor * part);
 }
 
 void Core::promote(std::size_t partition) {

@@ -48,6 +48,9 @@ struct Partition {
 
 std::size_t count_entries(const Partition::Maps& maps);
 
+// A client writes through the owner of a partition; a member sends copies.
+enum class Writer : std::uint8_t { client, member };
+
 // What the parts of a Member share: who is alive, who has which partition, and the entries.
 class Core {
  public:
@@ -88,6 +91,13 @@ class Core {
   bool are_alive(const std::vector<MemberRecord>& members) const;
   // The other members with a copy of that kind that are alive.
   std::vector<MemberRecord> holders(const Route& route, CopyKind kind) const;
+
+  // Returns true if a copy of a partition may take the entry. When the copy has its part of
+  // Config::max_size, it takes no new permanent keys of clients. There is a reserve for what keeps
+  // the cluster and its actors working: sessions, locks, changes of records, and copies of entries
+  // that another member has accepted. An entry that takes no more space always fits.
+  bool has_room(const Partition::Maps& copy, std::string_view map, std::uint64_t hash,
+                const Entry& entry, Writer writer) const;
 
   // Merges the backup into the primary copy, because this member owns the partition now. Earlier
   // owners must not write any more: they still consider the backup as one.

@@ -55,6 +55,16 @@ const Entry* KeyService::find(const KeyCommand& command, std::uint64_t hash,
   return entry && !entry->is_expired(core_.map_clock.wall()) ? &*entry : nullptr;
 }
 
+std::string_view KeyService::refusal_of(const KeyCommand& command, std::uint64_t hash,
+                                        const Change& change) const {
+  if (change.kind != Change::Kind::store) return {};
+  if (change.entry.size() >= kMaxEntry)
+    return "ENTRYTOOLARGE entry too large for the configured table size";
+  const auto& maps = core_.partitions[hash % core_.config.partitions].primary;
+  if (!core_.has_room(maps, command.map, hash, change.entry, Writer::client)) return kMapFull;
+  return {};
+}
+
 void KeyService::apply(const KeyCommand& command, std::uint64_t hash, const Change& change) {
   auto& maps = core_.partitions[hash % core_.config.partitions].primary;
   auto map = maps.find(command.map);
@@ -83,9 +93,9 @@ bool KeyService::try_execute(const KeyCommand& command, std::string& reply) {
   std::string buffer;
   const std::size_t start = reply.size();
   const Change change = decide(command, find(command, hash, entry), core_.now(), buffer, reply);
-  if (change.kind == Change::Kind::store && change.entry.size() >= kMaxEntry) {
+  if (const std::string_view refusal = refusal_of(command, hash, change); !refusal.empty()) {
     reply.resize(start);
-    append_error(reply, "ENTRYTOOLARGE entry too large for the configured table size");
+    append_error(reply, refusal);
     return true;
   }
   apply(command, hash, change);
@@ -138,9 +148,9 @@ Task<std::string> KeyService::execute_as_owner(const KeyCommand& command, std::u
   std::string buffer;
   std::string reply;
   Change change = decide(command, find(command, hash, entry), core_.now(), buffer, reply);
+  if (const std::string_view refusal = refusal_of(command, hash, change); !refusal.empty())
+    co_return error_reply(refusal);
   if (change.kind == Change::Kind::store) {
-    if (change.entry.size() >= kMaxEntry)
-      co_return error_reply("ENTRYTOOLARGE entry too large for the configured table size");
     // The new entry may refer to the previous one, which may move while this waits.
     const std::string bytes = change.entry.encode();
     const std::size_t copies = co_await store_backups(command, partition, bytes);

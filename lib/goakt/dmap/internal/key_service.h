@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
 namespace goakt::dmap::internal {
@@ -46,6 +47,9 @@ class KeyService {
 
   // Returns null if there is no entry, or if it has expired. Otherwise `entry` is the entry.
   const Entry* find(const KeyCommand& command, std::uint64_t hash, std::optional<Entry>& entry);
+  // Returns the error if the owner cannot make the change, or else an empty text.
+  std::string_view refusal_of(const KeyCommand& command, std::uint64_t hash,
+                              const Change& change) const;
   void apply(const KeyCommand& command, std::uint64_t hash, const Change& change);
 
   Core& core_;

@@ -285,8 +285,11 @@ Status MemberCommands::put_entry(const Arguments& arguments, std::string& reply)
       !collector_.has_go_members())
     return not_holder(index, CopyKind::backup);
   // The owner gets the entry from the previous one, which does not have the routing table yet.
-  if (!core_.owns(index) || !partition.is_complete)
+  if (!core_.owns(index) || !partition.is_complete) {
+    if (!core_.has_room(partition.backup, arguments[1], hash, *entry, Writer::member))
+      return reply_error(std::string(kMapFull));
     partition.backup[std::string(arguments[1])].replicate(hash, *entry);
+  }
   append_simple(reply, "OK");
   return {};
 }
@@ -327,14 +330,15 @@ Status MemberCommands::move_fragment(const Arguments& arguments, std::string& re
   const bool is_primary = pack.kind == CopyKind::primary;
   if (!core_.is_holder(index, pack.kind)) return not_holder(index, pack.kind);
   Partition& partition = core_.partitions[index];
-  Fragment& fragment = partition.copy(pack.kind)[pack.map];
-  bool has_changed = false;
+  Partition::Maps& copy = partition.copy(pack.kind);
   for (const auto& [hash, offset] : pack.offsets) {
     const auto entry = Entry::decode_first(std::string_view(pack.entries).substr(offset));
-    const bool belongs = entry && hash % core_.config.partitions == index;
-    if (belongs && fragment.merge(hash, *entry)) has_changed = true;
+    if (!entry || hash % core_.config.partitions != index) continue;
+    // The sender keeps its entries, and tries again.
+    if (!core_.has_room(copy, pack.map, hash, *entry, Writer::member))
+      return reply_error(std::string(kMapFull));
+    if (copy[pack.map].merge(hash, *entry) && is_primary) partition.needs_backup = true;
   }
-  if (is_primary && has_changed) partition.needs_backup = true;
   append_simple(reply, "OK");
   return {};
 }

@@ -18,6 +18,10 @@ inline constexpr std::string_view kNotOwner = "NOTOWNER another member owns the 
 // The reply of the coordinator to a member that wants to leave, if all others do, too.
 inline constexpr std::string_view kNoSuccessor = "NOSUCCESSOR all members are about to leave";
 
+// The reply to a write for which Core::has_room returns false.
+inline constexpr std::string_view kMapFull =
+    "INVALIDARGUMENT the distributed map is full; raise cluster.max-map-size";
+
 // Makes an error with the text that a client or member gets.
 inline tl::unexpected<Error> reply_error(std::string text) {
   return fail(ErrorCode::invalid_argument, std::move(text));

@@ -77,6 +77,7 @@ dmap::Config map_config(const config::Settings& settings) {
   };
   dmap::Config config;
   config.partitions = number("cluster.partition-count");
+  config.max_size = number("cluster.max-map-size");
   config.shares_time = true;
   config.goakt_version = config::goakt_version(settings);
   config.replicas = number("cluster.replica-count");
