@@ -50,10 +50,12 @@
   X(leaving_go_nodes, evicted) \
   X(member_states, refused) \
   X(voters, refused) \
+  X(asked_names, refused) \
   X(link_reports, refused) \
   X(link_checks, refused) \
   X(failed_members, evicted) \
   X(gossip_packets, refused) \
+  X(etcd_requests, refused) \
   X(map_size, refused) \
   X(map_connections, refused) \
   X(map_open_requests, delayed) \

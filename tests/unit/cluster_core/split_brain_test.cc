@@ -28,6 +28,8 @@ using Ids = std::vector<std::size_t>;
 constexpr Kind kStrategies[] = {Kind::keep_majority, Kind::static_quorum, Kind::keep_oldest,
                                 Kind::lease};
 
+constexpr std::size_t kMaxAskedNames = 10;
+
 // Resolvers on a network without delays. The one with the lowest number is the oldest.
 class Members {
  public:
@@ -51,7 +53,8 @@ class Members {
       if (go_.contains(to)) return;
       in_flight_.push_back([this, to, bytes] { resolvers_[to].on_message(bytes); });
     };
-    resolvers_.emplace_back(clock_, SplitBrainOptions{.strategy = strategy}, etcd_);
+    resolvers_.emplace_back(
+        clock_, SplitBrainOptions{.strategy = strategy, .max_asked_names = kMaxAskedNames}, etcd_);
     resolvers_[id].open(process(id),
                         {[this, send](const auto& to, const auto& bytes) {
                            if (!drops_packets) send(to, bytes, [] {});
@@ -422,6 +425,22 @@ TEST_CASE("a member that was asked about a name asks in turn, while the map may 
   CHECK_FALSE(rival->value().has_value());
   members.run_for(10s);
   CHECK(members.admit(1, "on-0", false)->has_value());
+}
+
+TEST_CASE("a member that remembers too many asked names answers again when it has forgotten some") {
+  Members members(2);
+  for (std::size_t i = 0; i < kMaxAskedNames; ++i) {
+    const auto admitted = members.admit(0, "name-" + std::to_string(i), true);
+    members.run_for(200ms);
+    REQUIRE(admitted->value().has_value());
+  }
+  const auto further = members.admit(0, "further", true);
+  const auto repeated = members.admit(0, "name-9", true);
+  CHECK(members.run_for(2s) == "aa");
+  CHECK_FALSE(further->has_value());
+  CHECK(repeated->value().has_value());
+  CHECK(members.run_for(6s) == "aa");
+  CHECK(further->value().has_value());
 }
 
 TEST_CASE("heartbeats use connections if the network drops packets") {

@@ -3,6 +3,7 @@
 #include "goakt/backend/http/client.h"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -29,6 +30,8 @@ struct Options {
   std::chrono::milliseconds timeout{5'000};
   // Maximum time that one endpoint may take to respond.
   std::chrono::milliseconds endpoint_timeout{2'000};
+  // The number of calls that may wait for one connection. Further ones fail with `unreachable`.
+  std::size_t max_waiting = 1'000'000;
 };
 
 // The number of a state of the whole store. Each write increases it.

@@ -2,6 +2,7 @@
 
 #include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -503,8 +504,11 @@ void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
   response.has_lease = has_lease_;
   for (const ProcessKey process : message.silent)
     if (process != voters_.self_key() && is_silent(process)) response.silent.push_back(process);
-  response.name = message.name;
-  if (!message.name.empty()) {
+  // A member whose question has no answer repeats it, and does not claim the name meanwhile.
+  if (!message.name.empty() &&
+      (asked_names_.contains(message.name) ||
+       !at_limit(Limit::asked_names, asked_names_.size() >= options_.max_asked_names))) {
+    response.name = message.name;
     // Before the answer, so that a claim which the answer misses finds the entry.
     asked_names_[message.name] = now_;
     has_asked_names_ = true;

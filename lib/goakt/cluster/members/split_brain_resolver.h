@@ -14,6 +14,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -33,6 +34,8 @@ struct SplitBrainOptions {
   Duration timeout = std::chrono::seconds(4);
   // For how long a side that loses keeps its paused actors.
   Duration stable_after = std::chrono::seconds(20);
+  // The number of names that other members may have asked about recently.
+  std::size_t max_asked_names = 250'000;
 
   // Covers what decides whether two sides can win: the strategy and the timeout.
   std::uint64_t digest() const;

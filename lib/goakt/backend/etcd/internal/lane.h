@@ -1,10 +1,12 @@
 #pragma once
 
 #include "goakt/backend/etcd/internal/gateway.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 
 #include <chrono>
+#include <cstddef>
 #include <deque>
 #include <functional>
 #include <thread>
@@ -27,6 +29,7 @@ class Lane {
 
   Lane(const Options& options, SharedState& shared, Take take, Run run)
       : gateway_(options, shared, options.endpoint_timeout),
+        max_waiting_(options.max_waiting),
         take_(std::move(take)),
         run_(std::move(run)),
         thread_([this] { work(); }) {}
@@ -54,15 +57,16 @@ class Lane {
   }
 
   void add(Call call) {
-    {
-      MutexLock lock(mutex_);
-      if (!is_stopping_) {
-        queue_.push_back(std::move(call));
-        changed_.notify_all();
-        return;
-      }
+    MutexLock lock(mutex_);
+    const bool is_stopping = is_stopping_;
+    if (is_stopping || at_limit(Limit::etcd_requests, queue_.size() >= max_waiting_)) {
+      lock.unlock();
+      return call.fail(is_stopping
+                           ? Error(ErrorCode::request_canceled)
+                           : Error(ErrorCode::unreachable, "too many requests wait for etcd"));
     }
-    call.fail(Error(ErrorCode::request_canceled));
+    queue_.push_back(std::move(call));
+    changed_.notify_all();
   }
 
  private:
@@ -97,6 +101,7 @@ class Lane {
   }
 
   Gateway gateway_;
+  const std::size_t max_waiting_;
   const Take take_;
   const Run run_;
 
