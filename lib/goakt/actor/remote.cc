@@ -354,14 +354,6 @@ void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
 void RemoteAccess::node_left(const std::string& node) const {
   if (const auto& directory = system_.ports.directory) directory->forget_node(node);
   system_.remote_watches.end(node, system_.clock.wall());
-  // Not at once: a node that is alive may not have noticed anything, and relies on its watches.
-  const TimePoint now = system_.clock.now();
-  system_.remote_watches.note_departure(node, now);
-  system_.timers.at(now + kDeathWatchLifetime, [&system = system_, node, now] {
-    if (!system.remote_watches.take_departure(node, now)) return;
-    const auto& directory = system.ports.directory;
-    if (!directory || !directory->is_member(node)) system.remote_watches.drop_watchers_of(node);
-  });
 }
 
 std::size_t RemoteAccess::remote_watchers() const {

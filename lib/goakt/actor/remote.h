@@ -235,7 +235,7 @@ class GOAKT_API RemoteAccess {
   void unwatch(const Pid& actor, const Pid& watcher) const;
   // Call it when a node has left the cluster, or has failed. Actors that watch an actor of that
   // node get Terminated, and its names are resolved again. `node` is HOST:PORT of its remoting.
-  // Its own watches end after kDeathWatchLifetime, unless it is a member again by then.
+  // Its own watches last until it has been unreachable for kDeathWatchLifetime.
   void node_left(const std::string& node) const;
   // Returns the number of watches that actors of other nodes have on actors of this one.
   std::size_t remote_watchers() const;

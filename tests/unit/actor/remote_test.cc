@@ -43,7 +43,7 @@ class Kept final : public RemoteRoute {
 
   void command(const Address& actor, RemoteCommand command, Duration,
                std::function<void(Status)> done) override {
-    constexpr const char* kWords[] = {"stop ", "restart ", "reinstate "};
+    constexpr const char* kWords[] = {"stop ", "restart ", "reinstate ", "flush "};
     lines.push_back(kWords[static_cast<std::size_t>(command)] + actor.text() +
                     (done ? " and tell" : ""));
     if (done) done(is_down ? Status(fail(ErrorCode::unreachable)) : Status());
@@ -312,6 +312,29 @@ TEST_CASE("an actor is found by its own and its parent's name only") {
   CHECK_FALSE(f.access.find("other", "actor"));
   CHECK_FALSE(f.access.find("", "nobody"));
   CHECK(f.access.find("", "GoAktUserGuardian") == f.seeded.system->user_guardian());
+}
+
+TEST_CASE("the watches of a node end when it has been unreachable for an hour without a break") {
+  Fixture f;
+  const auto actor = f.seeded.system->spawn_function("watched", answer_text);
+  REQUIRE(actor);
+  const auto watchers_after = [&](int minutes, bool is_down) {
+    f.route->is_down = is_down;
+    for (int i = 0; i < minutes; ++i) f.seeded.advance(std::chrono::minutes(1));
+    return f.access.remote_watchers();
+  };
+  f.access.watch(*actor, f.pid);
+  f.access.watch(*actor, f.pid);
+  f.access.node_left("10.0.0.1:9");
+  CHECK(watchers_after(120, false) == 1);
+  CHECK(watchers_after(59, true) == 1);
+  CHECK(watchers_after(11, false) == 1);
+  CHECK(watchers_after(59, true) == 1);
+  CHECK(watchers_after(15, true) == 0);
+  // Nothing is left to probe.
+  f.route->lines.clear();
+  CHECK(watchers_after(30, true) == 0);
+  CHECK(f.route->lines.empty());
 }
 
 }  // namespace remote_test

@@ -136,7 +136,7 @@ TEST_CASE("a connection is closed before the peer's idle timeout") {
   CHECK(eventually([&] { return far.server->connections() == 0; }));
 }
 
-TEST_CASE("the watches of a node end an hour after it has left for the last time") {
+TEST_CASE("the watches of a node that was never a member end if it refuses connections") {
   const auto clock = std::make_shared<FakeClock>();
   const SocketNode node({}, {}, {.clock = clock, .seed = 1});
   const auto echo = node.system->spawn<Echo>("echo");
@@ -151,13 +151,9 @@ TEST_CASE("the watches of a node end an hour after it has left for the last time
   runtime.watch(*echo, node.pid(1, "watcher"));
   runtime.watch(*echo, node.pid(2, "watcher"));
   CHECK(watchers_after(0s) == 2);
-  runtime.node_left("127.0.0.1:1");
-  CHECK(watchers_after(30min) == 2);
-  runtime.node_left("127.0.0.1:1");
-  CHECK(watchers_after(59min) == 2);
-  CHECK(watchers_after(2min) == 1);
   runtime.unwatch(*echo, node.pid(2, "watcher"));
-  CHECK(watchers_after(0s) == 0);
+  CHECK(watchers_after(0s) == 1);
+  CHECK(eventually([&] { return watchers_after(1min) == 0; }));
 }
 
 TEST_CASE("one node cannot take all the room for remote watchers") {

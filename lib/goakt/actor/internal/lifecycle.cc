@@ -263,6 +263,7 @@ void add_watcher(Cell& cell, const Pid& watcher) {
   }
   watchers.insert(watcher);
   count_watch(watcher);
+  if (!watcher.is_local()) system.remote_watches.keep_probing(system, watcher);
 }
 
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {

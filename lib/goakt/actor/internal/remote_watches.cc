@@ -1,18 +1,36 @@
 #include "goakt/actor/internal/remote_watches.h"
 
+#include "goakt/actor/directory.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/remote.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote.h"
 #include "goakt/base/limits.h"
 
+#include <chrono>
 #include <utility>
 #include <vector>
 
 namespace goakt::internal {
 
 namespace {
+
+constexpr std::chrono::minutes kWatcherProbeInterval{10};
+constexpr std::chrono::minutes kWatcherProbeTimeout{1};
+
+// Returns an address on the same node that no actor has, so that a flush waits for no mailbox.
+Address probe_address(const Address& actor) {
+  const std::string& text = actor.text();
+  const std::string node = text.substr(0, text.find('/', text.find('@')));
+  return Address::parse(node + "/GoAktProbe").value_or(actor);
+}
+
+// Any other error shows that a process has the port.
+bool is_silence(const Error& error) {
+  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::request_timeout);
+}
 
 // Answers a watch of an actor that does not exist.
 void notify_missing(const Pid& actor, const Pid& watcher) {
@@ -95,12 +113,12 @@ void RemoteWatches::remove_remote_watcher(const Pid& actor, const std::string& n
   MutexLock lock(mutex_);
   const auto watchers = by_node_.find(node);
   if (watchers == by_node_.end()) return;
-  auto& [by_actor, sum] = watchers->second;
+  auto& by_actor = watchers->second.by_actor;
   const auto entry = by_actor.find(actor);
   if (entry == by_actor.end()) return;
   --remote_watchers_;
   if (--entry->second == 0) by_actor.erase(entry);
-  if (--sum == 0) by_node_.erase(watchers);
+  if (--watchers->second.sum == 0) by_node_.erase(watchers);
 }
 
 std::size_t RemoteWatches::remote_watchers() const {
@@ -127,17 +145,54 @@ void RemoteWatches::drop_watchers_of(const std::string& node) const {
   }
 }
 
-void RemoteWatches::note_departure(const std::string& node, TimePoint time) {
-  MutexLock lock(mutex_);
-  departures_[node] = time;
+void RemoteWatches::keep_probing(System& system, const Pid& watcher) {
+  auto remote = remote_actor(watcher);
+  if (!remote) return;
+  {
+    MutexLock lock(mutex_);
+    const auto watchers = by_node_.find(std::string(remote->address.host_port()));
+    if (watchers == by_node_.end()) return;
+    watchers->second.probed.swap(remote);
+    watchers->second.failed_probes = 0;
+    if (std::exchange(is_probe_scheduled_, true)) return;
+  }
+  system.timers.after(kWatcherProbeInterval, [this, &system] { probe_nodes(system); });
 }
 
-bool RemoteWatches::take_departure(const std::string& node, TimePoint time) {
-  MutexLock lock(mutex_);
-  const auto latest = departures_.find(node);
-  if (latest == departures_.end() || latest->second != time) return false;
-  departures_.erase(latest);
-  return true;
+void RemoteWatches::probe_nodes(System& system) {
+  std::vector<std::shared_ptr<const RemoteActor>> receivers;
+  {
+    MutexLock lock(mutex_);
+    for (const auto& [node, watchers] : by_node_)
+      if (watchers.probed) receivers.push_back(watchers.probed);
+    is_probe_scheduled_ = !receivers.empty();
+  }
+  if (receivers.empty()) return;
+  system.timers.after(kWatcherProbeInterval, [this, &system] { probe_nodes(system); });
+  for (const auto& receiver : receivers) {
+    const std::string node(receiver->address.host_port());
+    if (const auto& directory = system.ports.directory; directory && directory->is_member(node)) {
+      on_probed(node, true);
+      continue;
+    }
+    receiver->route->command(probe_address(receiver->address), RemoteCommand::flush,
+                             kWatcherProbeTimeout, [this, node](const Status& flushed) {
+                               on_probed(node, flushed || !is_silence(flushed.error()));
+                             });
+  }
+}
+
+void RemoteWatches::on_probed(const std::string& node, bool is_reachable) {
+  {
+    MutexLock lock(mutex_);
+    const auto watchers = by_node_.find(node);
+    if (watchers == by_node_.end()) return;
+    int& failures = watchers->second.failed_probes;
+    failures = is_reachable ? 0 : failures + 1;
+    // Not earlier: a node that is alive may not have noticed anything, and relies on its watches.
+    if (failures <= kDeathWatchLifetime / kWatcherProbeInterval) return;
+  }
+  drop_watchers_of(node);
 }
 
 std::string remote_node_of(const Pid& actor) {

@@ -6,12 +6,18 @@
 #include "goakt/base/mutex.h"
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <unordered_map>
+
+namespace goakt {
+struct RemoteActor;
+}
 
 namespace goakt::internal {
 
 struct Cell;
+class System;
 
 // The actors of this node that watch actors of other nodes, and those that are watched from other
 // nodes. A node that fails can neither notify the former nor end its watches of the latter.
@@ -33,26 +39,30 @@ class RemoteWatches {
   [[nodiscard]] bool add_remote_watcher(const Pid& actor, const std::string& node);
   void remove_remote_watcher(const Pid& actor, const std::string& node);
   std::size_t remote_watchers() const;
-  // Ends the watches that the actors of that node have begun here, without a notification.
-  void drop_watchers_of(const std::string& node) const;
-
-  void note_departure(const std::string& node, TimePoint time);
-  // Forgets the departure and returns true, unless the node has left again since.
-  bool take_departure(const std::string& node, TimePoint time);
+  // Call it after add_remote_watcher(). While the node of `watcher` has watchers here and is no
+  // member, it is probed. Its watches end if it is unreachable for kDeathWatchLifetime.
+  void keep_probing(System& system, const Pid& watcher);
 
  private:
   // The number of watchers on one node by actor, and their sum.
   struct NodeWatchers {
     std::unordered_map<Pid, std::size_t> by_actor;
     std::size_t sum = 0;
+    // One of the watchers, for its route. It need not exist any more.
+    std::shared_ptr<const RemoteActor> probed;
+    int failed_probes = 0;
   };
+
+  void probe_nodes(System& system);
+  void on_probed(const std::string& node, bool is_reachable);
+  // Ends the watches that the actors of that node have begun here, without a notification.
+  void drop_watchers_of(const std::string& node) const;
 
   mutable Mutex mutex_;
   PidSet watchers_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<std::string, NodeWatchers> by_node_ GOAKT_GUARDED_BY(mutex_);
   std::size_t remote_watchers_ GOAKT_GUARDED_BY(mutex_) = 0;
-  // The latest departure of each node that has left within kDeathWatchLifetime.
-  std::unordered_map<std::string, TimePoint> departures_ GOAKT_GUARDED_BY(mutex_);
+  bool is_probe_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
 // Returns HOST:PORT of an actor on another node, or an empty string for any other handle.
