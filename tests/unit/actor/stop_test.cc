@@ -1,3 +1,4 @@
+#include "goakt/actor/remote.h"
 #include "goakt/base/names.h"
 #include "tests/unit/actor/scripted.h"
 
@@ -112,6 +113,36 @@ TEST_CASE("running watchers get one Terminated whose sender is the dead") {
   CHECK(target.stop_blocking());
   stage.system.run();
   CHECK(stage.journal.read() == "post:target gone:target@watcher");
+}
+
+TEST_CASE("a watcher that cannot handle Terminated at once gets it although its mailbox is full") {
+  for (const Overflow overflow :
+       {Overflow::block, Overflow::fail, Overflow::drop_new, Overflow::drop_old}) {
+    Stage stage;
+    const RemoteAccess runtime(*stage.system);
+    const Pid first = stage.spawn("first");
+    const Pid second = stage.spawn("second");
+    const Pid watcher = stage.spawn("watcher", {.mailbox = Mailbox::bounded(1, overflow)});
+    stage.after(watcher, Do{[=](ReceiveContext& ctx) {
+                  ctx.watch(first);
+                  ctx.watch(second);
+                }});
+    runtime.pause_actors_at(TimePoint::min());
+    CHECK(watcher.tell(Note{"full"}));
+    for (const Pid& target : {first, second}) {
+      CHECK(target.stop_blocking());
+      stage.system.run();
+    }
+    if (overflow == Overflow::drop_old) CHECK(watcher.tell(Note{"newer"}));
+    stage.journal.read();
+    runtime.pause_actors_at(TimePoint::max());
+    stage.system.run();
+    CHECK(stage.journal.read() == (overflow == Overflow::drop_old
+                                       ? "gone:first@watcher gone:second@watcher newer"
+                                       : "full gone:first@watcher gone:second@watcher"));
+    CHECK(watcher.mailbox_depth() == 0);
+    CHECK(stage.after(watcher, Note{"again"}) == "again");
+  }
 }
 
 TEST_CASE("watch and unwatch: one Terminated per watch, also for a second incarnation") {

@@ -64,6 +64,16 @@ bool wait_for_place(Cell& cell, const std::shared_ptr<Admission>& admission) {
   }
 }
 
+// With Overflow::drop_old, a notice waits in the actor's private list, where no sender can drop it.
+void keep_notice(Cell& cell, Envelope* notice) {
+  if (!cell.has(kSharedQueue)) return add_to_mailbox(cell, notice);
+  extension_or_null(cell)->admission->room.fetch_sub(1, std::memory_order_acq_rel);
+  cell.local_count.fetch_add(1, std::memory_order_relaxed);
+  notice->next = nullptr;
+  (cell.local_head == nullptr ? cell.local_head : cell.local_tail->next) = notice;
+  cell.local_tail = notice;
+}
+
 }  // namespace
 
 Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, bool& accepted) {
@@ -120,6 +130,7 @@ void close_admission(Cell& cell) {
 }
 
 void return_to_mailbox(Cell& cell, Envelope* message) {
+  if (message->type->is_control) return keep_notice(cell, message);
   if (cell.has(kAdmission)) {
     Admission& admission = *extension_or_null(cell)->admission;
     if (!admission.shares_queue()) {
