@@ -37,15 +37,10 @@ void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& 
   const ServiceOptions& options = node_->options;
   std::shared_ptr<const Handlers> handlers = handlers_of_clients_;
   if (identity == PeerIdentity::node) handlers = handlers_;
-  if (options.protocols.protocol != Protocol::legacy)
-    return Acceptor::start(node_->runtime, std::move(handlers), std::move(transport),
-                           {options.protocols,
-                            {options.max_frame_size, peer},
-                            identity == PeerIdentity::node ? &node_->tell_streams : nullptr});
-  Transport& started = *transport;
-  started.start_compression(started.compression());
-  started.start(std::make_shared<Session>(std::move(handlers), std::move(transport),
-                                          node_->runtime.clock(), options.max_frame_size, peer));
+  Acceptor::start(node_->runtime, std::move(handlers), std::move(transport),
+                  {options.protocols,
+                   {options.max_frame_size, peer},
+                   identity == PeerIdentity::node ? &node_->tell_streams : nullptr});
 }
 
 std::shared_ptr<Session> Service::open(std::unique_ptr<Transport> transport,

@@ -9,6 +9,18 @@
 
 namespace goakt::remoting {
 
+namespace {
+
+// Does not wait for further bytes, because a brotli stream can begin like a duplex frame.
+bool is_hello_of_goaktd(std::string_view bytes) {
+  const auto frame = duplex::next_frame(bytes, duplex::kMaxHelloSize);
+  if (!frame || !*frame) return false;
+  const auto hello = duplex::parse_hello(**frame, duplex::FrameType::hello);
+  return hello && hello->is_goaktd;
+}
+
+}  // namespace
+
 void Acceptor::start(const RemoteAccess& runtime, std::shared_ptr<const Handlers> handlers,
                      std::unique_ptr<Transport> transport, const Options& options) {
   const auto acceptor =
@@ -29,6 +41,8 @@ Acceptor::Acceptor(const RemoteAccess& runtime, std::shared_ptr<const Handlers> 
 
 std::size_t Acceptor::on_data(std::string_view bytes) {
   if (session_) return session_->on_data(bytes);
+  if (options_.protocols.protocol == Protocol::legacy)
+    return is_hello_of_goaktd(bytes) ? decline(bytes) : open_legacy(bytes);
   return bytes.starts_with(duplex::kVersion) ? open_duplex(bytes) : open_legacy(bytes);
 }
 
@@ -72,6 +86,11 @@ std::size_t Acceptor::refuse(std::string_view bytes, const wire::RemoteError& wh
     duplex::append_error(frame, duplex::kControlLane, 0, why);
     static_cast<void>(transport_.send(net::Bytes::own(std::move(frame))));
   }
+  return close(bytes);
+}
+
+std::size_t Acceptor::decline(std::string_view bytes) {
+  static_cast<void>(transport_.send(net::Bytes::constant(std::string_view("\0", 1))));
   return close(bytes);
 }
 

@@ -48,6 +48,8 @@ class Acceptor final : public net::ConnectionHandler,
   std::size_t open_legacy(std::string_view bytes);
   std::size_t open_duplex(std::string_view bytes);
   std::size_t refuse(std::string_view bytes, const wire::RemoteError& why);
+  // Tells a goaktd to use the legacy protocol.
+  std::size_t decline(std::string_view bytes);
   std::size_t close(std::string_view bytes);
   // Starts the compression, and passes the bytes behind the handshake to the session.
   std::size_t begin(net::Compression codec, std::string_view rest);

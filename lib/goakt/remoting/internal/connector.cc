@@ -1,5 +1,7 @@
 #include "goakt/remoting/internal/connector.h"
 
+#include "goakt/actor/directory.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/remoting/internal/legacy_connection.h"
 
@@ -47,6 +49,9 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
                 [self, options,
                  opened = std::move(opened)](Result<std::unique_ptr<Transport>> dialed) mutable {
                   if (!dialed) return opened(unexpected(std::move(dialed).error()));
+                  const auto& directory = self->runtime_.ports().directory;
+                  options.is_known_goaktd =
+                      directory && directory->is_member(join_host_port(self->host_, self->port_));
                   DuplexConnection::start(self->runtime_, *std::move(dialed), options,
                                           std::move(opened));
                 });

@@ -91,7 +91,8 @@ std::size_t DuplexConnection::on_data(std::string_view bytes) {
 }
 
 std::size_t DuplexConnection::handshake(std::string_view bytes) {
-  // A legacy server with compression writes an empty stream before it closes the connection.
+  // A goaktd declines with another byte, and a legacy server with compression writes an empty
+  // stream before it closes the connection.
   if (!bytes.starts_with(duplex::kVersion)) return fall_back(), 0;
   const auto frame = duplex::next_frame(bytes, duplex::kMaxHelloSize);
   if (!frame) return end(frame.error()), 0;
@@ -218,7 +219,7 @@ void DuplexConnection::retire() {
 
 void DuplexConnection::on_close(Status why) {
   const Error error = why ? Error(ErrorCode::connection_lost) : std::move(why).error();
-  if (error.code() == ErrorCode::connection_lost) fall_back();
+  if (error.code() == ErrorCode::connection_lost && !options_.is_known_goaktd) fall_back();
   end(error);
 }
 

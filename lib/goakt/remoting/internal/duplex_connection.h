@@ -27,6 +27,8 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
     // See duplex::Hello.
     std::uint64_t stream = 0;
     std::uint64_t attempt = 0;
+    // A goaktd says if it declines the protocol, so a handshake that just ends has failed.
+    bool is_known_goaktd = false;
   };
 
   // Gets the connection after the handshake, or null if the peer does not speak duplex.
