@@ -61,6 +61,9 @@ class Directory {
     return fail(ErrorCode::actor_not_found);
   }
 
+  // Returns true if messages that this node has sent to the name may still wait or travel.
+  virtual bool is_routing(std::string_view /*name*/) { return false; }
+
   // Returns true if the node, HOST:PORT, is a member of the cluster now.
   virtual bool is_member(std::string_view /*node*/) { return false; }
 

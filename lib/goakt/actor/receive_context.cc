@@ -188,7 +188,7 @@ Task<Status> ReceiveContext::send_when_room(Pid to, Message message) {
 namespace {
 
 // Returns true if messages by name go through the directory, given the result of the local search.
-// Around a move, the directory keeps messages from overtaking those to the other node.
+// Around a move or a start, the directory keeps messages from overtaking earlier ones.
 bool needs_directory(const Result<Pid>& local) {
   if (!local) return local.error().is(ErrorCode::actor_not_found);
   return internal::PidAccess::cell(*local)->has(internal::kDeparting | internal::kArrived);

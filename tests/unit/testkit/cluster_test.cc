@@ -210,6 +210,47 @@ TEST_CASE("a test cluster publishes the start of a relocation, as goaktd does") 
   CHECK((*events)->next().has_value());
 }
 
+struct Tick {};
+
+// Tells the actor "log" the next number every few milliseconds.
+class Ticker final : public goakt::Actor {
+  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
+    ctx.schedule(Tick{}, 5ms, "tick");
+  }
+
+  void tick(const Tick&, goakt::ReceiveContext& ctx) { ctx.tell("log", number(++last_)); }
+
+  std::int64_t last_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Ticker::begin, &Ticker::tick);
+};
+
+class NumberLog final : public goakt::Actor {
+  void add(const Number& m) { numbers_.push_back(m.value()); }
+
+  std::vector<std::int64_t>& numbers_;
+
+ public:
+  explicit NumberLog(std::vector<std::int64_t>* numbers) : numbers_(*numbers) {}
+
+  static constexpr auto handles = goakt::handlers(&NumberLog::add);
+};
+
+TEST_CASE("tells by name keep their order when their actor is relocated to the sender's node") {
+  std::vector<std::int64_t> numbers;
+  TestCluster cluster(1, {.nodes = 2},
+                      [&](goakt::Plugin& plugin) { plugin.actor<NumberLog>("log", {}, &numbers); });
+  cluster.node(0).spawn_on("log", "log", {.node = cluster.address(1)});
+  cluster.crash(1);
+  cluster.advance(9s);
+  cluster.node(0).spawn<Ticker>("ticker");
+  cluster.run_until([&] { return cluster.node_of("log").has_value(); });
+  cluster.advance(4s);
+  CHECK(numbers.size() > 100);
+  CHECK(std::ranges::is_sorted(numbers));
+}
+
 TEST_CASE("a partition separates nodes, which keep their actors, until it is healed") {
   TestCluster cluster(1, {}, box_office);
   spawn_echo(cluster, 0);

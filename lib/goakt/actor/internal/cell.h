@@ -54,7 +54,7 @@ enum Flag : std::uint32_t {
   kDeparting = 1u << 23,          // moves to another node, or has moved (departure.h)
   kStoppedForMove = 1u << 24,     // as kRestarting, but counts as running
   kMoved = 1u << 25,              // runs on another node; this cell forwards (forwarders.h)
-  kArrived = 1u << 26,            // has just moved here; earlier messages may be on their way
+  kArrived = 1u << 26,            // is new on this node; earlier messages may be on their way
   kDurable = 1u << 27,            // its state is kept in a database (durability.h)
   kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
   kGrain = 1u << 29,              // is activated by its messages (grain_lifecycle.h)

@@ -116,7 +116,6 @@ void apply_options(Cell& cell, SpawnRequest& request) {
   if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based)
     flags |= kCountPassivation;
   if (request.recipe.singleton) flags |= kSingleton;
-  if (request.recipe.arrival) flags |= kArrived;
   if (request.recipe.starts_async) flags |= kStartsAsync;
   if (const auto& kind = request.recipe.durable) {
     flags |= kDurable | kStartsAsync;
@@ -280,16 +279,19 @@ Status await_claim(System& system, const Reserved& reserved) {
   return claimed;
 }
 
-// The address of a new actor may have belonged to one that has moved away.
-void take_address(Cell& cell) {
+// The address of a new actor may have belonged to one that has moved away. Local senders use
+// the route of its name for as long as they could overtake earlier messages.
+void take_address(Cell& cell, bool has_moved) {
   // Longer than a route waits for messages that were sent to an earlier node.
   constexpr auto kArrivalTime = std::chrono::seconds(30);
-  cell.system->forwarders.forget(cell.name());
-  if (!cell.has(kArrived)) return;
-  cell.system->timers.after(kArrivalTime, [pid = pid_of(cell)] {
-    post(pid,
-         [](Cell& c) { c.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_relaxed); });
-  });
+  constexpr auto end_arrival = [](Cell& arrived) {
+    arrived.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_relaxed);
+  };
+  System& system = *cell.system;
+  system.forwarders.forget(cell.name());
+  // The actor is running, so a route that is idle now will hold no message.
+  if (!has_moved && !system.ports.directory->is_routing(cell.name())) return end_arrival(cell);
+  system.timers.after(kArrivalTime, [end_arrival, pid = pid_of(cell)] { post(pid, end_arrival); });
 }
 
 // Frees the name of an actor that has not started. If it was to move here, its messages go back.
@@ -342,10 +344,11 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
       return ActorChildCreated{path_of(*cell), path_of(parent), system.clock.wall()};
     });
   send_post_start(*cell);
-  cell->flags.fetch_or(kRunning, std::memory_order_relaxed);
+  cell->flags.fetch_or(has_cluster_name(*cell) ? kRunning | kArrived : std::uint32_t{kRunning},
+                       std::memory_order_relaxed);
   cell->flags.fetch_and(~std::uint32_t{kStarting}, std::memory_order_release);
   system.actor_started(*cell);
-  if (has_cluster_name(*cell)) take_address(*cell);
+  if (has_cluster_name(*cell)) take_address(*cell, arrival != nullptr);
   release_turn(*cell);
   return pid;
 }

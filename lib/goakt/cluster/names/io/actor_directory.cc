@@ -236,6 +236,11 @@ Status ActorDirectory::tell(std::string_view name, Message& message) {
   return route->send(message, false);
 }
 
+bool ActorDirectory::is_routing(std::string_view name) {
+  const auto names = this->names();
+  return names && names->routes().is_in_use(std::string(name));
+}
+
 bool ActorDirectory::is_member(std::string_view node) {
   const auto names = this->names();
   return names && names->resolver().registry().is_member(NodeAddress(node));

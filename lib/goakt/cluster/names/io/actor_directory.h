@@ -66,6 +66,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   Pid cached(std::string_view name) override;
   [[nodiscard]] Result<Pid> handle_of(std::string_view name) override;
   [[nodiscard]] Status tell(std::string_view name, Message& message) override;
+  bool is_routing(std::string_view name) override;
   bool is_member(std::string_view node) override;
   void forget_node(std::string_view node) override;
   void forget_name(std::string_view name) override;

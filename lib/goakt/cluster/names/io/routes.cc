@@ -72,6 +72,13 @@ Result<Pid> Routes::handle_of(const std::string& name) {
   });
 }
 
+bool Routes::is_in_use(const std::string& name) {
+  Shard& shard = shard_of(name);
+  MutexLock lock(shard.mutex);
+  const auto known = shard.routes.find(name);
+  return known != shard.routes.end() && !known->second->is_idle();
+}
+
 void Routes::schedule_sweep(Shard& shard) {
   const RemoteAccess& runtime = resolver_->runtime();
   runtime.at(runtime.clock().now() + kRouteSweepInterval, [weak = weak_from_this(), &shard] {

@@ -25,6 +25,8 @@ class Routes : public std::enable_shared_from_this<Routes> {
   [[nodiscard]] Result<std::shared_ptr<NamedRoute>> route_of(const std::string& name);
   // See Directory::handle_of. The handle has no state: it takes the current route of its name.
   [[nodiscard]] Result<Pid> handle_of(const std::string& name);
+  // Returns true if the name has a route that is not idle.
+  bool is_in_use(const std::string& name);
 
  private:
   // Senders to different names rarely share a lock. A sweep is scheduled while a shard has routes.
