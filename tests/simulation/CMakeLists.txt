@@ -67,8 +67,11 @@ endmacro()
 function(goakt_faulty_core name)
   cmake_parse_arguments(arg "" "" "FOLDERS;SOURCES;LINK" ${ARGN})
   set(lib ${PROJECT_SOURCE_DIR}/lib/goakt)
-  list(TRANSFORM arg_FOLDERS REPLACE ".+" "${lib}/\\0/*.cc")
-  file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${lib} ${arg_FOLDERS})
+  set(sources "")
+  if(arg_FOLDERS)
+    list(TRANSFORM arg_FOLDERS REPLACE ".+" "${lib}/\\0/*.cc")
+    file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${lib} ${arg_FOLDERS})
+  endif()
   add_library(faulty_${name} OBJECT EXCLUDE_FROM_ALL)
   foreach(source IN LISTS sources arg_SOURCES)
     set(file ${lib}/${source})
@@ -107,6 +110,7 @@ add_subdirectory(map)
 add_subdirectory(membership)
 add_subdirectory(moves)
 add_subdirectory(names)
+add_subdirectory(nodes)
 add_subdirectory(state)
 
 goakt_faulty_core(cluster FOLDERS cluster/store cluster/members cluster/names cluster/go cluster/placement
@@ -117,3 +121,6 @@ goakt_faulty_core(dmap FOLDERS dmap dmap/internal
 goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)
 # The linker takes the rest of the runtime from its library.
 goakt_faulty_core(state FOLDERS state SOURCES actor/internal/durability.cc LINK goakt_actor)
+goakt_faulty_core(nodes SOURCES actor/internal/pause.cc cluster/members/member_health.cc
+                  remoting/internal/message_requests.cc remoting/internal/system_messages.cc
+                  LINK goakt_testkit_cluster)

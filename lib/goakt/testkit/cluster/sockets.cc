@@ -20,12 +20,22 @@ class Sockets::End : public std::enable_shared_from_this<End> {
 
   Status send(std::string bytes) {
     if (!is_open_) return fail(ErrorCode::connection_lost);
+    if (is_broken_) return {};
+    World& world = sockets->world_;
+    const auto fate = world.connection_faults().on_write(sockets->machine_, to_, bytes);
+    channel_->stall(fate.stall);
+    if (fate.reset_after) bytes.resize(*fate.reset_after);
     channel_->send([to = peer, bytes = std::move(bytes)] {
       const auto end = to.lock();
       if (!end) return;
       end->unread_ += bytes;
       end->read();
     });
+    if (!fate.reset_after) return {};
+    is_broken_ = true;
+    send_end(true);
+    sockets->post(world.latency(),
+                  [self = shared_from_this()] { self->finish(fail(ErrorCode::connection_lost)); });
     return {};
   }
 
@@ -38,7 +48,8 @@ class Sockets::End : public std::enable_shared_from_this<End> {
     }
   }
 
-  // The peer gets the bytes that were sent before.
+  // The peer gets the bytes that were sent before. This also serves for Transport::reset(), which
+  // cannot recall the bytes that a proxy has.
   void close() {
     if (!std::exchange(is_open_, false)) return;
     send_end(false);
@@ -74,6 +85,7 @@ class Sockets::End : public std::enable_shared_from_this<End> {
   std::shared_ptr<Channel> channel_;
   std::string unread_;
   bool is_open_ = true;
+  bool is_broken_ = false;  // the reset has not reached this end yet
 };
 
 class Sockets::Stream final : public remoting::Transport {
@@ -132,7 +144,8 @@ void Sockets::dial(const std::string& host, std::uint16_t port,
                    net::Function<void(Result<std::unique_ptr<remoting::Transport>>)> done) {
   auto connect = [this, address = join_host_port(host, port), done = std::move(done)]() mutable {
     const auto found = listeners_.find(address);
-    if (found == listeners_.end())
+    if (found == listeners_.end() ||
+        world_.connection_faults().refuses_dial(machine_, found->second->machine_))
       return done(fail(ErrorCode::unreachable, address + ": connection refused"));
     Sockets& other = *found->second;
     if (!world_.are_connected(machine_, other.machine_)) {

@@ -79,10 +79,17 @@ void Channel::send(World::Task task) {
   world_.after(world_.latency(), [self = shared_from_this()] { self->arrive(); });
 }
 
+void Channel::stall(Duration time) {
+  stalled_until_ = std::max(stalled_until_, world_.clock().now() + time);
+}
+
 // There is one call for each task, but it takes the oldest, so that they keep their order.
 void Channel::arrive() {
-  if (!deliver_now() && !tasks_.empty())
-    world_.after_heal([self = shared_from_this()] { self->arrive(); });
+  const auto again = [self = shared_from_this()] { self->arrive(); };
+  if (const TimePoint now = world_.clock().now(); now < stalled_until_)
+    world_.after(stalled_until_ - now, again);
+  else if (!deliver_now() && !tasks_.empty())
+    world_.after_heal(again);
 }
 
 bool Channel::deliver_now() {

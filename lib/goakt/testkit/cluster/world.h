@@ -12,7 +12,9 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -27,6 +29,25 @@ namespace goakt::testkit {
 using Machine = std::size_t;
 // Has the store of names and the database.
 inline constexpr Machine kServers = std::numeric_limits<Machine>::max();
+
+// Decides what goes wrong with the connections between two nodes. This class lets nothing go wrong.
+class ConnectionFaults {
+ public:
+  struct Write {
+    Duration stall = {};  // delays these bytes and all that follow them
+    // Only so many of the bytes arrive, and then the connection is reset. A stall delays the reset
+    // for the receiver, but not for the sender.
+    std::optional<std::size_t> reset_after = {};
+  };
+
+  virtual ~ConnectionFaults() = default;
+
+  virtual bool refuses_dial(Machine /*from*/, Machine /*to*/) { return false; }
+
+  virtual Write on_write(Machine /*from*/, Machine /*to*/, std::string_view /*bytes*/) {
+    return {};
+  }
+};
 
 // Runs the turns of several seeded actor systems, and the events between them, on one clock. The
 // seed decides which of those that are due comes next. Turns take no time.
@@ -64,6 +85,12 @@ class World {
 
   void after_heal(Task task) { held_.push_back(std::move(task)); }
 
+  ConnectionFaults& connection_faults() const { return *connection_faults_; }
+
+  void set_connection_faults(std::shared_ptr<ConnectionFaults> faults) {
+    connection_faults_ = std::move(faults);
+  }
+
   // Drops all tasks, also later ones.
   void close();
 
@@ -79,6 +106,7 @@ class World {
   std::multimap<TimePoint, Task> events_;
   std::set<std::pair<Machine, Machine>> cut_;
   std::vector<Task> held_;
+  std::shared_ptr<ConnectionFaults> connection_faults_ = std::make_shared<ConnectionFaults>();
   bool is_closed_ = false;
 };
 
@@ -89,6 +117,8 @@ class Channel : public std::enable_shared_from_this<Channel> {
   Channel(World& world, Machine from, Machine to) : world_(world), from_(from), to_(to) {}
 
   void send(World::Task task);
+  // Lets no task pass for that time.
+  void stall(Duration time);
   // Runs the oldest task without its latency. Returns false if there is none, or if it cannot pass.
   bool deliver_now();
   // Drops all tasks, also later ones.
@@ -101,6 +131,7 @@ class Channel : public std::enable_shared_from_this<Channel> {
   const Machine from_;
   const Machine to_;
   std::deque<World::Task> tasks_;
+  TimePoint stalled_until_ = TimePoint::min();
   bool is_closed_ = false;
 };
 

@@ -1,0 +1,31 @@
+# The test runs a short sweep. To run a longer one:
+#   build/release/tests/test_sim_nodes --sweep 5000
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
+goakt_simulation(nodes LINK testkit/cluster SWEEP 100)
+target_link_libraries(goakt_simulation_nodes PRIVATE goakt_testkit_cluster)
+
+# Connections that break.
+set(receiver remoting/internal/message_requests.cc)
+goakt_planted_fault(older-connection-accepted ${receiver}
+  "stream.attempt != request.source->attempt" "false")
+goakt_planted_fault(system-message-not-sent-again remoting/internal/system_messages.cc
+  "read.error().is(ErrorCode::invalid_argument)" "true")
+
+# Bounded mailboxes.
+goakt_planted_fault(full-mailbox-stops-the-stream ${receiver}
+  "request.source == nullptr" "tells == Tells::first_sent")
+goakt_planted_fault(tell-passes-the-backlog ${receiver}
+  "congested == stream.returned.end()" "true")
+goakt_planted_fault(returned-tell-forgotten ${receiver}
+  "returned.push_back(i)" "i % 16 == 15 ? void() : returned.push_back(i)")
+
+# The pause, and progress while a fault lasts.
+goakt_planted_fault(pause-holds-no-actor actor/internal/pause.cc
+  "(cell.masked & kMaskPaused) != 0" "true")
+goakt_planted_fault(member-without-session-works cluster/members/member_health.cc
+  "MemberHealth::no_session" "MemberHealth::working")
+
+goakt_fault_tests(nodes LINK faulty_nodes)
+# The libraries have these sources in unity files, of which the program needs the rest. The linker
+# keeps the first definition, which is the faulty one.
+target_link_options(test_sim_nodes_faults PRIVATE LINKER:--allow-multiple-definition)
