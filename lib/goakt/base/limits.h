@@ -15,6 +15,7 @@
   X(dead_letter_receivers, evicted) \
   X(subscriber_events, evicted) \
   X(open_asks, refused) \
+  X(router_messages, refused) \
   X(forwarders, evicted) \
   X(unused_handles, evicted) \
   X(handles, refused) \
@@ -57,6 +58,7 @@
   X(gossip_packets, refused) \
   X(etcd_requests, refused) \
   X(map_size, refused) \
+  X(map_former_members, evicted) \
   X(map_connections, refused) \
   X(map_open_requests, delayed) \
   X(map_incomplete_requests, refused) \

@@ -164,6 +164,7 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
     return std::any_of(members.begin(), members.end(),
                        [&](const MemberRecord& member) { return member.name == name; });
   };
+  core_.limit_departed();
   for (const MemberRecord& member : previous) {
     if (core_.find(member.id) != nullptr) continue;
     core_.departed[member.name] = member.id;

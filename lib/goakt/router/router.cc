@@ -3,6 +3,7 @@
 #include "goakt/actor/held_message.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/hash.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/random.h"
 
 #include <algorithm>
@@ -237,7 +238,7 @@ Pid RouterBase::owner_of(std::string_view key) const {
 
 void RouterBase::start_race(ReceiveContext& ctx, Duration within, Duration interval) {
   if (!require_copyable(ctx)) return;
-  if (races_.size() == kMaxRaces)
+  if (at_limit(Limit::router_messages, races_.size() == kMaxRaces))
     return ctx.reject(
         Error(ErrorCode::mailbox_full).with_hint("too many messages wait for routees"));
   std::vector<Pid> order = candidates();

@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>
@@ -329,6 +330,23 @@ TEST_CASE("a backup takes more than its owner would, but not without bound") {
       if (cluster.request(member, {"dm.putentry", kMap, name, entry}).is_error()) ++refused;
   }
   CHECK(refused == 12);
+}
+
+TEST_CASE("a member forgets former members, however many come and go") {
+  MapCluster cluster(small_map());
+  cluster.add(kFirst);
+  put_keys(cluster, 5);
+  const auto before = times_reached(Limit::map_former_members);
+  for (int i = 0; i < 4'200; ++i) {
+    const std::string name = "127.0.0.2:" + std::to_string(i + 1);
+    cluster.member(kFirst).set_members({MemberRecord::make(name, INT64_MAX / 2 + i, "{}")});
+    cluster.run();
+  }
+  // The table has shrunk, or else each further member would find it full.
+  CHECK(times_reached(Limit::map_former_members) == before + 1);
+  cluster.member(kFirst).set_members({});
+  cluster.advance(3s);
+  CHECK(missing(cluster, kFirst, 5) == 0);
 }
 
 }  // namespace dmap_member_test

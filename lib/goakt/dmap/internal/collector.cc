@@ -1,6 +1,7 @@
 #include "goakt/dmap/internal/collector.h"
 
 #include "goakt/dmap/hash.h"
+#include "goakt/dmap/internal/former_members.h"
 #include "goakt/dmap/internal/replies.h"
 
 #include <algorithm>
@@ -33,6 +34,7 @@ Task<bool> Collector::identify(MemberRecord member) {
   const auto reply = co_await core_.ask(member.name, "goaktd.ping");
   if (!reply) co_return true;
   const bool is_go = is_unknown_command(*reply);
+  limit_former_members(native_, core_.members);
   // Members of both kinds respond with other errors while they start.
   if (is_go || !reply->is_error()) native_[member.id] = !is_go;
   if (has_go_members())

@@ -1,8 +1,10 @@
 #include "goakt/dmap/internal/core.h"
 
 #include "goakt/base/limits.h"
+#include "goakt/dmap/internal/former_members.h"
 
 #include <algorithm>
+#include <unordered_set>
 #include <utility>
 
 namespace goakt::dmap::internal {
@@ -44,6 +46,15 @@ bool Core::is_alive(const MemberRecord& member) const noexcept {
   return std::none_of(members.begin(), members.end(), [&](const MemberRecord& present) {
     return present.name == member.name && present.birthdate > member.birthdate;
   });
+}
+
+void Core::limit_departed() {
+  if (!at_limit(Limit::map_former_members, departed.size() >= kMaxFormerMembers)) return;
+  std::unordered_set<std::uint64_t> listed;
+  for (const Route& one : table->routes)
+    for (const auto* holders : {&one.owners, &one.backups})
+      for (const MemberRecord& member : *holders) listed.insert(member.id);
+  std::erase_if(departed, [&](const auto& entry) { return !listed.contains(entry.second); });
 }
 
 bool Core::is_holder(std::size_t partition, CopyKind kind) const {

@@ -65,6 +65,9 @@ class Core {
   // Also returns true for a member that only the coordinator knows yet, because gossip takes time.
   bool is_alive(const MemberRecord& member) const noexcept;
 
+  // If `departed` is full, removes the members that the routing table does not list any more.
+  void limit_departed();
+
   // Returns null if no member that is alive has this id.
   const MemberRecord* find(std::uint64_t id) const noexcept;
 

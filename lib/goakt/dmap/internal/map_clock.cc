@@ -1,5 +1,7 @@
 #include "goakt/dmap/internal/map_clock.h"
 
+#include "goakt/dmap/internal/former_members.h"
+
 #include <algorithm>
 #include <chrono>
 
@@ -29,6 +31,7 @@ void MapClock::read(std::uint64_t member, const Reply& reply, TimePoint asked,
   if (reply.items.size() != 2 || !std::all_of(reply.items.begin(), reply.items.end(), is_valid))
     return;
   const TimePoint now = clock_.now();
+  limit_former_members(starts_, members);
   TimePoint& start = starts_.try_emplace(member, now).first->second;
   start = std::min<TimePoint>(start, now - std::chrono::milliseconds(reply.items[1].integer));
   const MemberRecord* const longest = reference(members);
