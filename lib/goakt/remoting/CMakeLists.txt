@@ -1,2 +1,4 @@
 find_package(Protobuf REQUIRED)
-goakt_component(NAME remoting DEPENDS actor duplex wire net EXTERNAL protobuf::libprotobuf)
+file(GLOB sources CONFIGURE_DEPENDS *.cc internal/*.cc internal/handlers/*.cc)
+goakt_component(NAME remoting DEPENDS actor duplex wire net SOURCES ${sources}
+                EXTERNAL protobuf::libprotobuf)

@@ -125,8 +125,7 @@ tl::expected<std::string, ProblemDetails> find_current_node(const Request& reque
     const auto other = node.find_other_node(request.actor);
     if (!other) return problem(other.error());
     if (*other) return **other;
-    if (!node.find(request.actor))
-      return problem(errors::actor_not_found(request.actor));
+    if (!node.find(request.actor)) return problem(errors::actor_not_found(request.actor));
     return std::string();
   }
   const auto found = peer_of(request, node).ask(wire::FindActor{request.actor});

@@ -5,9 +5,9 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/problem/ask_outcome.h"
-#include "goakt/remoting/internal/async_request.h"
+#include "goakt/remoting/internal/handlers/async_request.h"
+#include "goakt/remoting/internal/handlers/pending_ask.h"
 #include "goakt/remoting/internal/payloads.h"
-#include "goakt/remoting/internal/pending_ask.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 #include "goakt/wire/durations.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/remoting/internal/spawn_redirect.h"
+#include "goakt/remoting/internal/handlers/spawn_redirect.h"
 
 #include "goakt/base/address.h"
 #include "goakt/remoting/client.h"

@@ -1,4 +1,4 @@
-#include "goakt/remoting/internal/async_request.h"
+#include "goakt/remoting/internal/handlers/async_request.h"
 
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote.h"

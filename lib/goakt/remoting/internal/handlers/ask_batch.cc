@@ -1,4 +1,4 @@
-#include "goakt/remoting/internal/ask_batch.h"
+#include "goakt/remoting/internal/handlers/ask_batch.h"
 
 #include "goakt/base/address.h"
 #include "goakt/base/checked_time.h"

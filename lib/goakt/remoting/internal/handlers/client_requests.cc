@@ -4,8 +4,8 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/remoting/internal/client_permissions.h"
+#include "goakt/remoting/internal/handlers/pending_ask.h"
 #include "goakt/remoting/internal/payloads.h"
-#include "goakt/remoting/internal/pending_ask.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 
 #include <internal/client.pb.h>

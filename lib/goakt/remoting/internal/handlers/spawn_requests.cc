@@ -5,7 +5,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/actor_spec.h"
-#include "goakt/remoting/internal/spawn_redirect.h"
+#include "goakt/remoting/internal/handlers/spawn_redirect.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 #include "goakt/remoting/placement_handler.h"
 #include "goakt/wire/durations.h"
