@@ -1,122 +1,59 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/task.h"
+#include "goakt/base/thread_role.h"
 
-#include <coroutine>
-#include <map>
-#include <memory>
-#include <optional>
-#include <unordered_set>
+#include <concepts>
+#include <functional>
+#include <type_traits>
 #include <utility>
-#include <vector>
 
-namespace goakt::coro {
+namespace goakt {
 
-// The result of something that is in progress. `co_await` waits for it. Destroying it does not end
-// what is in progress. Must not outlive the Executor's coroutines, in whose frames it belongs.
-template <class T>
-class [[nodiscard]] Pending {
+// Runs a task after a delay, and never before the call returns. Tasks run one at a time, those with
+// the same time in the order of the calls. A handle that is cheap to copy. Thread-safe.
+class Executor {
  public:
-  struct State {
-    std::optional<T> value;
-    std::coroutine_handle<> waiting;
-  };
+  // Accepts no tasks.
+  Executor() = default;
 
-  explicit Pending(std::shared_ptr<State> state) : state_(std::move(state)) {}
+  template <class Post>
+    requires(!std::same_as<Post, Executor> &&
+             std::is_invocable_v<Post&, Duration, std::function<void()>>)
+  Executor(Post post) : post_(std::move(post)) {}  // NOLINT(google-explicit-constructor)
 
-  Pending(Pending&&) noexcept = default;
-  Pending& operator=(Pending&&) = delete;
-
-  ~Pending() {
-    if (state_) state_->waiting = nullptr;
+  void operator()(Duration delay, std::function<void()> task) const {
+    post_(delay, std::move(task));
   }
 
-  bool await_ready() const noexcept { return state_->value.has_value(); }
+  // Returns the same executor with the permission to borrow threads: short work that is due at once
+  // may run on the thread that brings it. That thread has at least this role meanwhile.
+  Executor inlined(ThreadRole role = ThreadRole::application) const {
+    Executor copy = *this;
+    copy.is_inlined_ = true;
+    copy.role_ = role;
+    return copy;
+  }
 
-  void await_suspend(std::coroutine_handle<> waiting) { state_->waiting = waiting; }
+  bool is_inlined() const { return is_inlined_; }
 
-  T await_resume() { return std::move(*state_->value); }
+  ThreadRole role() const { return role_; }
 
  private:
-  std::shared_ptr<State> state_;
+  std::function<void(Duration, std::function<void()>)> post_;
+  bool is_inlined_ = false;
+  ThreadRole role_ = ThreadRole::application;
 };
 
-// Runs the coroutines of a protocol core, one at a time, on the threads of its callers. Destroys
-// those that have not ended.
-class Executor : public std::enable_shared_from_this<Executor> {
- public:
-  explicit Executor(Clock& clock) : clock_(clock) {}
+using PostTask = Executor;
 
-  ~Executor() { close(); }
+// Calls `task` at that interval until the executor drops its tasks.
+inline void post_repeatedly(const Executor& executor, Duration interval,
+                            std::function<void()> task) {
+  executor(interval, [executor, interval, task = std::move(task)] {
+    task();
+    post_repeatedly(executor, interval, task);
+  });
+}
 
-  Executor(const Executor&) = delete;
-  Executor& operator=(const Executor&) = delete;
-
-  // Destroys all coroutines. What they refer to must still exist.
-  void close();
-
-  // Runs the task until it waits for the first time.
-  void start(Task<> task);
-
-  // The same, with its result.
-  template <class T>
-  Pending<T> spawn(Task<T> task) {
-    auto state = std::make_shared<typename Pending<T>::State>();
-    start(deliver(*this, std::move(task), state));
-    return Pending<T>(std::move(state));
-  }
-
-  // Provides the result of a Pending.
-  template <class T>
-  void complete(typename Pending<T>::State& state, T value) {
-    state.value.emplace(std::move(value));
-    if (state.waiting) wake(std::exchange(state.waiting, nullptr));
-  }
-
-  // The coroutine continues in the next run().
-  void wake(std::coroutine_handle<> waiting) { ready_.push_back(waiting); }
-
-  // Continues all coroutines that do not have to wait any more. Every input must end with it. Does
-  // nothing if it is called by a coroutine.
-  void run();
-
-  // co_await sleep(duration) continues at the first run() after that time.
-  auto sleep(Duration duration) {
-    struct Sleep {
-      Executor& executor;
-      TimePoint until;
-
-      bool await_ready() const noexcept { return false; }
-
-      void await_suspend(std::coroutine_handle<> waiting) {
-        executor.timers_.emplace(until, waiting);
-      }
-
-      void await_resume() const noexcept {}
-    };
-
-    return Sleep{*this, clock_.now() + duration};
-  }
-
- private:
-  struct Root;
-
-  template <class T>
-  static Task<> deliver(Executor& executor, Task<T> task,
-                        std::shared_ptr<typename Pending<T>::State> state) {
-    executor.complete<T>(*state, co_await task);
-  }
-
-  static Root run_root(Executor& executor, Task<> task);
-
-  Clock& clock_;
-  // Not a deque, which allocates when it is created: each lookup of a route has an executor.
-  std::vector<std::coroutine_handle<>> ready_;
-  std::multimap<TimePoint, std::coroutine_handle<>> timers_;
-  // The frames of the coroutines that were started and have not ended.
-  std::unordered_set<void*> roots_;
-  bool is_running_ = false;
-};
-
-}  // namespace goakt::coro
+}  // namespace goakt

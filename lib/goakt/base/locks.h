@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/executor.h"
+#include "goakt/base/scope.h"
 
 #include <coroutine>
 #include <cstddef>
@@ -36,7 +36,7 @@ class Locks {
     std::uint64_t number_;
   };
 
-  explicit Locks(Executor& executor) : executor_(executor) {}
+  explicit Locks(Scope& scope) : scope_(scope) {}
 
   bool is_free(std::uint64_t number) const { return locks_.find(number) == locks_.end(); }
 
@@ -94,14 +94,14 @@ class Locks {
     std::size_t admitted = 0;
     while (admitted < lock.waiting.size() && admits(lock, lock.waiting[admitted].mode)) {
       hold(lock, lock.waiting[admitted].mode);
-      executor_.wake(lock.waiting[admitted++].coroutine);
+      scope_.wake(lock.waiting[admitted++].coroutine);
     }
     lock.waiting.erase(lock.waiting.begin(),
                        lock.waiting.begin() + static_cast<std::ptrdiff_t>(admitted));
     if (lock.holders == 0) locks_.erase(at);
   }
 
-  Executor& executor_;
+  Scope& scope_;
   // Only those that are held.
   std::unordered_map<std::uint64_t, Lock> locks_;
 };

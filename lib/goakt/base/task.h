@@ -27,7 +27,7 @@ struct TaskResult<void> {
 };
 
 // A coroutine of a protocol core. `co_await` starts it and waits for its result;
-// Executor::spawn() starts it without waiting. Destroying it destroys the suspended coroutine.
+// Scope::spawn() starts it without waiting. Destroying it destroys the suspended coroutine.
 template <class T = void>
 class [[nodiscard]] Task {
  public:

@@ -2,7 +2,7 @@
 
 #include "goakt/base/task_queue.h"
 
-#include <utility>
+#include <functional>
 
 namespace goakt {
 
@@ -18,20 +18,13 @@ TaskThread::~TaskThread() {
   stop();
 }
 
-PostTask TaskThread::poster() const {
+Executor TaskThread::executor() const {
   return std::bind_front(&Queue::add, queue_);
 }
 
 void TaskThread::stop() {
   queue_->stop();
   if (thread_.joinable()) thread_.join();
-}
-
-void post_repeatedly(PostTask post, Duration interval, std::function<void()> task) {
-  post(interval, [post, interval, task = std::move(task)] {
-    task();
-    post_repeatedly(post, interval, task);
-  });
 }
 
 }  // namespace goakt

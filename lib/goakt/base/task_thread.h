@@ -1,19 +1,14 @@
 #pragma once
 
-#include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/thread_role.h"
 
-#include <functional>
 #include <memory>
 #include <thread>
 
 namespace goakt {
 
-// Runs a task after a delay, and never before it returns. Tasks run one at a time, those with the
-// same time in the order of the calls. Thread-safe.
-using PostTask = std::function<void(Duration delay, std::function<void()> task)>;
-
-// An executor with one thread, which several strands can share.
+// The thread of an executor, which several strands can share.
 class TaskThread {
  public:
   // `name` must be a literal.
@@ -24,7 +19,10 @@ class TaskThread {
   TaskThread& operator=(const TaskThread&) = delete;
 
   // The result may be used for longer than this object. It drops its tasks then.
-  PostTask poster() const;
+  Executor executor() const;
+
+  Executor poster() const { return executor(); }
+
   // Waits for the running task and drops the others. Must not be called by a task.
   void stop();
 
@@ -34,8 +32,5 @@ class TaskThread {
   const std::shared_ptr<Queue> queue_;
   std::thread thread_;
 };
-
-// Calls `task` at that interval until `post` drops its tasks.
-void post_repeatedly(PostTask post, Duration interval, std::function<void()> task);
 
 }  // namespace goakt

@@ -39,8 +39,8 @@ static_assert((kRoundsToIsolate - 1) * kLinkInterval > kLinkReportTime);
 struct SessionTimes {
   Duration ttl;
 
-  // The interval of Registry::tick(), and the delay before a failed request is repeated.
-  constexpr Duration tick() const { return ttl / 20; }
+  // The delay before a failed request is repeated, and between two steps of the audit.
+  constexpr Duration retry_delay() const { return ttl / 20; }
 
   constexpr Duration renew_after() const { return ttl / 3; }
 
@@ -60,9 +60,9 @@ struct SessionTimes {
 
 inline constexpr SessionTimes kExampleTimes{std::chrono::seconds(10)};
 // A renewal may fail once without a pause.
-static_assert(2 * kExampleTimes.renew_after() + kExampleTimes.tick() < kExampleTimes.pause_after());
-// The tick that pauses the actors comes before another node can take their names.
-static_assert(kExampleTimes.pause_after() + kExampleTimes.tick() < kExampleTimes.safe_for());
+static_assert(2 * kExampleTimes.renew_after() + kExampleTimes.retry_delay() < kExampleTimes.pause_after());
+// The actors pause before another node can take their names.
+static_assert(kExampleTimes.pause_after() < kExampleTimes.safe_for());
 static_assert(kExampleTimes.safe_for() < kExampleTimes.repair_time());
 // The session of a crashed process at the same address expires while its successor waits.
 static_assert(kExampleTimes.ttl < kExampleTimes.start_timeout());
@@ -74,12 +74,12 @@ inline constexpr Duration kInDoubtInterval = std::chrono::seconds(5);
 // If the store has no watch, a node reads its records in rounds, which begin at most this often.
 inline constexpr Duration kAuditInterval = std::chrono::seconds(5);
 // The map loses records when its members change. For kUnsettledTime afterwards, a round takes
-// kAuditTicks; otherwise a tick reads at most kSettledReads records, however many there are.
+// kAuditSteps; otherwise a step reads at most kSettledReads records, however many there are.
 inline constexpr Duration kUnsettledTime = std::chrono::seconds(60);
-inline constexpr std::size_t kAuditTicks = 10;
+inline constexpr std::size_t kAuditSteps = 10;
 inline constexpr std::size_t kSettledReads = 32;
-// A comparison of all records yields after this many records, so that it does not delay the lease.
-inline constexpr std::size_t kComparisonsPerTick = 100'000;
+// A comparison of all records pauses after this many records, so that claims and lookups continue.
+inline constexpr std::size_t kComparisonsPerStep = 100'000;
 
 // The lifetime of a cached name if the store has no watch, and if it has one. Moves are announced
 // by their source and not by the store, and an announcement can be lost.

@@ -63,7 +63,7 @@ class Member::Impl {
   Impl(const Config& config, MemberRecord self, Peers& peers, Clock& clock)
       : core_(config, std::move(self), peers, clock) {}
 
-  ~Impl() { core_.executor->close(); }
+  ~Impl() { core_.scope->close(); }
 
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
@@ -120,7 +120,7 @@ class Member::Impl {
   KeyService keys_{core_, collector_};
   Balancer balancer_{core_, collector_, [this](std::uint64_t signature) {
                        if (signature != acknowledged_)
-                         core_.executor->start(acknowledge(signature));
+                         core_.scope->start(acknowledge(signature));
                      }};
   Coordinator coordinator_{
       core_,
@@ -181,7 +181,7 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
         has_name(previous, member.name) ? TableReason::node_update : TableReason::node_join,
         member);
   }
-  core_.executor->run();
+  core_.scope->run();
 }
 
 void Member::Impl::on_member_changed(TableReason reason, const MemberRecord& member) {
@@ -207,7 +207,7 @@ void Member::Impl::start() {
   set_members(std::vector<MemberRecord>(core_.members));
   if (core_.is_coordinator()) coordinator_.request(TableReason::bootstrap, core_.self.name);
   next_fetch_ = core_.clock.now() + kFetchInterval;
-  core_.executor->run();
+  core_.scope->run();
 }
 
 void Member::Impl::tick() {
@@ -228,7 +228,7 @@ void Member::Impl::tick() {
     remove_expired(partition.backup, wall);
     next_expiry_ = (next_expiry_ + 1) % core_.partitions.size();
   }
-  core_.executor->run();
+  core_.scope->run();
 }
 
 bool Member::Impl::execute(const Arguments& arguments, std::string& reply, const Later& later,
@@ -240,8 +240,8 @@ bool Member::Impl::execute(const Arguments& arguments, std::string& reply, const
   // Cannot fail, since the request has just been encoded.
   (void)parse_request(request->bytes, request->arguments);
   if (caller != nullptr) request->caller = caller;
-  core_.executor->start(serve(request));
-  core_.executor->run();
+  core_.scope->start(serve(request));
+  core_.scope->run();
   if (request->is_answered) {
     reply += request->reply;
     return true;
@@ -324,7 +324,7 @@ Pending<bool> Member::Impl::wait_for_change() {
 
 void Member::Impl::continue_waiting() {
   for (const auto& waiting : std::exchange(waiting_, {}))
-    core_.executor->complete<bool>(*waiting, true);
+    core_.scope->complete<bool>(*waiting, true);
 }
 
 Task<std::string> Member::Impl::remove_keys(const Arguments& arguments) {
@@ -377,7 +377,7 @@ void Member::Impl::ask_for_table() {
   next_fetch_ = core_.clock.now() + kFetchInterval;
   // A coordinator that was frozen does not know that another one has replaced its table. With
   // different tables, no member gets to acknowledge one. An outdated epoch makes it send its own.
-  core_.executor->start(core_.is_ready() ? acknowledge(kNoEpoch) : fetch_table());
+  core_.scope->start(core_.is_ready() ? acknowledge(kNoEpoch) : fetch_table());
 }
 
 Task<> Member::Impl::fetch_table() {
@@ -450,8 +450,8 @@ void Member::Impl::publish(const std::string& event) {
 
 void Member::Impl::leave(Duration timeout, std::function<void()> done) {
   core_.is_leaving = true;
-  core_.executor->start(finish_leave(core_.clock.now() + timeout, std::move(done)));
-  core_.executor->run();
+  core_.scope->start(finish_leave(core_.clock.now() + timeout, std::move(done)));
+  core_.scope->run();
 }
 
 bool Member::Impl::is_released() const {
@@ -478,14 +478,14 @@ Task<> Member::Impl::finish_leave(TimePoint limit, std::function<void()> done) {
         if (reply && (is_unknown_command(*reply) || reply->is_error(kNoSuccessor))) break;
       }
     }
-    co_await core_.executor->sleep(std::chrono::milliseconds(50));
+    co_await core_.scope->sleep(std::chrono::milliseconds(50));
   }
   done();
 }
 
 void Member::Impl::hand_over(Duration timeout, std::function<void()> done) {
-  core_.executor->start(finish_hand_over(core_.clock.now() + timeout, std::move(done)));
-  core_.executor->run();
+  core_.scope->start(finish_hand_over(core_.clock.now() + timeout, std::move(done)));
+  core_.scope->run();
 }
 
 Task<> Member::Impl::finish_hand_over(TimePoint limit, std::function<void()> done) {

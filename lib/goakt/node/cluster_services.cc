@@ -20,6 +20,7 @@
 #include "goakt/node/hosting.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <chrono>
@@ -196,8 +197,10 @@ void ClusterServices::create_registry() {
       std::bind_front(&ActorPause::set_deadline, pause_, ActorPause::Reason::store);
   options.on_suspended = [this] {
     log_.error("the store of names does not respond; actors wait until it does");
-    has_announced_store_ = false;
-    if (!environment_.resolver) environment_.members->announce_store({});
+    environment_.bulk(Duration::zero(), [this] {
+      has_announced_store_ = false;
+      if (!environment_.resolver) environment_.members->announce_store({});
+    });
   };
   options.on_resumed = [this] { log_.info("the store of names responds again; actors continue"); };
   options.on_lost = [this](const std::string& name) {
@@ -214,7 +217,7 @@ void ClusterServices::create_registry() {
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
     options.trusts_gossip = true;
   }
-  registry_ = cluster::Registry::create(*environment_.store, clock_, std::move(options));
+  registry_ = cluster::Registry::create(*environment_.store, clock_, environment_.control, environment_.bulk, std::move(options));
 }
 
 // Tells the other members in which store this node registers names, once it has a session there.
@@ -269,8 +272,7 @@ Status ClusterServices::await_resolver() {
 }
 
 Status ClusterServices::await_lease() {
-  post_repeatedly(environment_.control, registry_->tick_interval(), [this] {
-    registry_->tick();
+  post_repeatedly(environment_.bulk, cluster::SessionTimes{environment_.session_ttl}.retry_delay(), [this] {
     if (!has_announced_store_) announce_store();
   });
   // The registry has a timeout of its own.
@@ -370,6 +372,7 @@ std::vector<Pid> ClusterServices::singletons() const {
 }
 
 void ClusterServices::halt() {
+  is_halted_ = true;
   pause_->set_deadline(ActorPause::Reason::halted, TimePoint::min());
 }
 
@@ -400,7 +403,7 @@ void ClusterServices::close() {
   grains_->close();
   const auto released = begin_call<void>([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();
-  while (!has_outcome(released) && clock_.now() - begun < kReleaseTimeout)
+  while (!is_halted_ && !has_outcome(released) && clock_.now() - begun < kReleaseTimeout)
     sleep_between_polls(clock_, begun);
   directory_->close();
   registry_->close();

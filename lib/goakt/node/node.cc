@@ -232,6 +232,7 @@ Node::~Node() {
   if (datacenters_) datacenters_->stop();
   // The services and the split-brain resolver report to the event log until then.
   services_->close();
+  if (bulk_) bulk_->stop();
   if (control_) control_->stop();
   if (cluster_) cluster_->stop();
 }

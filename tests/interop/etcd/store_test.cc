@@ -3,6 +3,7 @@
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/unit/cluster_core/store_contract.h"
+#include "goakt/base/task_thread.h"
 
 #include <doctest/doctest.h>
 
@@ -233,8 +234,10 @@ TEST_CASE("100,000 names are claimed, and listed while etcd deletes its history"
   etcd::EtcdServer own;
   const std::string keys = prefix();
   EtcdStore store(own.options(), keys);
+  const TaskThread control("control", ThreadRole::control);
+  const TaskThread bulk("bulk", ThreadRole::shared);
   const auto registry =
-      Registry::create(store, SystemClock::instance(),
+      Registry::create(store, SystemClock::instance(), control.executor(), bulk.executor(),
                        {.node = "10.0.0.1:1", .birthdate = SystemClock::instance().wall()});
   REQUIRE(wait<void>([&](auto done) { registry->start(done); }));
   for (int begin = 0; begin < kNames; begin += kWave) {
@@ -313,12 +316,14 @@ TEST_CASE("of two nodes that claim 200 names at once, exactly one gets each name
     Node(const std::string& keys, const std::string& name)
         : address(name + ":1"), store(options(), keys) {
       registry = Registry::create(
-          store, SystemClock::instance(),
+          store, SystemClock::instance(), control.executor(), bulk.executor(),
           {.node = NodeAddress(address), .birthdate = SystemClock::instance().wall()});
     }
 
     std::string address;
     EtcdStore store;
+    TaskThread control{"control", ThreadRole::control};
+    TaskThread bulk{"bulk", ThreadRole::shared};
     std::shared_ptr<Registry> registry;
   };
 

@@ -298,10 +298,6 @@ void Node::run_timers(TimePoint now) {
     map_calls_.extract(map_calls_.begin())
         .mapped()
         .done(goakt::fail(goakt::ErrorCode::request_timeout));
-  if (now >= next_registry_tick_) {
-    next_registry_tick_ = now + registry().tick_interval();
-    registry().tick();
-  }
   if (!has_started_) continue_start();
   if (options_.uses_etcd && relocator_) announce_store();
 }

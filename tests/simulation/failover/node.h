@@ -142,7 +142,6 @@ class Node final : public Machine {
   std::map<std::string, std::uint64_t> own_counters_;
   int open_spawns_ = 0;
   TimePoint next_tick_{};
-  TimePoint next_registry_tick_{};
   bool has_searched_ = false;
   bool is_starting_ = false;
   bool has_started_ = false;

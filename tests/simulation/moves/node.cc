@@ -65,9 +65,8 @@ void Node::stream_closed(TimePoint, StreamId stream, const std::string&) {
 }
 
 void Node::advance(TimePoint now) {
-  next_tick_ = now + runtime_.registry().tick_interval();
+  next_tick_ = now + std::chrono::milliseconds(500);
   store_.tick();
-  runtime_.registry().tick();
 }
 
 }  // namespace sim::moves

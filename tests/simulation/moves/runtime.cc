@@ -108,7 +108,7 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       id_(id),
       sender_(ledger_.new_sender()),
       pause_{clock},
-      registry_(goakt::cluster::Registry::create(store, clock, with_callbacks(std::move(options)))),
+      registry_(goakt::cluster::Registry::create(store, clock, std::bind_front(&Runtime::after, this), std::bind_front(&Runtime::after, this), with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
           registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
           std::bind_front(&Runtime::has_actor, this),

@@ -8,9 +8,9 @@ goakt_sweep(sim.names.relocation names 60 --relocation)
 goakt_command_test(NAME sim.names.late-attempt COMMAND test_sim_names --seed 2922 --relocation)
 
 goakt_planted_fault(never-paused cluster/names/lease.cc
-  "strand_.now() >= deadline()" "false")
-goakt_planted_fault(session-without-deadline cluster/names/session.cc
-  "lease_.deadline()" "TimePoint::max()")
+  "strand_->now() >= deadline()" "false")
+goakt_planted_fault(session-without-deadline cluster/names/lease.cc
+  "on_deadline, deadline()" "on_deadline, TimePoint::max()")
 goakt_planted_fault(session-comes-back cluster/names/lease.cc
   "++session_.number" "session_.number += 0")
 goakt_planted_fault(live-owner-replaced cluster/names/session.cc

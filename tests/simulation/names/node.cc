@@ -46,7 +46,8 @@ Node::Node(World& world, MachineId id, Disk& disk, Options options)
   names.on_lost = [this](const std::string& name) {
     if (actors_.erase(name) != 0 && clock_.now() < safe_until_) forgotten_ = name;
   };
-  registry_ = Registry::create(store_, clock_, std::move(names));
+  const goakt::Executor executor = std::bind_front(&World::post, &world, id);
+  registry_ = Registry::create(store_, clock_, executor, executor, std::move(names));
 }
 
 Node::~Node() {
@@ -126,9 +127,8 @@ void Node::set_deadline(TimePoint deadline) {
 
 void Node::run_timers(TimePoint now) {
   if (now < next_tick_) return;
-  next_tick_ = now + registry_->tick_interval();
+  next_tick_ = now + options_.ttl / 20;
   store_.tick();
-  registry_->tick();
 }
 
 void Node::follow_members() {

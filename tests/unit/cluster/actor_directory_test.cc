@@ -10,6 +10,7 @@
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
+#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 
@@ -60,7 +61,7 @@ struct Member {
     node = node.substr(node.find('@') + 1);
     node.pop_back();
     registry =
-        Registry::create(store, clock, {.node = NodeAddress(node), .birthdate = clock.wall()});
+        Registry::create(store, clock, timers.executor(), timers.executor(), {.node = NodeAddress(node), .birthdate = clock.wall()});
     registry->start([](const Status& started) { REQUIRE(started); });
     directory.open(*system, client, registry, {});
   }
@@ -81,6 +82,7 @@ struct Member {
 
   FakeClock clock;
   MemoryStore store{clock};
+  ManualExecutor timers{clock};
   std::unique_ptr<ActorSystem> system;
   std::shared_ptr<remoting::Client> client;
   std::string node;

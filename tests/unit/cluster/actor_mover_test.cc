@@ -15,6 +15,7 @@
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
+#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/empty.pb.h>
@@ -195,7 +196,8 @@ struct Member {
     };
     RegistryOptions names{.node = meta.remoting_address(), .birthdate = clock.wall()};
     names.members = present;
-    registry = Registry::create(*store, clock, std::move(names));
+    const Executor executor = ManualExecutor(clock).executor();
+    registry = Registry::create(*store, clock, executor, executor, std::move(names));
     registry->start([](const Status& started) { REQUIRE(started); });
     directory->open(*system, client, registry,
                     {.is_relocatable = [](const auto&) { return true; }, .members = {present}});

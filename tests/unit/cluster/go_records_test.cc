@@ -6,6 +6,7 @@
 #include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "tests/unit/cluster_core/memory_store.h"
+#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 
@@ -71,7 +72,7 @@ struct GoStarts {
 
   FakeClock clock;
   MemoryStore store{clock};
-  std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock);
+  std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
   std::map<std::string, Store::Callback<void>> respond;
   std::map<std::string, bool> results;
 };
@@ -88,8 +89,9 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   put("actors::moved", actor("other", "moved").encode());
   put("grains::kind/crashed", grain_on("gone", "kind/crashed"));
   put("grains::kind/moved", grain_on("other", "kind/moved"));
+  const Executor executor = ManualExecutor(clock).executor();
   const auto registry =
-      Registry::create(store, clock, {.node = "here:1", .birthdate = clock.wall()});
+      Registry::create(store, clock, executor, executor, {.node = "here:1", .birthdate = clock.wall()});
   registry->start([](const Status& started) { REQUIRE(started); });
   const auto claims = [&](const std::string& name) {
     bool is_claimed = false;

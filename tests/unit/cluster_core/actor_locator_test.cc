@@ -1,6 +1,7 @@
 #include "goakt/cluster/names/actor_locator.h"
 
 #include "tests/unit/cluster_core/memory_store.h"
+#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 
@@ -30,7 +31,7 @@ Address x_on(const std::string& node) {
 struct Forwarder {
   std::shared_ptr<Registry> start_registry(const std::string& node) {
     auto started = Registry::create(
-        store, clock, {.node = NodeAddress(node), .birthdate = clock.wall(), .ttl = 1h});
+        store, clock, timers.executor(), timers.executor(), {.node = NodeAddress(node), .birthdate = clock.wall(), .ttl = 1h});
     started->start([](const Status& status) { REQUIRE(status); });
     return started;
   }
@@ -66,6 +67,7 @@ struct Forwarder {
 
   FakeClock clock;
   MemoryStore store{clock};
+  ManualExecutor timers{clock};
   std::vector<NodeAddress> members{"a:1", "b:1", "c:1"};
   bool is_settled = true;
   // Nothing for a node that does not respond.

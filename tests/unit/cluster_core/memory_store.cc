@@ -27,7 +27,7 @@ MemoryStore::MemoryStore(Clock& clock) : clock_(clock) {}
 MemoryStore::~MemoryStore() = default;
 
 void MemoryStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   std::optional<StoreEntry> entry;
   if (items_.contains(key)) entry = current(key);
@@ -36,7 +36,7 @@ void MemoryStore::get(std::string key, Callback<std::optional<StoreEntry>> done)
 
 void MemoryStore::create(std::string key, std::string value, Duration ttl,
                          Callback<StoreWrite> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   if (items_.contains(key)) return finish(std::move(done), StoreWrite{false, current(key)});
   if (ttl != Duration::zero()) expiries_[key] = {ttl, clock_.now() + ttl};
@@ -45,7 +45,7 @@ void MemoryStore::create(std::string key, std::string value, Duration ttl,
 
 void MemoryStore::replace(std::string key, std::string value, Expected expected,
                           Callback<StoreWrite> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   StoreEntry entry = current(key);
   if (entry.version == 0 || !expected.is_met_by(entry))
@@ -54,7 +54,7 @@ void MemoryStore::replace(std::string key, std::string value, Expected expected,
 }
 
 void MemoryStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   StoreEntry entry = current(key);
   const bool applied = entry.version == 0 || expected.is_met_by(entry);
@@ -66,7 +66,7 @@ void MemoryStore::remove(std::string key, Expected expected, Callback<StoreWrite
 }
 
 void MemoryStore::renew(std::string key, Callback<bool> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   const auto expiry = expiries_.find(key);
   if (expiry != expiries_.end()) expiry->second.at = clock_.now() + expiry->second.ttl;
@@ -74,7 +74,7 @@ void MemoryStore::renew(std::string key, Callback<bool> done) {
 }
 
 void MemoryStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   std::vector<StoreEntry> entries;
   for (auto item = items_.lower_bound(prefix);
@@ -84,7 +84,7 @@ void MemoryStore::list(std::string prefix, Callback<std::vector<StoreEntry>> don
 }
 
 void MemoryStore::increment(std::string key, Callback<std::uint64_t> done) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
   const std::string text = current(key).value;
   std::uint64_t count = 0;
@@ -102,35 +102,35 @@ std::unique_ptr<StoreWatch> MemoryStore::watch(std::string prefix, WatchedChange
     MutexLock lock(sink->mutex);
     sink->on_change = std::move(on_change);
   }
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   std::erase_if(sinks_, [](const auto& other) { return other.use_count() == 1; });
   sinks_.push_back(sink);
-  calls_.add([sink] { sink->report({}); });
+  strand_->output([sink] { sink->report({}); });
   return std::make_unique<Watch>(std::move(sink));
 }
 
 void MemoryStore::expire() {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   erase_expired();
 }
 
 void MemoryStore::clear() {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   items_.clear();
   expiries_.clear();
   last_version_ = 0;
-  for (const auto& sink : sinks_) calls_.add([sink] { sink->report({}); });
+  for (const auto& sink : sinks_) strand_->output([sink] { sink->report({}); });
 }
 
 std::function<void()> MemoryStore::back_up() {
-  MutexLock lock(mutex_);
+  const auto inside = strand_->enter();
   return [this, items = items_, expiries = expiries_, version = last_version_] {
-    const StateChange change(mutex_, calls_);
+    const auto inside = strand_->enter();
     items_ = items;
     expiries_ = expiries;
     last_version_ = version;
     for (auto& [key, expiry] : expiries_) expiry.at = clock_.now() + expiry.ttl;
-    for (const auto& sink : sinks_) calls_.add([sink] { sink->report({}); });
+    for (const auto& sink : sinks_) strand_->output([sink] { sink->report({}); });
   };
 }
 
@@ -166,7 +166,7 @@ void MemoryStore::publish(const StoreChange& change) {
   for (const auto& sink : sinks_) {
     if (!change.entry.key.starts_with(sink->prefix)) continue;
     if (sink->changes == WatchedChanges::all || change.kind == StoreChange::Kind::removed)
-      calls_.add([sink, change] { sink->report(change); });
+      strand_->output([sink, change] { sink->report(change); });
   }
 }
 

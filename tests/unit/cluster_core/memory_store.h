@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/serial_calls.h"
+#include "goakt/base/strand.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstdint>
@@ -71,23 +71,22 @@ class MemoryStore final : public Store {
 
   template <class T>
   void finish(Callback<T> done, T result) {
-    calls_.complete(std::move(done), Result<T>(std::move(result)));
+    strand_->reply<T>(std::move(done), Result<T>(std::move(result)));
   }
 
-  StoreEntry current(const std::string& key) const GOAKT_REQUIRES(mutex_);
-  StoreWrite write(const std::string& key, std::string value) GOAKT_REQUIRES(mutex_);
-  void erase(const std::string& key) GOAKT_REQUIRES(mutex_);
-  void erase_expired() GOAKT_REQUIRES(mutex_);
-  void publish(const StoreChange& change) GOAKT_REQUIRES(mutex_);
+  StoreEntry current(const std::string& key) const;
+  StoreWrite write(const std::string& key, std::string value);
+  void erase(const std::string& key);
+  void erase_expired();
+  void publish(const StoreChange& change);
 
   Clock& clock_;
-  SerialCalls calls_;
-  Mutex mutex_;
-  std::map<std::string, Item> items_ GOAKT_GUARDED_BY(mutex_);
+  const std::shared_ptr<coro::Strand> strand_ = std::make_shared<coro::Strand>(clock_, Executor());
+  std::map<std::string, Item> items_;
   // Of the entries that have a ttl.
-  std::map<std::string, Expiry> expiries_ GOAKT_GUARDED_BY(mutex_);
-  Version last_version_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::vector<std::shared_ptr<Sink>> sinks_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::string, Expiry> expiries_;
+  Version last_version_ = 0;
+  std::vector<std::shared_ptr<Sink>> sinks_;
 };
 
 }  // namespace goakt::cluster

@@ -4,6 +4,7 @@
 #include "goakt/cluster/timing.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/cluster_core/store_contract.h"
+#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 
@@ -66,7 +67,7 @@ struct Leader {
 
   FakeClock clock;
   MemoryStore store{clock};
-  const std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock);
+  const std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
   StoreClient client{*strand, store};
   KnownSingletons known;
   std::vector<KnownMember> members;

@@ -142,7 +142,12 @@ class Process {
     options.on_suspended = [this] { is_suspended = true; };
     options.on_resumed = [this] { is_suspended = false; };
     options.on_lost = [this](const std::string& name) { running.erase(name); };
-    registry = Registry::create(link, world.clock, std::move(options));
+    const Executor executor = [this, &world](Duration delay, std::function<void()> task) {
+      world.at(delay, [this, task = std::move(task)] {
+        if (is_alive) task();
+      });
+    };
+    registry = Registry::create(link, world.clock, executor, executor, std::move(options));
     start();
   }
 
@@ -222,7 +227,6 @@ class Cluster {
  private:
   void step() {
     world_.advance();
-    for (Process* node : nodes_) node->registry->tick();
     for (int name = 0; name < kNames; ++name) {
       const auto owners = std::count_if(nodes_.begin(), nodes_.end(), [&](const Process* node) {
         return node->handles_messages(std::to_string(name));

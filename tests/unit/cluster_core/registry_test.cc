@@ -2,6 +2,7 @@
 
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/cluster_core/store_contract.h"
+#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 
@@ -13,6 +14,8 @@
 #include <string>
 #include <utility>
 #include <vector>
+#include <atomic>
+#include <thread>
 
 namespace registry_test {
 
@@ -136,7 +139,7 @@ class Node {
   Node(World& world, std::string address, bool can_watch = true,
        std::vector<NodeAddress> members = {}, decltype(RegistryOptions::admit) admit = {},
        bool trusts_gossip = false)
-      : link(world.store), world_(world), address_(std::move(address)) {
+      : link(world.store), timers(world.clock), world_(world), address_(std::move(address)) {
     link.can_watch = can_watch;
     RegistryOptions options{.node = NodeAddress(address_), .birthdate = world.clock.wall()};
     options.ttl = 10s;
@@ -147,11 +150,14 @@ class Node {
     options.on_deadline = [this](TimePoint time) { deadline = time; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
-    options.on_lost = [this](const std::string& name) { events.push_back("lost " + name); };
+    options.on_lost = [this](const std::string& name) {
+      events.push_back("lost " + name);
+      deadline_at_loss = deadline;
+    };
     options.on_singleton = [this](const StoreEntry& record) {
       reports_singleton = !record.value.empty();
     };
-    registry = Registry::create(link, world.clock, std::move(options));
+    registry = Registry::create(link, world.clock, timers.executor(), timers.executor(), std::move(options));
     registry->start([this](Status result) { started = outcome(result); });
   }
 
@@ -195,9 +201,11 @@ class Node {
   }
 
   Link link;
+  ManualExecutor timers;
   std::string started = "(starting)";
   std::vector<std::string> events;
   TimePoint deadline = TimePoint::max();
+  TimePoint deadline_at_loss;
   bool reports_singleton = false;
   // The other members.
   std::vector<NodeAddress> present;
@@ -208,13 +216,13 @@ class Node {
   std::string address_;
 };
 
-// Advances the time in the steps that the registry asks for.
+// Advances the time in steps of the retry delay. The other nodes are frozen.
 void pass(World& world, Duration duration, std::initializer_list<Node*> nodes) {
   constexpr Duration kStep = 500ms;
   for (; duration > Duration::zero(); duration -= kStep) {
     world.clock.advance(kStep);
     world.store.expire();
-    for (Node* node : nodes) node->registry->tick();
+    for (Node* node : nodes) node->timers.run_due();
   }
 }
 
@@ -388,7 +396,7 @@ TEST_CASE("the deadline of a node's actors precedes the expiry of its lease") {
   CHECK(a.deadline == world.clock.now() + 8s);
   pass(world, 20s, {&a});
   CHECK(a.deadline > world.clock.now() + 4s);
-  REQUIRE(a.claim("x") == "ok");  // It renews the lease.
+  pass(world, 1s, {&a});  // The sixth renewal.
   CHECK(a.deadline == world.clock.now() + 8s);
   a.link.state = Link::State::down;
   pass(world, 7s, {&a});
@@ -398,6 +406,39 @@ TEST_CASE("the deadline of a node's actors precedes the expiry of its lease") {
   a.link.state = Link::State::up;
   pass(world, 500ms, {&a});
   CHECK(a.deadline == world.clock.now() + 8s);
+}
+
+TEST_CASE("the lease is renewed while claims and their callbacks are stuck") {
+  World world;
+  Link link(world.store);
+  ManualExecutor control(world.clock);
+  ManualExecutor bulk(world.clock);
+  std::atomic<TimePoint> deadline{TimePoint::max()};
+  const auto registry = Registry::create(link, world.clock, control.executor(), bulk.executor(),
+                                         {.node = "10.0.0.1:1",
+                                          .birthdate = world.clock.wall(),
+                                          .on_deadline = [&](TimePoint time) { deadline = time; }});
+  REQUIRE(store_contract::wait<void>([&](auto done) { registry->start(done); }));
+  const auto renew_on_another_thread = [&] {
+    std::thread([&] {
+      for (int step = 0; step < 60; ++step) {
+        world.clock.advance(500ms);
+        control.run_due();
+      }
+      // So are the heartbeats of the resolver answered.
+      CHECK(registry->use_of("x", 0) == NameUse::none);
+    }).join();
+  };
+  SUBCASE("in the strand") {
+    const auto claims = registry->claims();
+    renew_on_another_thread();
+  }
+  SUBCASE("in a callback") {
+    registry->serve([&](const Status&) { renew_on_another_thread(); }, &Claims::release, "x",
+                    Claims::Reason::stopped);
+  }
+  CHECK(world.clock.now() - FakeClock().now() == 30s);
+  CHECK(deadline.load() > world.clock.now() + 4s);
 }
 
 TEST_CASE("a node whose lease has expired loses the names that others have taken over") {
@@ -412,6 +453,7 @@ TEST_CASE("a node whose lease has expired loses the names that others have taken
   a.link.state = Link::State::up;
   pass(world, 1s, {&a, &b});
   CHECK(a.events == Events{"suspended", "lost x", "resumed"});
+  CHECK(a.deadline_at_loss == TimePoint::min());
   CHECK(a.resolve("x") == "10.0.0.2:1");
   CHECK(b.resolve("y") == "10.0.0.1:1");
   CHECK(b.claim("y") == "actor_already_exists");
@@ -603,8 +645,9 @@ TEST_CASE("a node does not wait for a session that it has created itself without
   // It does not expire, as if the clock of this node were ahead.
   const NodeSession first{"10.0.0.1:1", world.clock.wall().time_since_epoch() / 1ns};
   Link link(world.store);
+  ManualExecutor timers(world.clock);
   const auto registry =
-      Registry::create(link, world.clock, {.node = first.node, .birthdate = world.clock.wall()});
+      Registry::create(link, world.clock, timers.executor(), timers.executor(), {.node = first.node, .birthdate = world.clock.wall()});
   link.on_create = [&] {
     world.store.create(session_key(first), first.node.text(), {}, [](auto) {});
   };
@@ -612,7 +655,7 @@ TEST_CASE("a node does not wait for a session that it has created itself without
   registry->start([&](const Status& started) { has_started = started.has_value(); });
   for (int i = 0; i < 30; ++i) {
     world.clock.advance(500ms);
-    registry->tick();
+    timers.run_due();
   }
   CHECK(has_started);
 }
@@ -1132,9 +1175,9 @@ TEST_CASE("an offer whose response was lost is repeated") {
   a.registry->offer("moves", [&](const auto& offered) { has_failed = !offered; });
   CHECK(has_failed);
   a.link.loses_replacements = false;
-  a.registry->tick();
+  pass(world, 500ms, {&a});
   CHECK(b.claim("moves") == "ok");
-  a.registry->tick();
+  pass(world, 500ms, {&a});
   CHECK(b.resolve("moves") == "10.0.0.2:1");
 }
 

@@ -64,21 +64,21 @@ SplitBrainResolver::SplitBrainResolver(Clock& clock, SplitBrainOptions options,
 // --- Inputs ---
 
 void SplitBrainResolver::open(MemberProcess self, Transport transport) {
-  MutexLock lock(mutex_);
+  const auto inside = strand_->enter();
   transport_ = std::move(transport);
   voters_ = VoterTable(std::move(self));
   is_open_ = true;
 }
 
 void SplitBrainResolver::start(Actors actors) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   actors_ = std::move(actors);
   has_started_ = true;
   if (begin_input()) decide();
 }
 
 void SplitBrainResolver::leave() {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   actors_ = {};
   if (!begin_input()) return;
   set_state(ResolverState::left);
@@ -88,7 +88,7 @@ void SplitBrainResolver::leave() {
 }
 
 void SplitBrainResolver::close() {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   is_open_ = false;
   state_ = ResolverState::left;
   is_settled_ = false;
@@ -96,7 +96,7 @@ void SplitBrainResolver::close() {
 }
 
 void SplitBrainResolver::tick() {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   if (!begin_input()) return;
   std::erase_if(asked_names_, [limit = now_ - kMergeTimeouts * options_.timeout](const auto& item) {
     return item.second < limit;
@@ -107,7 +107,7 @@ void SplitBrainResolver::tick() {
 
 void SplitBrainResolver::on_member(const MemberProcess& process, Presence presence,
                                    bool is_goaktd) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   Voter* const voter = begin_input() ? voters_.add(process, now_) : nullptr;
   if (voter == nullptr) return;
   // Only gossip can report that such a member was restarted with a clock that has gone back.
@@ -134,7 +134,7 @@ void SplitBrainResolver::on_member(const MemberProcess& process, Presence presen
 
 void SplitBrainResolver::on_message(std::string_view bytes) {
   const auto message = Heartbeat::decode(bytes);
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   if (!message || !is_open_ || message->sender.id == voters_.self().id) return;
   if (!begin_input()) {
     if (!message->is_response)
@@ -173,7 +173,7 @@ void SplitBrainResolver::on_message(std::string_view bytes) {
 }
 
 void SplitBrainResolver::on_connected(ProcessKey process, TimePoint sent) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   Voter* const voter = begin_input() ? voters_.find(process) : nullptr;
   if (voter == nullptr || !voter->is_present()) return;
   // A firewall may have refused an earlier connection.
@@ -183,7 +183,7 @@ void SplitBrainResolver::on_connected(ProcessKey process, TimePoint sent) {
 }
 
 void SplitBrainResolver::on_refused(ProcessKey process) {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   Voter* const voter = begin_input() ? voters_.find(process) : nullptr;
   if (voter == nullptr || voter->is_refused()) return;
   voter->standing = voter->is_member() ? Voter::Standing::refused : Voter::Standing::gone;
@@ -202,7 +202,7 @@ void SplitBrainResolver::give_way() {
 }
 
 std::vector<std::string> SplitBrainResolver::down_unreachable() {
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   if (!begin_input()) return {};
   std::vector<std::string> ids = current_status().unreachable;
   for (Voter& voter : voters_)
@@ -214,7 +214,7 @@ std::vector<std::string> SplitBrainResolver::down_unreachable() {
 }
 
 SplitBrainStatus SplitBrainResolver::status() {
-  MutexLock lock(mutex_);
+  const auto inside = strand_->enter();
   return current_status();
 }
 
@@ -293,7 +293,7 @@ TimePoint SplitBrainResolver::end_of_support() {
   std::sort(expiries.begin(), expiries.end());
   // No strategy lets a side win by losing a member.
   const auto end = std::partition_point(expiries.begin(), expiries.end(),
-                                        [&](TimePoint time) GOAKT_REQUIRES(mutex_) {
+                                        [&](TimePoint time) {
                                           return has_support_at(time, time < lease_end);
                                         });
   return end == expiries.end() ? TimePoint::max() : *end;
@@ -303,7 +303,7 @@ void SplitBrainResolver::report_deadline() {
   if (!actors_.on_deadline || state_ == ResolverState::joining) return;
   const TimePoint deadline = state_ == ResolverState::active ? end_of_support() : TimePoint::min();
   if (std::exchange(deadline_, deadline) != deadline)
-    calls_.add(std::bind_front(actors_.on_deadline, deadline));
+    strand_->output(std::bind_front(actors_.on_deadline, deadline));
 }
 
 bool SplitBrainResolver::has_common_view() const {
@@ -393,7 +393,7 @@ void SplitBrainResolver::request_lease() {
         return std::max(voter.contact, voter.known_since) > limit;
       }))
     return;
-  calls_.add([this, id = voters_.self().id, now = now_] { lease_.request(id, now); });
+  strand_->output([this, id = voters_.self().id, now = now_] { lease_.request(id, now); });
 }
 
 void SplitBrainResolver::set_state(ResolverState state) {
@@ -403,7 +403,7 @@ void SplitBrainResolver::set_state(ResolverState state) {
   is_round_due_ = true;
   if (state == ResolverState::down) ++downs_;
   report_deadline();
-  calls_.add([on_state = actors_.on_state, changed = current_status()] { on_state(changed); });
+  strand_->output([on_state = actors_.on_state, changed = current_status()] { on_state(changed); });
 }
 
 // --- Heartbeats ---
@@ -424,7 +424,7 @@ Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
 }
 
 void SplitBrainResolver::send(const MemberProcess& to, const Heartbeat& message) {
-  calls_.add([this, to, key = message.receiver, bytes = message.encode(),
+  strand_->output([this, to, key = message.receiver, bytes = message.encode(),
               is_reliable = message.is_reliable] {
     if (is_reliable || bytes.size() > kMaxHeartbeatPacket)
       transport_.send_reliably(to, bytes, [this, key] { on_refused(key); });
@@ -447,7 +447,7 @@ void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const Adm
 
 void SplitBrainResolver::probe(const Voter& voter, bool is_repeated) {
   // The repetition uses the other port, in case only one is closed.
-  calls_.add([this, address = is_repeated ? voter.process.address : voter.process.id,
+  strand_->output([this, address = is_repeated ? voter.process.address : voter.process.id,
               process = voter.key, sent = now_] {
     transport_.connect(address, [this, process, sent] { on_connected(process, sent); });
   });
@@ -470,7 +470,7 @@ void SplitBrainResolver::send_heartbeats() {
       request(voter, true);
     }
     if (!is_round && voter.is_member() && !voter.is_present() && voter.contact >= last_round_)
-      calls_.add([this, address = voter.process.address] { transport_.join(address); });
+      strand_->output([this, address = voter.process.address] { transport_.join(address); });
   }
 }
 
@@ -531,7 +531,7 @@ void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
 void SplitBrainResolver::admit(const std::string& name, Version version, bool asks_all, Done done) {
   if (state_ == ResolverState::off || (is_settled_ && !asks_all && !has_asked_names_))
     return done({});
-  const StateChange change(mutex_, calls_);
+  const auto inside = strand_->enter();
   begin_input();
   admissions_.push_back({name, version, asks_all, std::move(done), now_, Voter::kNever});
   continue_admissions();
@@ -550,7 +550,7 @@ void SplitBrainResolver::continue_admissions() {
       result = fail(ErrorCode::cluster_quorum,
                     "a member that does not respond may run the actor " + one->name);
     if (result) {
-      calls_.complete<void>(std::move(one->done), *std::move(result));
+      strand_->reply<void>(std::move(one->done), *std::move(result));
       one = admissions_.erase(one);
     } else {
       ++one;
@@ -585,7 +585,7 @@ void SplitBrainResolver::on_name_use(const Voter& voter, const Heartbeat& messag
   }
   // Of two members that claim a name at the same time, one gives way, and the other asks again.
   if (message.name_use == NameUse::claiming && voters_.self_key() < voter.key) return;
-  calls_.complete<void>(
+  strand_->reply<void>(
       std::move(one->done),
       unexpected(message.name_use == NameUse::held
                      ? errors::actor_already_exists(one->name)

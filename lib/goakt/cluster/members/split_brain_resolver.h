@@ -2,9 +2,8 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/base/serial_calls.h"
+#include "goakt/base/strand.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/members/split_brain_lease.h"
@@ -69,7 +68,7 @@ struct SplitBrainStatus {
 // A firewall can refuse connections too, and both sides continue then. When they meet again, only a
 // side that would have won the split tells the other one to stop. The other side stops by itself.
 //
-// Apart from its mutexes, the class is a state machine without threads and timers. It calls the
+// The class is a state machine on a strand, without threads and timers. It calls the
 // functions that it was given on any thread; they must not block. Thread-safe.
 class GOAKT_API SplitBrainResolver {
  public:
@@ -160,50 +159,49 @@ class GOAKT_API SplitBrainResolver {
   };
 
   // Reads the clock, and pauses if the responses have expired. Returns false if inputs are ignored.
-  bool begin_input() GOAKT_REQUIRES(mutex_);
+  bool begin_input();
   // Draws all conclusions from the inputs so far.
-  void decide() GOAKT_REQUIRES(mutex_);
+  void decide();
 
-  VoterTable::Filter responded_within(Duration time) const GOAKT_REQUIRES(mutex_);
+  VoterTable::Filter responded_within(Duration time) const;
 
-  bool is_silent(ProcessKey process) GOAKT_REQUIRES(mutex_);
+  bool is_silent(ProcessKey process);
 
   // Returns true if all members that count, or a side that wins, respond.
-  bool has_support() const GOAKT_REQUIRES(mutex_) { return has_support_at(now_, has_lease_); }
+  bool has_support() const { return has_support_at(now_, has_lease_); }
 
   // The same for a later time, if no further response arrives.
-  bool has_support_at(TimePoint time, bool has_lease) const GOAKT_REQUIRES(mutex_);
+  bool has_support_at(TimePoint time, bool has_lease) const;
   // Returns the first time at which that is false.
-  TimePoint end_of_support() GOAKT_REQUIRES(mutex_);
-  void report_deadline() GOAKT_REQUIRES(mutex_);
+  TimePoint end_of_support();
+  void report_deadline();
   // Returns true if the members that respond count exactly each other.
-  bool has_common_view() const GOAKT_REQUIRES(mutex_);
-  void fence_absent_members() GOAKT_REQUIRES(mutex_);
-  void try_to_activate() GOAKT_REQUIRES(mutex_);
-  void request_lease() GOAKT_REQUIRES(mutex_);
-  void set_state(ResolverState state) GOAKT_REQUIRES(mutex_);
-  SplitBrainStatus current_status() GOAKT_REQUIRES(mutex_);
+  bool has_common_view() const;
+  void fence_absent_members();
+  void try_to_activate();
+  void request_lease();
+  void set_state(ResolverState state);
+  SplitBrainStatus current_status();
 
-  Heartbeat heartbeat_for(const Voter& voter) GOAKT_REQUIRES(mutex_);
-  void send(const MemberProcess& to, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
-  void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr)
-      GOAKT_REQUIRES(mutex_);
-  void probe(const Voter& voter, bool is_repeated) GOAKT_REQUIRES(mutex_);
-  void send_heartbeats() GOAKT_REQUIRES(mutex_);
-  void take_state(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
-  void on_request(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
-  void on_response(Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  Heartbeat heartbeat_for(const Voter& voter);
+  void send(const MemberProcess& to, const Heartbeat& message);
+  void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr);
+  void probe(const Voter& voter, bool is_repeated);
+  void send_heartbeats();
+  void take_state(Voter& voter, const Heartbeat& message);
+  void on_request(Voter& voter, const Heartbeat& message);
+  void on_response(Voter& voter, const Heartbeat& message);
   void on_connected(ProcessKey process, TimePoint sent);
   void on_refused(ProcessKey process);
   // The member has responded after its machine had refused connections.
-  void retract_refusal(Voter& voter) GOAKT_REQUIRES(mutex_);
+  void retract_refusal(Voter& voter);
   // Stops the actors, because they may also run on other members.
-  void give_way() GOAKT_REQUIRES(mutex_);
+  void give_way();
 
-  void continue_admissions() GOAKT_REQUIRES(mutex_);
+  void continue_admissions();
   // Asks the members that have not confirmed the name. Returns true if there are none.
-  bool ask_members(Admission& admission) GOAKT_REQUIRES(mutex_);
-  void on_name_use(const Voter& voter, const Heartbeat& message) GOAKT_REQUIRES(mutex_);
+  bool ask_members(Admission& admission);
+  void on_name_use(const Voter& voter, const Heartbeat& message);
 
   Clock& clock_;
   const SplitBrainOptions options_;
@@ -211,38 +209,39 @@ class GOAKT_API SplitBrainResolver {
   const Duration interval_ = options_.timeout / 4;
   const std::uint64_t digest_ = options_.digest();
   Transport transport_;  // set by open()
-  SerialCalls calls_{ThreadRole::control};
-  // These are changed while the mutex is held.
+  // It has no timers, and its outputs must not wait.
+  const std::shared_ptr<coro::Strand> strand_ =
+      std::make_shared<coro::Strand>(clock_, Executor().inlined(ThreadRole::control));
+  // These are changed inside the strand.
   std::atomic<ResolverState> state_;
   std::atomic<bool> is_settled_;
   std::atomic<bool> has_asked_names_ = false;
 
-  Mutex mutex_;
-  Actors actors_ GOAKT_GUARDED_BY(mutex_);
-  bool is_open_ GOAKT_GUARDED_BY(mutex_) = false;
-  bool has_started_ GOAKT_GUARDED_BY(mutex_) = false;
-  VoterTable voters_ GOAKT_GUARDED_BY(mutex_);
+  Actors actors_;
+  bool is_open_ = false;
+  bool has_started_ = false;
+  VoterTable voters_;
   // The time of the current input.
-  TimePoint now_ GOAKT_GUARDED_BY(mutex_){};
-  TimePoint state_since_ GOAKT_GUARDED_BY(mutex_){};
+  TimePoint now_{};
+  TimePoint state_since_{};
   // What Actors::on_deadline has last been called with.
-  TimePoint deadline_ GOAKT_GUARDED_BY(mutex_) = TimePoint::max();
+  TimePoint deadline_ = TimePoint::max();
   // down_unreachable() has fenced members. The others adopt that only when this node is active.
-  bool has_operator_fence_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::uint64_t downs_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::uint64_t view_ GOAKT_GUARDED_BY(mutex_) = 0;
-  bool has_lease_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool has_operator_fence_ = false;
+  std::uint64_t downs_ = 0;
+  std::uint64_t view_ = 0;
+  bool has_lease_ = false;
   // Until then, the distributed map may return what a member had before it was cut off.
-  TimePoint merging_until_ GOAKT_GUARDED_BY(mutex_) = Voter::kNever;
-  TimePoint last_round_ GOAKT_GUARDED_BY(mutex_) = Voter::kNever;
+  TimePoint merging_until_ = Voter::kNever;
+  TimePoint last_round_ = Voter::kNever;
   // Something has changed that the other members should learn at once.
-  bool is_round_due_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_round_due_ = false;
   // The requests of the last round that have no response were repeated.
-  bool has_repeated_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::list<Admission> admissions_ GOAKT_GUARDED_BY(mutex_);
+  bool has_repeated_ = false;
+  std::list<Admission> admissions_;
   // When other members have last asked about names. Their part of the map may be merging without
   // this node knowing it, so it asks them in turn before it claims such a name.
-  std::map<std::string, TimePoint> asked_names_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::string, TimePoint> asked_names_;
   SplitBrainLease lease_;
 };
 

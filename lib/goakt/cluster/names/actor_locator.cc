@@ -12,7 +12,7 @@ ActorLocator::ActorLocator(std::shared_ptr<const Environment> environment, Addre
     : environment_(std::move(environment)), name_(expected.name()), last_{std::move(expected)} {}
 
 void ActorLocator::locate(Done done) {
-  const auto strand = std::make_shared<coro::Strand>(environment_->clock);
+  const auto strand = std::make_shared<coro::Strand>(environment_->clock, environment_->after.inlined());
   strand->serve<Address>(std::move(done), [&] { return search(*strand, shared_from_this()); });
 }
 
@@ -54,8 +54,7 @@ coro::Task<Result<Address>> ActorLocator::search(coro::Strand& strand,
     const Duration waited = now - *first_miss_;
     if (waited >= kActorSearchTimeout)
       co_return fail(ErrorCode::request_timeout, "no node confirms that it has the actor " + name_);
-    co_await strand.sleep(std::clamp(waited / 2, kMinLookupInterval, kMaxSearchInterval),
-                          environment_->after);
+    co_await strand.sleep(std::clamp(waited / 2, kMinLookupInterval, kMaxSearchInterval));
   }
 }
 

@@ -36,7 +36,7 @@ std::string continuing(const ActorRecord& former, const std::string& value) {
 
 }  // namespace
 
-Claims::Claims(coro::Strand& strand, StoreClient& store, Session& session, Options options)
+Claims::Claims(coro::Strand& strand, Store& store, Session& session, Options options)
     : strand_(strand), store_(store), session_(session), options_(std::move(options)) {}
 
 // -- Acquiring
@@ -56,7 +56,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   Expected expected(0);
   // The map, which has no watch, can lose the key with its identity but keep other keys, so nodes
   // may disagree about its identity. It never uses a version twice.
-  const bool is_same_store = !store_.has_watch || former.store == session_.store_identity();
+  const bool is_same_store = !session_.has_watch() || former.store == session_.store_identity();
   if (mode != Mode::spawn && former.version != 0 && is_same_store)
     expected = Expected(former.version, former.encoded);
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
@@ -64,7 +64,9 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   record.owner = session_.id();
   record.crashes = former.record.crashes;
   if (mode == Mode::take_over) record.keep_unknown_fields(former.record);
+  MutexLock uses(uses_mutex_);
   Name& claim = names_[name];
+  uses.unlock();
   claim.value = record.encode();
   claim.last_version = former.version;
   if (ActorRecord::is_of_singleton(claim.value)) singletons_.insert(name);
@@ -74,7 +76,10 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
     erase(name);
     co_return written;
   }
+  uses.lock();
   kept_.erase(name);
+  if (!claim.release) claim.use = NameUse::held;
+  uses.unlock();
   if (const auto earlier = in_doubt_.find(name); earlier != in_doubt_.end())
     earlier->second = {.reads = earlier->second.reads};
   // The map may still apply the write of the target, which then puts back the record of this node.
@@ -157,7 +162,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
 
 coro::Task<Result<Expected>> Claims::invalidate(const StoreEntry& entry) {
   // Watches report only removals. Without a watch, caches expire instead.
-  if (!store_.has_watch) co_return unchanged(entry);
+  if (!session_.has_watch()) co_return unchanged(entry);
   GOAKT_CO_CHECK(co_await store_.remove(entry.key, unchanged(entry)));
   co_return Expected(0);
 }
@@ -190,7 +195,9 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
     options_.on_singleton({actor_key(name), {}, 0});
   if (reason == Reason::node_stopping && claim.state == State::held &&
       ActorRecord::decode(claim.value)->relocatable) {
+    MutexLock uses(uses_mutex_);
     kept_.try_emplace(name);
+    uses.unlock();
     erase(name);
     co_return Status();
   }
@@ -199,7 +206,11 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
     GOAKT_CO_CHECK(co_await claim.released.add());
     co_return co_await release(std::move(name), reason);
   }
-  if (!claim.release) claim.release = reason;
+  if (!claim.release) {
+    claim.release = reason;
+    MutexLock uses(uses_mutex_);
+    claim.use = NameUse::none;
+  }
   auto released = claim.released.add();
   if (claim.state == State::held) strand_.start(give_up(name, claim));
   co_return co_await released;
@@ -219,7 +230,7 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
                                      : store_.put(actor_key(name), successor, own);
     auto written = co_await request;
     if (!written) {
-      claim.released.finish(strand_.executor(), unexpected(std::move(written).error()));
+      claim.released.finish(strand_, unexpected(std::move(written).error()));
       co_await session_.until_retry();
       continue;
     }
@@ -240,11 +251,13 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
 }
 
 void Claims::erase(const std::string& name) {
+  MutexLock uses(uses_mutex_);
   auto erased = names_.extract(name);
+  uses.unlock();
   GOAKT_ASSERT(!erased.empty());
   options_.on_change(name);
   if (moving_version(name) == 0) forget_singleton(name);
-  erased.mapped().released.finish(strand_.executor(), Status());
+  erased.mapped().released.finish(strand_, Status());
 }
 
 void Claims::forget_singleton(const std::string& name) {
@@ -259,7 +272,7 @@ coro::Task<> Claims::release_all() {
         name, claim.state == State::acquiring ? Reason::start_failed : Reason::node_stopping);
   std::vector<coro::Pending<Status>> releases;
   for (auto& [name, reason] : names)
-    releases.push_back(strand_.executor().spawn(release(std::move(name), reason)));
+    releases.push_back(strand_.spawn(release(std::move(name), reason)));
   for (auto& released : releases) static_cast<void>(co_await released);
 }
 
@@ -276,7 +289,7 @@ std::optional<std::string> Claims::prepare_offer(const std::string& name) {
 // -- Crashes
 
 coro::Task<Status> Claims::count_crash(std::string name, WallTime time, std::string cause) {
-  while (contains(name) && names_.at(name).state != State::held) co_await strand_.next_tick();
+  while (contains(name) && names_.at(name).state != State::held) co_await session_.next_retry();
   if (!contains(name)) co_return unexpected(errors::actor_not_found(name));
   Name& claim = names_.at(name);
   ActorRecord record = *ActorRecord::decode(claim.value);
@@ -304,14 +317,19 @@ Result<MovingName> Claims::find_movable(const std::string& name) const {
 }
 
 Result<MovingName> Claims::begin_move(const std::string& name) {
+  if (strand_.is_closed()) return fail(ErrorCode::system_shutting_down);
   GOAKT_TRY(MovingName moving, find_movable(name));
+  MutexLock uses(uses_mutex_);
   kept_[name] = moving.version;
+  uses.unlock();
   erase(name);
   return moving;
 }
 
 void Claims::end_move(const std::string& name) {
+  MutexLock uses(uses_mutex_);
   kept_.erase(name);
+  uses.unlock();
   options_.on_change(name);
   if (!contains(name)) forget_singleton(name);
 }
@@ -324,11 +342,11 @@ Version Claims::moving_version(const std::string& name) const {
 // -- Queries
 
 NameUse Claims::use_of(const std::string& name, Version version) const {
+  MutexLock uses(uses_mutex_);
   // A source that does not know the outcome of its move must not displace the actor that has moved.
   if (moving_version(name) > version) return NameUse::held;
   const auto found = names_.find(name);
-  if (found == names_.end() || found->second.release) return NameUse::none;
-  return found->second.state == State::acquiring ? NameUse::claiming : NameUse::held;
+  return found == names_.end() ? NameUse::none : found->second.use;
 }
 
 std::optional<Address> Claims::address_of(const std::string& name) const {

@@ -1,11 +1,13 @@
 #pragma once
 
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/names/moving_name.h"
 #include "goakt/cluster/names/session.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 
 #include <cstdint>
 #include <functional>
@@ -26,7 +28,7 @@ namespace goakt::cluster {
 //
 // A name that is not `held` belongs to exactly one coroutine, and only that one changes its state
 // or erases it. A held name has no coroutine and causes no request.
-class Claims {
+class GOAKT_API Claims {
  public:
   enum class Mode : std::uint8_t {
     spawn,
@@ -59,7 +61,7 @@ class Claims {
     std::function<void(StoreEntry record)> on_singleton;
   };
 
-  Claims(coro::Strand& strand, StoreClient& store, Session& session, Options options);
+  Claims(coro::Strand& strand, Store& store, Session& session, Options options);
 
   // See Registry::claim(). `former` is ignored for a spawn.
   coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
@@ -79,9 +81,8 @@ class Claims {
   [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
   void end_move(const std::string& name);
 
-  bool is_stopping() const { return is_stopping_; }
-
-  // See Registry::use_of() and Registry::singletons().
+  // See Registry::use_of(). Thread-safe, and the only function that may be called outside the
+  // strand, so that the heartbeats of the resolver do not wait for it.
   NameUse use_of(const std::string& name, Version version) const;
 
   std::vector<std::string> singletons() const { return {singletons_.begin(), singletons_.end()}; }
@@ -118,6 +119,8 @@ class Claims {
     State state = State::acquiring;
     // Set by release(). It takes effect as soon as the name is held.
     std::optional<Reason> release = {};
+    // What use_of() reports.
+    NameUse use = NameUse::claiming;
     bool is_leaving = false;
     // The session has expired since the record was written, so another node may own the name.
     bool is_disputed = false;
@@ -190,10 +193,13 @@ class Claims {
                                                       std::optional<TimePoint>& rival_since);
 
   coro::Strand& strand_;
-  StoreClient& store_;
+  Store& store_;
   Session& session_;
   const Options options_;
 
+  // Is held by use_of(), and for each change of what it reads: the keys of `names_`, their `use`,
+  // and `kept_`.
+  mutable Mutex uses_mutex_;
   std::unordered_map<std::string, Name> names_;
   // Names whose records remain without a claim: with their version if the actor is moving, or with
   // 0 if the node is stopping. A move outlasts the claims with which it tries to take the name
@@ -206,7 +212,7 @@ class Claims {
   // Otherwise no record of a grain names this process, and compare_all() need not read them.
   bool has_had_grains_ = false;
 
-  // The names whose records the next tick reads.
+  // The names whose records the next step of the audit reads.
   std::unordered_set<std::string> suspects_;
   bool is_all_suspect_ = false;
   // Without a watch, the names that remain in this round of reads.
@@ -214,6 +220,8 @@ class Claims {
   // When all records may be read again.
   TimePoint next_round_{};
   TimePoint unsettled_until_{};
+  // The other members at the last step, sorted.
+  std::vector<NodeAddress> members_;
 };
 
 }  // namespace goakt::cluster

@@ -46,7 +46,7 @@ void Claims::doubt(const std::string& name, const std::string& written,
 }
 
 coro::Task<> Claims::withdraw(std::string name, InDoubt& state) {
-  co_await strand_.next_tick();
+  co_await session_.next_retry();
   for (;;) {
     const auto entry = co_await store_.get(actor_key(name));
     if (entry && state.fallbacks.contains(std::string())) {
@@ -62,7 +62,7 @@ coro::Task<> Claims::withdraw(std::string name, InDoubt& state) {
     } else if (entry && !kept_.contains(name)) {
       co_await correct(name, **entry);  // The next read shows whether this succeeds.
     }
-    co_await strand_.executor().sleep(kInDoubtInterval);
+    co_await strand_.sleep(kInDoubtInterval);
   }
   in_doubt_.erase(name);
 }
@@ -90,9 +90,14 @@ void Claims::on_members_changed() {
 
 coro::Task<> Claims::audit() {
   for (;;) {
-    co_await strand_.next_tick();
+    co_await strand_.sleep(session_.times().retry_delay());
+    if (!session_.has_watch()) {
+      auto members = co_await session_.members();
+      std::ranges::sort(*members);
+      if (std::exchange(members_, *members) != *members) on_members_changed();
+    }
     if (!session_.can_claim() || is_stopping_) continue;
-    if (!store_.has_watch)
+    if (!session_.has_watch())
       suspect_next_records();
     else if (strand_.now() >= next_round_ && std::exchange(is_all_suspect_, false))
       co_await compare_all();
@@ -107,7 +112,7 @@ coro::Task<> Claims::audit() {
       if (found == names_.end()) continue;
       if (found->second.state == State::held)
         reads.push_back(
-            strand_.executor().spawn(until_finished(verify(name, found->second.version))));
+            strand_.spawn(until_finished(verify(name, found->second.version))));
       else
         suspects_.insert(name);
     }
@@ -125,10 +130,11 @@ coro::Task<> Claims::compare_all() {
     next_round_ = strand_.now() + kAuditInterval;
     co_return suspect_all();
   }
+  co_await strand_.yield();
   for (const auto& [name, claim] : names_) suspects_.insert(name);
   std::size_t compared = 0;
   for (const StoreEntry& entry : *entries) {
-    if (++compared % kComparisonsPerTick == 0) co_await strand_.next_tick();
+    if (++compared % kComparisonsPerStep == 0) co_await session_.next_retry();
     const std::string name = *name_in_key(entry.key);
     if (const auto found = names_.find(name); found != names_.end()) {
       if (found->second.version == entry.version && found->second.value == entry.value)
@@ -147,7 +153,7 @@ void Claims::suspect_next_records() {
     next_round_ = now + kAuditInterval;
     for (const auto& [name, claim] : names_) round_.push_back(name);
   }
-  std::size_t reads = names_.size() / kAuditTicks + 1;
+  std::size_t reads = names_.size() / kAuditSteps + 1;
   if (now >= unsettled_until_) reads = std::min(reads, kSettledReads);
   for (; reads > 0 && !round_.empty(); --reads) {
     suspect(round_.back());
@@ -158,7 +164,7 @@ void Claims::suspect_next_records() {
 coro::Task<> Claims::verify(std::string name, Version version) {
   const auto read = co_await store_.get(actor_key(name));
   if (!read || !session_.is_active()) {
-    if (store_.has_watch) suspect(name);
+    if (session_.has_watch()) suspect(name);
     co_return;
   }
   const auto found = names_.find(name);
@@ -273,7 +279,7 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
   if (has_ended) co_return unchanged(other);
   // A backup may have brought the record back. Its node then removes it soon.
   if (!rival_since) rival_since = strand_.now();
-  if (!claim.is_disputed && store_.has_watch &&
+  if (!claim.is_disputed && session_.has_watch() &&
       strand_.now() < *rival_since + session_.times().repair_time())
     co_return fail(ErrorCode::relocation_in_progress);
   co_return std::nullopt;

@@ -3,56 +3,93 @@
 #include "goakt/base/assert.h"
 #include "goakt/cluster/store/keys.h"
 
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace goakt::cluster {
 
-Lease::Lease(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
+Lease::Lease(Store& store, Clock& clock, Executor control, NodeSession first, SessionTimes times,
              Events events)
-    : strand_(strand),
+    : strand_(std::make_shared<coro::Strand>(clock, std::move(control))),
       store_(store),
       times_(times),
       events_(std::move(events)),
       session_(std::move(first)) {}
 
-coro::Task<Status> Lease::acquire() {
+void Lease::acquire(Store::Callback<void> done) {
+  strand_->serve<void>(std::move(done), [this] { return begin(); });
+}
+
+void Lease::renew(Store::Callback<NodeSession> done) {
+  strand_->serve<NodeSession>(std::move(done), [this] { return next_renewal(); });
+}
+
+void Lease::confirm(std::uint64_t term) {
+  strand_->run([&] {
+    lapse_if_due();
+    if (state_ != State::held || term != term_) return;
+    state_ = State::confirmed;
+    strand_->output(std::bind_front(events_.on_deadline, deadline()));
+    if (std::exchange(is_suspended_, false)) strand_->output(events_.on_resumed);
+  });
+}
+
+void Lease::end(Store::Callback<void> done) {
+  strand_->serve<void>(std::move(done), [this] { return remove(); });
+}
+
+std::string Lease::last_error() const {
+  return strand_->access([this] { return last_error_; });
+}
+
+coro::Task<Status> Lease::begin() {
   GOAKT_ASSERT(state_ == State::starting || state_ == State::ended);
-  const TimePoint limit = strand_.now() + times_.start_timeout();
+  const TimePoint limit = strand_->now() + times_.start_timeout();
   for (;;) {
     if (state_ == State::ended) co_return fail(ErrorCode::request_canceled);
     Status acquired = co_await refresh();
     if (acquired) break;
     last_error_ = acquired.error().message();
-    if (strand_.now() >= limit) co_return acquired;
-    co_await strand_.next_tick();
+    if (strand_->now() >= limit) co_return acquired;
+    co_await strand_->sleep(times_.retry_delay());
   }
-  strand_.start(keep());
+  strand_->start(keep());
   co_return Status();
 }
 
 coro::Task<> Lease::keep() {
   while (state_ != State::ended) {
-    if (checks_.empty() && strand_.now() < renewed_at_ + times_.renew_after() && is_held()) {
-      co_await wake_;
+    lapse_if_due();
+    const Duration rest = renewed_at_ + times_.renew_after() - strand_->now();
+    if (renewals_.empty() && is_held() && rest > Duration::zero()) {
+      co_await wakeup_.wait_for(rest);
       continue;
     }
-    coro::Waiters<NodeSession> checks = std::exchange(checks_, {});
+    coro::Waiters<NodeSession> renewals = std::exchange(renewals_, {});
     Status refreshed = co_await refresh();
     if (refreshed) {
-      checks.finish(strand_.executor(), session_);
+      renewals.finish(*strand_, session_);
       continue;
     }
     last_error_ = refreshed.error().message();
     const Result<NodeSession> failure = unexpected(std::move(refreshed).error());
-    checks.finish(strand_.executor(), failure);
-    checks_.finish(strand_.executor(), failure);
-    co_await wake_;
+    renewals.finish(*strand_, failure);
+    renewals_.finish(*strand_, failure);
+    co_await wakeup_.wait_for(times_.retry_delay());
   }
+}
+
+coro::Task<Result<NodeSession>> Lease::next_renewal() {
+  if (state_ == State::starting || state_ == State::ended)
+    co_return fail(ErrorCode::request_canceled);
+  wakeup_.set();
+  co_return co_await renewals_.add();
 }
 
 coro::Task<Status> Lease::refresh() {
   if (version_ != 0) {
-    const TimePoint sent = strand_.now();
+    const TimePoint sent = strand_->now();
     GOAKT_CO_TRY(const bool exists, co_await store_.renew(session_key(session_)));
     if (exists) co_return extend(sent);
     // A session that has ended never comes back.
@@ -62,7 +99,7 @@ coro::Task<Status> Lease::refresh() {
   }
   if (state_ == State::starting) GOAKT_CO_CHECK(co_await check_address());
   if (state_ == State::ended) co_return fail(ErrorCode::system_shutting_down);
-  const TimePoint sent = strand_.now();
+  const TimePoint sent = strand_->now();
   auto written = co_await store_.create(session_key(session_), session_.node.text(), times_.ttl);
   if (written && written->applied) {
     version_ = written->entry.version;
@@ -91,35 +128,41 @@ coro::Task<Status> Lease::check_address() {
 
 Status Lease::extend(TimePoint sent) {
   if (state_ == State::ended) return fail(ErrorCode::system_shutting_down);
-  if (strand_.now() >= sent + times_.pause_after()) return fail(ErrorCode::request_timeout);
+  if (strand_->now() >= sent + times_.pause_after()) return fail(ErrorCode::request_timeout);
   renewed_at_ = sent;
   last_error_.clear();
-  if (std::exchange(state_, State::held) != State::held) events_.on_held();
-  events_.on_extended();
+  if (state_ == State::confirmed) strand_->output(std::bind_front(events_.on_deadline, deadline()));
+  if (is_held()) return {};
+  state_ = State::held;
+  strand_->output(std::bind_front(events_.on_held, Term{++term_, session_, version_}));
+  strand_->start(watch_deadline(term_));
   return {};
 }
 
+coro::Task<> Lease::watch_deadline(std::uint64_t term) {
+  constexpr Duration kShortestSleep = std::chrono::milliseconds(1);
+  while (is_held() && term == term_) {
+    const Duration rest = std::max(deadline() - strand_->now(), kShortestSleep);
+    co_await strand_->sleep(rest);
+    lapse_if_due();
+  }
+}
+
+void Lease::lapse_if_due() {
+  if (strand_->now() >= deadline()) lapse();
+}
+
 void Lease::lapse() {
-  if (state_ != State::held) return;
+  if (!is_held()) return;
   state_ = State::lapsed;
-  events_.on_lapsed(renewed_at_ + times_.safe_for());
+  strand_->output(std::bind_front(events_.on_deadline, TimePoint::min()));
+  strand_->output(std::bind_front(events_.on_lapsed, renewed_at_ + times_.safe_for()));
+  if (!std::exchange(is_suspended_, true)) strand_->output(events_.on_suspended);
 }
 
-void Lease::tick() {
-  if (strand_.now() >= deadline()) lapse();
-  wake_.notify(strand_.executor());
-}
-
-coro::Task<Result<NodeSession>> Lease::check() {
-  if (state_ == State::starting || state_ == State::ended)
-    co_return fail(ErrorCode::request_canceled);
-  wake_.notify(strand_.executor());
-  co_return co_await checks_.add();
-}
-
-coro::Task<Status> Lease::end() {
+coro::Task<Status> Lease::remove() {
   state_ = State::ended;
-  checks_.finish(strand_.executor(), fail(ErrorCode::system_shutting_down));
+  renewals_.finish(*strand_, fail(ErrorCode::system_shutting_down));
   const Version version = std::exchange(version_, 0);
   if (version != 0) GOAKT_CO_CHECK(co_await store_.remove(session_key(session_), version));
   co_return Status();

@@ -2,11 +2,12 @@
 
 #include "goakt/base/strand.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 
 namespace goakt::cluster {
@@ -14,70 +15,96 @@ namespace goakt::cluster {
 // The entry of the store that proves that a session of this node lasts. It expires unless it is
 // renewed, and only its absence allows other nodes to take over names.
 //
-//   starting ──> held <──> lapsed        (any state) ──> ended
+//   starting ──> held ──> confirmed        (any state) ──> ended
+//                ↑  ↓        │
+//               lapsed <─────┘
 //
 // The lease lapses shortly before the entry can expire, or when the entry is missing. It is held
 // again after a successful request: by the same session if the entry exists, else by a new one.
+// That begins a new term. Actors run only in a term that the Session has confirmed.
+//
+// The lease has a strand of its own on the control executor, so that it never waits for claims or
+// lookups. Thread-safe.
 class Lease {
  public:
-  struct Events {
-    std::function<void()> on_held;
-    // Follows each successful request, which has changed deadline().
-    std::function<void()> on_extended;
-    // No other node can have taken over a name before `safe_until`.
-    std::function<void(TimePoint safe_until)> on_lapsed;
+  // The time for which the lease is held without a lapse.
+  struct Term {
+    std::uint64_t number = 0;
+    NodeSession session = {};
+    // That of the entry.
+    Version version = 0;
   };
 
-  Lease(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
+  // These and the callbacks of the functions are called in order, and must not wait.
+  struct Events {
+    std::function<void(Term)> on_held = {};
+    // No other node can have taken over a name before `safe_until`.
+    std::function<void(TimePoint safe_until)> on_lapsed = {};
+    // See RegistryOptions.
+    std::function<void(TimePoint)> on_deadline;
+    std::function<void()> on_suspended;
+    std::function<void()> on_resumed;
+  };
+
+  Lease(Store& store, Clock& clock, Executor control, NodeSession first, SessionTimes times,
         Events events);
 
   // Acquires the lease, and renews it from then on. Waits until earlier sessions at the same
   // address have expired. Errors: address_in_use if one of them does not, and those of the store.
-  coro::Task<Status> acquire();
-  // Renews the lease now, and returns the session that holds it afterwards. If that is unchanged,
-  // the store has not lost its data since the session began. Concurrent calls share a request.
-  coro::Task<Result<NodeSession>> check();
+  void acquire(Store::Callback<void> done);
+  // Renews the lease now, and returns the session that holds it afterwards. Concurrent calls share
+  // a request.
+  void renew(Store::Callback<NodeSession> done);
+  // Lets the actors run until that term ends, which it may have done already.
+  void confirm(std::uint64_t term);
   // Removes the entry, so that other nodes need not wait for its expiry.
-  coro::Task<Status> end();
-  void tick();
+  void end(Store::Callback<void> done);
 
-  bool is_held() const { return state_ == State::held; }
+  // Lets open and later calls fail. Call it before the destructor.
+  void close() { strand_->close(); }
+
+  // Returns why the last request has failed, or an empty string.
+  std::string last_error() const;
+
+ private:
+  enum class State : std::uint8_t { starting, held, confirmed, lapsed, ended };
+
+  bool is_held() const { return state_ == State::held || state_ == State::confirmed; }
 
   // When the lease lapses unless it is renewed.
   TimePoint deadline() const { return renewed_at_ + times_.pause_after(); }
 
-  const NodeSession& session() const { return session_; }
-
-  // The version of the entry; 0 if there is none.
-  Version version() const { return version_; }
-
-  // Returns why the last request has failed, or an empty string.
-  const std::string& last_error() const { return last_error_; }
-
- private:
-  enum class State : std::uint8_t { starting, held, lapsed, ended };
-
+  coro::Task<Status> begin();
   coro::Task<> keep();
+  coro::Task<Result<NodeSession>> next_renewal();
   // Renews the entry, or creates that of a new session.
   coro::Task<Status> refresh();
   coro::Task<Status> check_address();
   // The request that was sent at that time has succeeded.
   Status extend(TimePoint sent);
+  // Runs until that term ends, also while a request hangs.
+  coro::Task<> watch_deadline(std::uint64_t term);
+  void lapse_if_due();
   void lapse();
+  coro::Task<Status> remove();
 
-  coro::Strand& strand_;
-  StoreClient& store_;
+  const std::shared_ptr<coro::Strand> strand_;
+  Store& store_;
   const SessionTimes times_;
   const Events events_;
 
   State state_ = State::starting;
+  std::uint64_t term_ = 0;
   NodeSession session_;
+  // That of the entry; 0 if there is none.
   Version version_ = 0;
   // When the last successful request was sent.
   TimePoint renewed_at_{};
-  // The calls of check() that wait for the next request.
-  coro::Waiters<NodeSession> checks_;
-  coro::Signal wake_;
+  // Events::on_suspended has been called, and on_resumed has not.
+  bool is_suspended_ = false;
+  // The calls of renew() that wait for the next request.
+  coro::Waiters<NodeSession> renewals_;
+  coro::Wakeup wakeup_{*strand_};
   std::string last_error_;
 };
 

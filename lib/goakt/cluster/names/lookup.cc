@@ -9,7 +9,7 @@
 
 namespace goakt::cluster {
 
-Lookup::Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
+Lookup::Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
                std::size_t cache_size, bool trusts_gossip)
     : strand_(strand),
       store_(store),
@@ -47,8 +47,8 @@ coro::Task<> Lookup::serve(std::string name, Request& request) {
       is_current = !found.error().is(ErrorCode::actor_not_found);
       result = unexpected(std::move(found).error());
     }
-    asked.finish(strand_.executor(), result);
-    if (is_current) request.next.finish(strand_.executor(), result);
+    asked.finish(strand_, result);
+    if (is_current) request.next.finish(strand_, result);
   }
   requests_.erase(name);
 }
@@ -65,7 +65,7 @@ coro::Task<Result<NameCache::Entry>> Lookup::find(const std::string& name, Reque
     if (name.starts_with(GrainId::kPathPrefix)) co_return unexpected(errors::actor_not_found(name));
     GOAKT_CO_TRY(const NodeSession held, co_await session_.check());
     if (was_open && held == session) co_return unexpected(errors::actor_not_found(name));
-    co_await strand_.next_tick();
+    co_await session_.next_retry();
   }
 }
 
@@ -105,7 +105,7 @@ coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::stri
 // -- The cache
 
 bool Lookup::is_fresh(TimePoint read_at) const {
-  return strand_.now() - read_at < (store_.has_watch ? kWatchedCacheTime : kCacheTime);
+  return strand_.now() - read_at < (session_.has_watch() ? kWatchedCacheTime : kCacheTime);
 }
 
 Lookup::Shard& Lookup::shard_of(const std::string& name) {

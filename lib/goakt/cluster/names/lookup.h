@@ -2,12 +2,13 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/name_cache.h"
 #include "goakt/cluster/names/session.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 
 #include <cstddef>
 #include <functional>
@@ -26,10 +27,10 @@ namespace goakt::cluster {
 // A cached name is dropped when the store reports the removal of its record or the end of its
 // owner's session. If the store has no watch, it expires after kCacheTime, and the names of a node
 // that has departed are not resolved while its session is being ended.
-class Lookup {
+class GOAKT_API Lookup {
  public:
   // See RegistryOptions for the last two arguments.
-  Lookup(coro::Strand& strand, StoreClient& store, Session& session, const Claims& claims,
+  Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
          std::size_t cache_size, bool trusts_gossip);
 
   // See Registry::resolve().
@@ -72,7 +73,7 @@ class Lookup {
   void forget_if(const std::function<bool(const NameCache::Entry&)>& predicate);
 
   coro::Strand& strand_;
-  StoreClient& store_;
+  Store& store_;
   Session& session_;
   const Claims& claims_;
   const bool trusts_gossip_;

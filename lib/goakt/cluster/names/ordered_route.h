@@ -138,7 +138,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   virtual void on_held(std::int64_t /*change*/) {}
 
   void search() {
-    const auto strand = std::make_shared<coro::Strand>(clock_);
+    const auto strand = std::make_shared<coro::Strand>(clock_, Executor(std::bind_front(&OrderedRoute::after, this)).inlined());
     strand->serve<Receiver>(std::bind_front(&OrderedRoute::on_found, this->shared_from_this()),
                             [&] { return find_receiver(*strand); });
   }
@@ -150,7 +150,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       Result<Receiver> actor = co_await attempt;
       // A flush must follow the messages that other threads are sending.
       if (sending_ != 0) {
-        co_await sleep(strand, kMinLookupInterval);
+        co_await strand.sleep(kMinLookupInterval);
         continue;
       }
       const Receiver former = actor ? take_former_receiver(*actor) : Receiver();
@@ -170,7 +170,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       auto lookup = strand.call<Receiver>(std::bind_front(&OrderedRoute::find, this));
       Result<Receiver> actor = co_await lookup;
       if (actor || !(was_starting || is_starting_here())) co_return std::move(actor);
-      co_await sleep(strand, kStartingActorInterval);
+      co_await strand.sleep(kStartingActorInterval);
     }
   }
 
@@ -183,10 +183,6 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       // The actor was on this node, and has just left it.
       locator_->forget_confirmation();
     }
-  }
-
-  coro::Task<> sleep(coro::Strand& strand, Duration duration) {
-    return strand.sleep(duration, std::bind_front(&OrderedRoute::after, this));
   }
 
   // The registry may be calling, whose queue must not wait for the messages of a route.

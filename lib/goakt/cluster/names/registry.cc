@@ -5,19 +5,18 @@
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/lookup.h"
 #include "goakt/cluster/names/session.h"
-#include "goakt/cluster/store/store_client.h"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 namespace goakt::cluster {
 
 // Everything that runs inside the strand, and the connections between its parts.
 struct Registry::Parts {
-  Parts(Store& engine, Clock& clock, const RegistryOptions& options)
-      : strand(std::make_shared<coro::Strand>(clock, ThreadRole::control)),
-        store(*strand, engine),
-        session(*strand, store, first_session(options), {options.ttl}, session_hooks(options)),
+  Parts(Store& store, Clock& clock, Executor control, const Executor& bulk, const RegistryOptions& options)
+      : strand(std::make_shared<coro::Strand>(clock, bulk.inlined(ThreadRole::control))),
+        session(*strand, store, clock, std::move(control), first_session(options), {options.ttl}, session_hooks(options), lease_events(options)),
         claims(*strand, store, session, claims_options(options)),
         lookup(*strand, store, session, claims, options.cache_size, options.trusts_gossip) {}
 
@@ -33,18 +32,18 @@ struct Registry::Parts {
       lookup.forget_all();
     };
     hooks.on_registration_due = [this](bool is_disputed) { claims.register_all(is_disputed); };
-    // As an output, a deadline follows the reports of the names that were lost before.
-    hooks.on_deadline = [this, &options](TimePoint time) {
-      if (options.on_deadline) strand->output([&options, time] { options.on_deadline(time); });
-    };
-    hooks.on_paused = [this, &options] {
-      if (!claims.is_stopping()) strand->output(options.on_suspended);
-    };
-    hooks.on_resumed = [this, &options] {
-      claims.suspect_all();  // The store may have been restored while it was away.
-      strand->output(options.on_resumed);
-    };
+    // The store may have been restored while it was away.
+    hooks.on_resumed = [this] { claims.suspect_all(); };
     return hooks;
+  }
+
+  Lease::Events lease_events(const RegistryOptions& options) {
+    return {.on_deadline = options.on_deadline,
+            .on_suspended =
+                [this, &options] {
+                  if (!is_stopping) options.on_suspended();
+                },
+            .on_resumed = options.on_resumed};
   }
 
   Claims::Options claims_options(const RegistryOptions& options) {
@@ -76,6 +75,7 @@ struct Registry::Parts {
   }
 
   coro::Task<Status> stop() {
+    is_stopping = true;
     co_await claims.release_all();
     co_return co_await session.end();
   }
@@ -101,21 +101,19 @@ struct Registry::Parts {
   }
 
   const std::shared_ptr<coro::Strand> strand;
-  StoreClient store;
   Session session;
   Claims claims;
   Lookup lookup;
   std::unique_ptr<StoreWatch> watch;
-  // The other members at the last tick, sorted.
-  std::vector<NodeAddress> members;
+  std::atomic<bool> is_stopping{false};
 };
 
-std::shared_ptr<Registry> Registry::create(Store& store, Clock& clock, RegistryOptions options) {
-  return std::shared_ptr<Registry>(new Registry(store, clock, std::move(options)));
+std::shared_ptr<Registry> Registry::create(Store& store, Clock& clock, Executor control, const Executor& bulk, RegistryOptions options) {
+  return std::shared_ptr<Registry>(new Registry(store, clock, std::move(control), bulk, std::move(options)));
 }
 
-Registry::Registry(Store& store, Clock& clock, RegistryOptions options)
-    : options_(std::move(options)), parts_(std::make_unique<Parts>(store, clock, options_)) {
+Registry::Registry(Store& store, Clock& clock, Executor control, const Executor& bulk, RegistryOptions options)
+    : options_(std::move(options)), parts_(std::make_unique<Parts>(store, clock, std::move(control), bulk, options_)) {
   Parts& parts = *parts_;
   // Removals suffice: a record is replaced only after its owner's session has been removed, or by a
   // move, after which the former owner forwards.
@@ -123,7 +121,7 @@ Registry::Registry(Store& store, Clock& clock, RegistryOptions options)
     parts.strand->access([&] { parts.on_store_change(change); });
   });
   parts.strand->run([&] {
-    parts.store.has_watch = watch != nullptr;
+    if (watch) parts.session.set_has_watch();
     parts.watch = std::move(watch);
     parts.strand->start(parts.claims.audit());
   });
@@ -135,6 +133,7 @@ Registry::~Registry() {
 
 void Registry::close() {
   parts_->strand->close();
+  parts_->session.close();
   // The watch ends outside the strand, because it waits for a change that is being reported.
   const auto watch = parts_->strand->access([&] {
     parts_->lookup.forget_all();
@@ -146,20 +145,6 @@ void Registry::close() {
 
 void Registry::start(Callback<void> done) {
   parts_->strand->serve<void>(std::move(done), [&] { return parts_->session.start(); });
-}
-
-void Registry::tick() {
-  auto members = options_.members();
-  std::ranges::sort(members);
-  parts_->strand->run([&] {
-    if (std::exchange(parts_->members, members) != members) parts_->claims.on_members_changed();
-    parts_->session.tick();
-    parts_->strand->tick();
-  });
-}
-
-Duration Registry::tick_interval() const noexcept {
-  return SessionTimes{options_.ttl}.tick();
 }
 
 std::string Registry::startup_blocker() {
@@ -238,7 +223,7 @@ void Registry::end_move(const std::string& name) {
 }
 
 NameUse Registry::use_of(const std::string& name, Version version) {
-  return parts_->strand->access([&] { return parts_->claims.use_of(name, version); });
+  return parts_->claims.use_of(name, version);
 }
 
 std::vector<std::string> Registry::singletons() {
@@ -265,7 +250,7 @@ void Registry::forget_name(const std::string& name) {
 }
 
 void Registry::forget_node(const NodeAddress& node) {
-  parts_->strand->access([&] {
+  parts_->strand->dispatch([this, node] {
     parts_->lookup.forget_node(node);
     parts_->claims.on_members_changed();
   });

@@ -2,6 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/heartbeat.h"
@@ -37,15 +38,18 @@ struct RegistryOptions {
   std::function<void(const std::string& name, Version, bool asks_all, Store::Callback<void>)>
       admit = {};
 
-  // These are called one at a time, in order, on any thread, and must not block.
+  // The lease calls the next three in order. They must not wait, not even for the registry.
 
   // The actors with claimed names may handle messages until that time, which each renewal of the
   // lease advances. It is TimePoint::min() while the node is suspended.
-  std::function<void(TimePoint)> on_deadline = {};
+  std::function<void(TimePoint)> on_deadline = [](TimePoint) {};
   // The store did not respond in time, so other nodes may soon take over the names of this node.
   std::function<void()> on_suspended = [] {};
   // All claimed names, except those reported by `on_lost` before, belong to this node again.
   std::function<void()> on_resumed = [] {};
+
+  // These are called in order, on any thread, and must not block.
+
   // Another node has taken over the name. Stop the actor.
   std::function<void(const std::string& name)> on_lost = [](const std::string&) {};
   // This node has written the record of a singleton or, if the value is empty, no longer has it.
@@ -62,9 +66,8 @@ struct RegistryOptions {
 // replace the entry only if that session has ended, or if the actor moves to them.
 //
 // Every call returns at once, and `done` is called exactly once, on any thread, possibly before the
-// call returns. `done` shares a queue with the renewal of the lease, so it has ThreadRole::control:
-// it only wakes a thread or posts the result. The registry has no threads and timers: call tick()
-// every tick_interval(). Call close() before the store is destroyed.
+// call returns. `done` shares a queue with all claims and lookups, so it has ThreadRole::control: it
+// only wakes a thread or posts the result. Call close() before the store is destroyed.
 class GOAKT_API Registry {
  public:
   template <class T>
@@ -73,7 +76,9 @@ class GOAKT_API Registry {
   // The longest name of an actor in a cluster: keys have at most 255 bytes, as in GoAkt.
   static constexpr std::size_t kMaxName = 247;
 
-  static std::shared_ptr<Registry> create(Store& store, Clock& clock, RegistryOptions options);
+  // The lease runs on `control`. Everything else runs on `bulk`, or on the thread that brings a
+  // request or a response if its step is short. Both must run until stop() has ended.
+  static std::shared_ptr<Registry> create(Store& store, Clock& clock, Executor control, const Executor& bulk, RegistryOptions options);
   ~Registry();
 
   // Makes this node known to the store, and waits until it can claim names. Takes up to three times
@@ -82,9 +87,6 @@ class GOAKT_API Registry {
   void start(Callback<void> done);
   // Returns a description of what start() is waiting for.
   std::string startup_blocker();
-  void tick();
-
-  Duration tick_interval() const noexcept;
 
   // Returns a text that identifies the store in which this node can claim names: another store has
   // another one, and so has this one when it has lost its data. Empty while there is no such store.
@@ -167,7 +169,7 @@ class GOAKT_API Registry {
  private:
   struct Parts;
 
-  Registry(Store& store, Clock& clock, RegistryOptions options);
+  Registry(Store& store, Clock& clock, Executor control, const Executor& bulk, RegistryOptions options);
 
   const RegistryOptions options_;
   const std::unique_ptr<Parts> parts_;

@@ -29,60 +29,90 @@ bool are_first_sessions(const std::vector<StoreEntry>& sessions,
 
 }  // namespace
 
-Session::Session(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
-                 Hooks hooks)
+Session::Session(coro::Strand& strand, Store& store, Clock& clock, Executor control,
+                 NodeSession first, SessionTimes times, Hooks hooks, Lease::Events events)
     : strand_(strand),
       store_(store),
       times_(times),
       hooks_(std::move(hooks)),
-      lease_(strand, store, std::move(first), times,
-             {.on_held = [this] { on_lease_held(); },
-              .on_extended = [this] { on_lease_extended(); },
-              .on_lapsed = [this](TimePoint safe_until) { on_lease_lapsed(safe_until); }}) {}
+      lease_(store, clock, std::move(control), std::move(first), times,
+             with_posted(std::move(events))) {}
 
 coro::Task<Status> Session::start() {
-  GOAKT_CO_CHECK(co_await lease_.acquire());
-  GOAKT_ASSERT(state_ == State::starting);
-  co_return co_await starting_.add();
+  auto activated = starting_.add();
+  auto acquired = strand_.call_posted<void>(std::bind_front(&Lease::acquire, &lease_));
+  GOAKT_CO_CHECK(co_await acquired);
+  co_return co_await activated;
 }
 
 coro::Task<Status> Session::end() {
-  starting_.finish(strand_.executor(), fail(ErrorCode::request_canceled));
-  return lease_.end();
-}
-
-void Session::tick() {
-  lease_.tick();
-  if (std::exchange(is_suspect_, false)) strand_.start(check_lease());
-  if (!store_.has_watch) ended_.clear();
-  resume_if_possible();
+  starting_.finish(strand_, fail(ErrorCode::request_canceled));
+  is_held_ = false;
+  auto ended = strand_.call_posted<void>(std::bind_front(&Lease::end, &lease_));
+  co_return co_await ended;
 }
 
 void Session::suspect() {
-  is_suspect_ = true;
   ended_.clear();
+  if (!std::exchange(is_suspect_, true)) strand_.start(check_lease());
 }
 
 coro::Task<> Session::check_lease() {
-  static_cast<void>(co_await lease_.check());
+  co_await next_retry();
+  is_suspect_ = false;
+  strand_.output([this] { lease_.renew([](const Result<NodeSession>&) {}); });
+}
+
+coro::Task<Result<NodeSession>> Session::check() {
+  auto found = checks_.add();
+  if (!std::exchange(is_checking_, true)) strand_.start(serve_checks());
+  co_return co_await found;
+}
+
+coro::Task<> Session::serve_checks() {
+  while (!checks_.empty()) {
+    coro::Waiters<NodeSession> checks = std::exchange(checks_, {});
+    const auto found = co_await find_session();
+    checks.finish(strand_, found);
+    if (!found) checks_.finish(strand_, found);
+  }
+  is_checking_ = false;
+}
+
+coro::Task<Result<NodeSession>> Session::find_session() {
+  // A read uses neither the thread nor the connection of the renewals.
+  if (is_held_) {
+    const NodeSession session = id();
+    GOAKT_CO_TRY(const auto entry, co_await store_.get(session_key(session)));
+    if (entry && is_held_ && session == id()) co_return session;
+  }
+  auto renewed = strand_.call_posted<NodeSession>(std::bind_front(&Lease::renew, &lease_));
+  co_return co_await renewed;
+}
+
+coro::Task<> Session::next_retry() {
+  if (!retry_.has_waiters()) strand_.after(times_.retry_delay(), [this] { retry_.notify(strand_); });
+  coro::Signal& retry = retry_;
+  co_await retry;
 }
 
 coro::Task<> Session::until_retry() {
   do {
-    co_await strand_.next_tick();
-  } while (!lease_.is_held() || store_state_ == StoreState::unknown);
+    co_await next_retry();
+  } while (!is_held_ || store_state_ == StoreState::unknown);
 }
 
 coro::Task<Result<bool>> Session::has_ended(NodeSession other) {
   if (other.number == NodeSession::kNone || ended_.contains(other.to_string())) co_return true;
   GOAKT_CO_TRY(const auto entry, co_await store_.get(session_key(other)));
   if (entry) co_return false;
-  ended_.insert(other.to_string());
+  if (ended_.insert(other.to_string()).second && !has_watch_)
+    strand_.after(times_.retry_delay(), [this, text = other.to_string()] { ended_.erase(text); });
   co_return true;
 }
 
 Error Session::not_ready() const {
-  if (!lease_.is_held() || store_state_ != StoreState::founding)
+  if (!is_held_ || store_state_ != StoreState::founding)
     return Error(ErrorCode::cluster_quorum,
                  "the store of the cluster does not respond; names cannot be claimed");
   const auto left = std::chrono::ceil<std::chrono::seconds>(founding_since_ + times_.repair_time() -
@@ -94,50 +124,59 @@ Error Session::not_ready() const {
 }
 
 std::string Session::startup_blocker() const {
-  if (lease_.is_held())
+  if (is_held_)
     return "the store is new or has lost its data, and other nodes may still register their actors";
-  return lease_.last_error().empty() ? "no response yet" : lease_.last_error();
+  const std::string error = lease_.last_error();
+  return error.empty() ? "no response yet" : error;
 }
 
 // -- The lease
 
-void Session::on_lease_held() {
-  if (lease_.session() == id_) return resume_if_possible();
-  GOAKT_ASSERT(state_ != State::active);
-  id_ = lease_.session();
-  ++epoch_;
-  store_state_ = StoreState::unknown;
-  strand_.start(identify_store(id_));
+Lease::Events Session::with_posted(Lease::Events events) {
+  events.on_held = [this](Lease::Term term) {
+    strand_.after(Duration::zero(), std::bind_front(&Session::on_lease_held, this, std::move(term)));
+  };
+  events.on_lapsed = [this](TimePoint safe_until) {
+    strand_.after(Duration::zero(), std::bind_front(&Session::on_lease_lapsed, this, safe_until));
+  };
+  return events;
 }
 
-void Session::on_lease_extended() {
-  if (is_active()) hooks_.on_deadline(lease_.deadline());
+void Session::on_lease_held(Lease::Term term) {
+  GOAKT_ASSERT(state_ != State::active);
+  is_held_ = true;
+  const NodeSession former = std::exchange(term_, std::move(term)).session;
+  if (former == id()) return resume_if_possible();
+  ++epoch_;
+  store_state_ = StoreState::unknown;
+  strand_.start(identify_store(id()));
 }
 
 void Session::on_lease_lapsed(TimePoint safe_until) {
+  is_held_ = false;
   if (state_ != State::active) return;
   state_ = State::paused;
   safe_until_ = safe_until;
-  hooks_.on_deadline(TimePoint::min());
-  hooks_.on_paused();
 }
 
 // -- The identity of the store
 
 coro::Task<> Session::identify_store(NodeSession session) {
-  while (session == id_) {
-    if (lease_.is_held()) {
+  while (session == id()) {
+    if (is_held_) {
       auto identity = co_await find_identity(session);
-      if (identity && session == id_) co_return open_store(*std::move(identity));
+      if (identity) co_await strand_.yield();  // The next step concerns all names.
+      if (identity && session == id()) co_return open_store(*std::move(identity));
     }
-    co_await strand_.next_tick();
+    co_await next_retry();
   }
 }
 
 coro::Task<std::optional<std::string>> Session::find_identity(NodeSession session) {
   const std::string key(kStoreIdentityKey);
   const auto entry = co_await store_.get(key);
-  if (!entry || session != id_) co_return std::nullopt;
+  co_await strand_.yield();  // The next step may concern all names.
+  if (!entry || session != id()) co_return std::nullopt;
   if (*entry && !(*entry)->value.starts_with(kUnconfirmed)) co_return (*entry)->value;
   if (store_state_ == StoreState::unknown) {
     store_state_ = StoreState::founding;
@@ -149,7 +188,7 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
   if (strand_.now() < founding_since_ + times_.repair_time()) {
     if (session.number != 0) co_return std::nullopt;
     const bool is_new = co_await is_new_cluster();
-    if (!is_new || session != id_) co_return std::nullopt;
+    if (!is_new || session != id()) co_return std::nullopt;
   }
   co_return co_await write_identity(session);
 }
@@ -162,7 +201,7 @@ coro::Task<std::optional<std::string>> Session::write_identity(NodeSession sessi
   auto written =
       co_await store_.create(key, std::string(kUnconfirmed) + identity, Duration::zero());
   if (written && written->entry.value.starts_with(kUnconfirmed)) {
-    const auto held = co_await lease_.check();
+    const auto held = co_await check();
     if (!held || *held != session) co_return std::nullopt;
     const Expected unconfirmed = unchanged(written->entry);
     written = co_await store_.put(key, identity, unconfirmed);
@@ -191,10 +230,10 @@ void Session::open_store(std::string identity) {
   if (!was_founded && !is_same) hooks_.on_other_store();
   // The former session has not expired if it has vanished too early for that, or if the versions
   // have gone back: it was deleted, or the store was restored from a backup.
-  const bool was_erased = is_same && (is_safe() || lease_.version() <= last_version_);
+  const bool was_erased = is_same && (is_safe() || term_.version <= last_version_);
   store_identity_ = std::move(identity);
   store_state_ = StoreState::open;
-  last_version_ = lease_.version();
+  last_version_ = term_.version;
   if (state_ != State::active) register_names(!was_erased);
 }
 
@@ -217,7 +256,7 @@ void Session::end_registration() {
 }
 
 bool Session::may_resume() const {
-  if (state_ == State::active || !lease_.is_held() || registrations_ != 0) return false;
+  if (state_ == State::active || !is_held_ || registrations_ != 0) return false;
   // While a store is being founded, the actual owner of a name may not have registered it yet.
   return is_store_open() || (store_state_ == StoreState::founding && is_safe());
 }
@@ -229,11 +268,16 @@ void Session::resume_if_possible() {
 coro::Task<> Session::resume() {
   // The names may have been registered in a store that has lost its data since.
   const std::uint64_t epoch = epoch_;
-  const auto held = co_await lease_.check();
-  if (!held || epoch != epoch_ || !may_resume()) co_return;
-  hooks_.on_deadline(lease_.deadline());
+  const auto held = co_await check();
+  if (!held) {
+    co_await next_retry();
+    co_return resume_if_possible();
+  }
+  if (epoch != epoch_ || !may_resume()) co_return;
+  // As an output, this follows the reports of the names that were lost before.
+  strand_.output(std::bind_front(&Lease::confirm, &lease_, term_.number));
   if (std::exchange(state_, State::active) == State::paused) hooks_.on_resumed();
-  starting_.finish(strand_.executor(), Status());
+  starting_.finish(strand_, Status());
 }
 
 }  // namespace goakt::cluster

@@ -1,9 +1,10 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/names/lease.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
 
 #include <cstddef>
@@ -29,7 +30,7 @@ namespace goakt::cluster {
 //
 // A store without an identity is new or has lost its data. It is founded when every node has had
 // the time to register its names. Until then, no name can be claimed or declared missing.
-class Session {
+class GOAKT_API Session {
  public:
   struct Hooks {
     // See RegistryOptions::members. It is called outside the strand.
@@ -38,25 +39,30 @@ class Session {
     std::function<void()> on_other_store;
     // All names must be registered again. If `is_disputed`, other nodes may have taken them over.
     std::function<void(bool is_disputed)> on_registration_due;
-    // See RegistryOptions::on_deadline.
-    std::function<void(TimePoint)> on_deadline;
-    std::function<void()> on_paused;
     std::function<void()> on_resumed;
   };
 
-  Session(coro::Strand& strand, StoreClient& store, NodeSession first, SessionTimes times,
-          Hooks hooks);
+  // `events` are those of the lease, except for the first two, which this object receives.
+  Session(coro::Strand& strand, Store& store, Clock& clock, Executor control, NodeSession first,
+          SessionTimes times, Hooks hooks, Lease::Events events);
 
   // Waits until the node is active. Errors: those of Lease::acquire(), request_canceled.
   coro::Task<Status> start();
   // Ends the session, so that other nodes need not wait for its expiry.
   coro::Task<Status> end();
-  void tick();
-  // The store may have lost the session. The next tick checks that.
+  // The store may have lost the session. That is checked soon.
   void suspect();
 
+  // Call it outside the strand, when that is closed.
+  void close() { lease_.close(); }
+
+  // Returns true if the store reports removals. Otherwise it must be polled.
+  bool has_watch() const { return has_watch_; }
+
+  void set_has_watch() { has_watch_ = true; }
+
   // The session that the records of this node name.
-  const NodeSession& id() const { return id_; }
+  const NodeSession& id() const { return term_.session; }
 
   const SessionTimes& times() const { return times_; }
 
@@ -82,10 +88,13 @@ class Session {
   // Returns what start() is waiting for.
   std::string startup_blocker() const;
 
-  // See Lease::check().
-  coro::Task<Result<NodeSession>> check() { return lease_.check(); }
+  // Returns the session that exists in the store now. If that is unchanged, the store has not lost
+  // its data since the session began. Concurrent calls share a request.
+  coro::Task<Result<NodeSession>> check();
 
-  // Waits for the next tick at which a failed write may be repeated.
+  // Waits for at most SessionTimes::retry_delay(). Any number of coroutines share one timer.
+  coro::Task<> next_retry();
+  // The same, and then until a failed write may be repeated.
   coro::Task<> until_retry();
   coro::Task<Result<bool>> has_ended(NodeSession other);
   // Calls RegistryOptions::members outside the strand.
@@ -102,8 +111,9 @@ class Session {
   enum class State : std::uint8_t { starting, active, paused };
   enum class StoreState : std::uint8_t { unknown, founding, open };
 
-  void on_lease_held();
-  void on_lease_extended();
+  // Makes the lease post its events to the strand.
+  Lease::Events with_posted(Lease::Events events);
+  void on_lease_held(Lease::Term term);
   void on_lease_lapsed(TimePoint safe_until);
 
   // Runs until the store is open or `session` is no longer the current one.
@@ -120,16 +130,25 @@ class Session {
   void resume_if_possible();
   coro::Task<> resume();
   coro::Task<> check_lease();
+  coro::Task<> serve_checks();
+  coro::Task<Result<NodeSession>> find_session();
 
   coro::Strand& strand_;
-  StoreClient& store_;
+  Store& store_;
   const SessionTimes times_;
   const Hooks hooks_;
   Lease lease_;
+  bool has_watch_ = false;
+  // What the lease has reported last. It may have lapsed since, but then the actors have paused.
+  bool is_held_ = false;
+  Lease::Term term_;
+  // The calls of check() that wait for the next request.
+  coro::Waiters<NodeSession> checks_;
+  bool is_checking_ = false;
+  coro::Signal retry_;
 
   State state_ = State::starting;
   coro::Waiters<void> starting_;
-  NodeSession id_;
   std::uint64_t epoch_ = 0;
   std::size_t registrations_ = 0;
   TimePoint safe_until_{};
@@ -142,7 +161,7 @@ class Session {
   Version last_version_ = 0;
 
   // Sessions of other nodes, as text. They come back only when the sides of a distributed map
-  // merge, so without a watch they are remembered for one tick.
+  // merge, so without a watch they are remembered for one retry_delay().
   std::unordered_set<std::string> ended_;
 };
 

@@ -1,7 +1,77 @@
 #include "goakt/cluster/store/store.h"
 
+#include "goakt/base/strand.h"
+
 namespace goakt::cluster {
 
+namespace {
+
+template <class T, class Begin>
+coro::Pending<Result<T>> store_request(Begin begin) {
+  return coro::Strand::current().call<T>(std::move(begin));
+}
+
+// A member of the map could report a write without a version, which the callers rely on.
+Store::Callback<StoreWrite> with_version(Store::Callback<StoreWrite> done) {
+  return [done = std::move(done)](Result<StoreWrite> result) {
+    if (result && result->entry.version == 0 && (result->applied || !result->entry.value.empty()))
+      return done(fail(ErrorCode::invalid_response, "the store has an entry without a version"));
+    done(std::move(result));
+  };
+}
+
+}  // namespace
+
 Store::~Store() = default;
+
+coro::Pending<Result<std::optional<StoreEntry>>> Store::get(std::string key) {
+  return store_request<std::optional<StoreEntry>>(
+      [this, key = std::move(key)](auto done) mutable { get(std::move(key), std::move(done)); });
+}
+
+coro::Pending<Result<std::vector<StoreEntry>>> Store::list(std::string_view prefix) {
+  return store_request<std::vector<StoreEntry>>(
+      [this, prefix = std::string(prefix)](auto done) { list(prefix, std::move(done)); });
+}
+
+coro::Pending<Result<StoreWrite>> Store::create(std::string key, std::string value, Duration ttl) {
+  return store_request<StoreWrite>(
+      [this, key = std::move(key), value = std::move(value), ttl](auto done) mutable {
+        create(std::move(key), std::move(value), ttl, with_version(std::move(done)));
+      });
+}
+
+coro::Pending<Result<StoreWrite>> Store::create_expiring(std::string key, std::string value,
+                                                         Duration ttl) {
+  return store_request<StoreWrite>(
+      [this, key = std::move(key), value = std::move(value), ttl](auto done) mutable {
+        create_expiring(std::move(key), std::move(value), ttl, with_version(std::move(done)));
+      });
+}
+
+coro::Pending<Result<StoreWrite>> Store::put(std::string key, std::string value,
+                                             Expected expected) {
+  if (expected.version == 0) return create(std::move(key), std::move(value), Duration::zero());
+  return store_request<StoreWrite>([this, key = std::move(key), value = std::move(value),
+                                    expected = std::move(expected)](auto done) mutable {
+    replace(std::move(key), std::move(value), std::move(expected), with_version(std::move(done)));
+  });
+}
+
+coro::Pending<Result<StoreWrite>> Store::remove(std::string key, Expected expected) {
+  return store_request<StoreWrite>(
+      [this, key = std::move(key), expected = std::move(expected)](auto done) mutable {
+        remove(std::move(key), std::move(expected), std::move(done));
+      });
+}
+
+coro::Pending<Result<bool>> Store::renew(std::string key) {
+  return store_request<bool>([this, key = std::move(key)](auto done) { renew(key, std::move(done)); });
+}
+
+coro::Pending<Result<std::uint64_t>> Store::increment(std::string key) {
+  return store_request<std::uint64_t>(
+      [this, key = std::move(key)](auto done) { increment(key, std::move(done)); });
+}
 
 }  // namespace goakt::cluster

@@ -3,12 +3,14 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/base/scope.h"
 
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -147,6 +149,26 @@ class GOAKT_API Store {
   [[nodiscard]] virtual std::unique_ptr<StoreWatch> watch(
       std::string prefix, WatchedChanges changes,
       std::function<void(const StoreChange&)> on_change) = 0;
+
+  // -- The same operations for the coroutines of a Strand: `co_await store.get(key)`. A request is
+  // sent whether or not it is awaited. The store must exist until the strand is closed. A thread
+  // that may wait passes them to coro::block_on().
+
+  coro::Pending<Result<std::optional<StoreEntry>>> get(std::string key);
+  coro::Pending<Result<std::vector<StoreEntry>>> list(std::string_view prefix);
+  coro::Pending<Result<StoreWrite>> create(std::string key, std::string value, Duration ttl);
+  coro::Pending<Result<StoreWrite>> create_expiring(std::string key, std::string value,
+                                                    Duration ttl);
+  // Replaces the expected entry, or creates one if the expected version is 0.
+  coro::Pending<Result<StoreWrite>> put(std::string key, std::string value, Expected expected);
+  coro::Pending<Result<StoreWrite>> remove(std::string key, Expected expected);
+  coro::Pending<Result<bool>> renew(std::string key);
+  coro::Pending<Result<std::uint64_t>> increment(std::string key);
 };
+
+// Returns the condition that an entry is still exactly what was read.
+inline Expected unchanged(const StoreEntry& entry) {
+  return Expected(entry.version, entry.value);
+}
 
 }  // namespace goakt::cluster

@@ -18,7 +18,7 @@ constexpr std::size_t kPackSize = std::size_t{1024} * 1024;
 
 void Balancer::request() {
   is_requested_ = true;
-  if (!is_running_) core_.executor->start(run());
+  if (!is_running_) core_.scope->start(run());
 }
 
 void Balancer::tick() {
@@ -43,7 +43,7 @@ Task<bool> Balancer::balance() {
   std::vector<Pending<bool>> collected;
   for (std::size_t i = 0; i < core_.partitions.size(); ++i)
     if (core_.owns(i) && !core_.partitions[i].is_complete)
-      collected.push_back(core_.executor->spawn(collector_.collect(i)));
+      collected.push_back(core_.scope->spawn(collector_.collect(i)));
   bool is_balanced = true;
   for (auto& one : collected) is_balanced = co_await one && is_balanced;
 
@@ -220,12 +220,12 @@ Task<> Balancer::hand_over(TimePoint limit) {
         continue;
       Transfer transfer{.partition = i};
       transfer.targets.push_back(others[ring.owner(i)]);
-      transfers.emplace_back(i, core_.executor->spawn(send(std::move(transfer))));
+      transfers.emplace_back(i, core_.scope->spawn(send(std::move(transfer))));
     }
     if (transfers.empty()) co_return;
     for (auto& [partition, transfer] : transfers) are_sent[partition] = co_await transfer;
     // The next owner accepts the entries when it has the routing table without this member.
-    co_await core_.executor->sleep(std::chrono::milliseconds(50));
+    co_await core_.scope->sleep(std::chrono::milliseconds(50));
   }
 }
 

@@ -46,11 +46,11 @@ Task<bool> Collector::identify(MemberRecord member) {
 
 Task<> Collector::identify_members() {
   if (const MemberRecord* reference = core_.map_clock.reference(core_.members))
-    core_.executor->start(read_clock(*reference));
+    core_.scope->start(read_clock(*reference));
   std::vector<Pending<bool>> calls;
   for (const MemberRecord& member : core_.members)
     if (!core_.is_self(member) && !native_.contains(member.id))
-      calls.push_back(core_.executor->spawn(is_native(member)));
+      calls.push_back(core_.scope->spawn(is_native(member)));
   for (auto& call : calls) co_await call;
 }
 
@@ -77,7 +77,7 @@ Task<bool> Collector::wait_for_owners(const Route& route) {
         break;
       }
       if (attempt == kAttempts) co_return false;
-      co_await core_.executor->sleep(std::chrono::milliseconds(50));
+      co_await core_.scope->sleep(std::chrono::milliseconds(50));
     }
   }
   co_return true;

@@ -64,7 +64,7 @@ EventSource Coordinator::event_source() const {
 
 void Coordinator::request(Cause cause) {
   causes_.push_back(std::move(cause));
-  if (!is_running_) core_.executor->start(run());
+  if (!is_running_) core_.scope->start(run());
 }
 
 void Coordinator::tick() {
@@ -108,11 +108,11 @@ Task<> Coordinator::ask_members() {
   while (core_.is_coordinator() && core_.clock.now() < limit) {
     std::vector<Pending<bool>> calls;
     for (const MemberRecord& member : possible_members())
-      if (!reports_.contains(member.id)) calls.push_back(core_.executor->spawn(ask_member(member)));
+      if (!reports_.contains(member.id)) calls.push_back(core_.scope->spawn(ask_member(member)));
     if (calls.empty()) co_return;
     bool have_answered = true;
     for (auto& call : calls) have_answered = co_await call && have_answered;
-    if (!have_answered) co_await core_.executor->sleep(kPause);
+    if (!have_answered) co_await core_.scope->sleep(kPause);
   }
 }
 
@@ -224,7 +224,7 @@ Task<> Coordinator::distribute(Cause cause) {
   append_request(*request, arguments);
   ++pushes_;
   for (const MemberRecord& member : possible_members())
-    if (!core_.is_self(member)) core_.executor->start(inform(member, request, pushes_));
+    if (!core_.is_self(member)) core_.scope->start(inform(member, request, pushes_));
 }
 
 Task<> Coordinator::inform(MemberRecord member, std::shared_ptr<const std::string> request,
@@ -239,7 +239,7 @@ Task<> Coordinator::inform(MemberRecord member, std::shared_ptr<const std::strin
       if (report && push == pushes_) add_leftovers(member, *report);
       co_return;
     }
-    co_await core_.executor->sleep(kPause);
+    co_await core_.scope->sleep(kPause);
   }
 }
 

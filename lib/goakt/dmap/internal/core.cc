@@ -29,7 +29,7 @@ Core::Core(const Config& map_config, MemberRecord record, Peers& connections, Cl
       self(std::move(record)),
       peers(connections),
       clock(time),
-      executor(std::make_shared<Executor>(time)),
+      scope(std::make_shared<Scope>(time)),
       partitions(map_config.partitions) {}
 
 const MemberRecord* Core::find(std::uint64_t id) const noexcept {
@@ -169,7 +169,7 @@ Pending<Result<Reply>> Core::call(const std::string& address, std::string reques
   using Call = Pending<Result<Reply>>;
   const auto state = std::make_shared<Call::State>();
   peers.call(address, std::move(request), timeout,
-             [state, running = std::weak_ptr(executor)](Result<Reply> reply) {
+             [state, running = std::weak_ptr(scope)](Result<Reply> reply) {
                const auto alive = running.lock();
                if (alive == nullptr) return;
                alive->complete<Result<Reply>>(*state, std::move(reply));

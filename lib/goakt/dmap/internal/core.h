@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/executor.h"
+#include "goakt/base/scope.h"
 #include "goakt/base/locks.h"
 #include "goakt/dmap/config.h"
 #include "goakt/dmap/fragment.h"
@@ -22,7 +22,7 @@
 
 namespace goakt::dmap::internal {
 
-using coro::Executor;
+using coro::Scope;
 using coro::Locks;
 using coro::Pending;
 using coro::Task;
@@ -58,7 +58,7 @@ class Core {
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
-  ~Core() { executor->close(); }
+  ~Core() { scope->close(); }
 
   bool is_self(const MemberRecord& member) const noexcept { return member.id == self.id; }
 
@@ -133,12 +133,12 @@ class Core {
   Peers& peers;
   Clock& clock;
   MapClock map_clock{clock};
-  const std::shared_ptr<Executor> executor;
+  const std::shared_ptr<Scope> scope;
   // Of the keys that are being changed, by hash. Keys with the same hash only wait for each other.
-  Locks key_locks{*executor};
+  Locks key_locks{*scope};
   // Of partitions: exclusive while entries are on their way to another member, shared while one is
   // removed. Otherwise an entry could arrive after its removal.
-  Locks transfer_locks{*executor};
+  Locks transfer_locks{*scope};
 
   bool is_started = false;
   // This member is about to leave, so it should have no entries.

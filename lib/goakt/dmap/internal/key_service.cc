@@ -124,7 +124,7 @@ Task<std::string> KeyService::execute(const KeyCommand& command, const Arguments
       // The member that has received the command from a client tries again.
       if (!is_locked || command.is_for_owner || elapsed >= command.wait) co_return reply;
     }
-    co_await core_.executor->sleep(kRetryInterval);
+    co_await core_.scope->sleep(kRetryInterval);
   }
 }
 

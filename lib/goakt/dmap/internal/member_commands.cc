@@ -430,7 +430,7 @@ Task<Result<std::string>> MemberCommands::destroy(const Arguments& arguments) {
 Task<Result<std::string>> MemberCommands::epoch() {
   // Its writes could not be seen by the next owner otherwise.
   while (core_.has_earlier_operations())
-    co_await core_.executor->sleep(std::chrono::milliseconds(1));
+    co_await core_.scope->sleep(std::chrono::milliseconds(1));
   std::string reply;
   append_bulk(reply, std::to_string(core_.signature));
   co_return reply;
@@ -470,7 +470,7 @@ Task<Result<std::string>> MemberCommands::list(const Arguments& arguments) {
       reply = co_await list_of_owner(*partition, arguments);
     if (!reply || !reply->empty()) co_return reply;
     if (*is_for_owner) co_return reply_error(std::string(kNotOwner));
-    co_await core_.executor->sleep(std::chrono::milliseconds(10));
+    co_await core_.scope->sleep(std::chrono::milliseconds(10));
   } while (core_.clock.now() < limit);
   co_return reply_error("OPERATIONTIMEOUT operation timeout");
 }

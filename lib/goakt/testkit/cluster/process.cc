@@ -231,7 +231,7 @@ void Process::crash() {
   if (!kit_) return;
   ActorSystem& system = kit_->system();
   site_.world.remove(system);
-  if (system.is_running()) halt();  // Otherwise some would handle further messages.
+  halt();  // Otherwise some actors would handle further messages.
   if (sockets_) sockets_->close();
   // The actors cannot simply be dropped, because they own memory. None of this leaves the process.
   static_cast<void>(services_->stop());

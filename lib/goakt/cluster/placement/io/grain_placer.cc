@@ -57,6 +57,17 @@ Result<Pid> unless_ending(const Pid& grain) {
   return grain;
 }
 
+// The steps are short, and their callbacks share a queue as those of the registry do.
+Executor grain_executor(const RemoteAccess& runtime) {
+  const auto post = [runtime](Duration delay, std::function<void()> task) {
+    if (delay == Duration::zero())
+      runtime.run_in(ThreadPool::delivery, std::move(task));
+    else
+      runtime.at(runtime.clock().now() + delay, std::move(task));
+  };
+  return Executor(post).inlined(ThreadRole::control);
+}
+
 bool lacks_kind(const Error& error) {
   return error.code() == ErrorCode::type_not_registered ||
          error.code() == ErrorCode::grain_not_registered;
@@ -70,7 +81,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   explicit Protocol(Cluster given)
       : cluster(std::move(given)),
         strand(
-            std::make_shared<coro::Strand>(cluster.client->runtime().clock(), ThreadRole::control)),
+            std::make_shared<coro::Strand>(cluster.client->runtime().clock(), grain_executor(cluster.client->runtime()))),
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
         store_(*strand, *cluster.store),
@@ -99,10 +110,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       Result<Owner> owner = co_await find_or_activate(id, go_record);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       if (strand->now() >= deadline) co_return unexpected(explain(std::move(owner).error()));
-      auto pause = strand->sleep(delay, [this](Duration time, std::function<void()> task) {
-        runtime_.at(runtime_.clock().now() + time, std::move(task));
-      });
-      co_await pause;
+      co_await strand->sleep(delay);
     }
   }
 

@@ -1,15 +1,15 @@
-#include "goakt/base/executor.h"
+#include "goakt/base/scope.h"
 
 #include <cstddef>
 
 namespace goakt::coro {
 
 // A coroutine that nobody waits for. It destroys itself when it ends.
-struct Executor::Root {
+struct Scope::Root {
   struct promise_type {
-    promise_type(Executor& owner, Task<>&) : executor(owner) { executor.roots_.insert(address()); }
+    promise_type(Scope& owner, Task<>&) : scope(owner) { scope.roots_.insert(address()); }
 
-    ~promise_type() { executor.roots_.erase(address()); }
+    ~promise_type() { scope.roots_.erase(address()); }
 
     promise_type(const promise_type&) = delete;
     promise_type& operator=(const promise_type&) = delete;
@@ -26,24 +26,24 @@ struct Executor::Root {
 
     void unhandled_exception() noexcept { std::terminate(); }
 
-    Executor& executor;
+    Scope& scope;
   };
 };
 
-Executor::Root Executor::run_root(Executor& executor, Task<> task) {
-  (void)executor;
+Scope::Root Scope::run_root(Scope& scope, Task<> task) {
+  (void)scope;
   co_await task;
 }
 
-void Executor::close() {
+void Scope::close() {
   while (!roots_.empty()) std::coroutine_handle<>::from_address(*roots_.begin()).destroy();
 }
 
-void Executor::start(Task<> task) {
+void Scope::start(Task<> task) {
   run_root(*this, std::move(task));
 }
 
-void Executor::run() {
+void Scope::run() {
   if (is_running_) return;
   is_running_ = true;
   while (!timers_.empty() && timers_.begin()->first <= clock_.now())
