@@ -19,7 +19,7 @@ std::optional<const Kind*> RemoteKinds::cached(const std::string& name) {
 }
 
 void RemoteKinds::read(const std::string& name, std::function<void(Result<const Kind*>)> done) {
-  if (name.size() > cluster::Registry::kMaxName) return done(nullptr);
+  if (name.size() > cluster::Claims::kMaxName) return done(nullptr);
   node_.store()->get(cluster::actor_key(name),
                      [self = shared_from_this(), name, done = std::move(done)](auto entry) {
                        if (!entry) return done(unexpected(std::move(entry).error()));

@@ -18,9 +18,10 @@ class Executor {
   Executor() = default;
 
   template <class Post>
-    requires(!std::same_as<Post, Executor> &&
-             std::is_invocable_v<Post&, Duration, std::function<void()>>)
-  Executor(Post post) : post_(std::move(post)) {}  // NOLINT(google-explicit-constructor)
+
+  requires(!std::same_as<Post, Executor> &&
+           std::is_invocable_v<Post&, Duration, std::function<void()>>) Executor(Post post)
+      : post_(std::move(post)) {}  // NOLINT(google-explicit-constructor)
 
   void operator()(Duration delay, std::function<void()> task) const {
     post_(delay, std::move(task));

@@ -14,7 +14,8 @@ namespace goakt::coro {
 // its own, whose coroutines and calls run on this thread too, so they may block. After
 // `timeout`, the result is request_timeout.
 template <class Begin>
-auto block_on(const Begin& begin, std::optional<Duration> timeout = {}) -> decltype(begin().await_resume()) {
+auto block_on(const Begin& begin, std::optional<Duration> timeout = {})
+    -> decltype(begin().await_resume()) {
   using T = typename decltype(begin().await_resume())::value_type;
   const auto tasks = std::make_shared<TaskQueue>();
   const auto strand =

@@ -91,9 +91,7 @@ class GOAKT_API Scope : public std::enable_shared_from_this<Scope> {
 
       bool await_ready() const noexcept { return false; }
 
-      void await_suspend(std::coroutine_handle<> waiting) {
-        scope.timers_.emplace(until, waiting);
-      }
+      void await_suspend(std::coroutine_handle<> waiting) { scope.timers_.emplace(until, waiting); }
 
       void await_resume() const noexcept {}
     };

@@ -182,7 +182,8 @@ class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
       if (self->is_closed_) return;  // What `begin` refers to may be gone.
       begin([self, state, deliver](Result<T> result) {
         Strand& strand = *self;
-        (strand.*deliver)([&strand, state, shared = std::make_shared<Result<T>>(std::move(result))] {
+        (strand.*
+         deliver)([&strand, state, shared = std::make_shared<Result<T>>(std::move(result))] {
           strand.scope_.complete<Result<T>>(*state, std::move(*shared));
         });
       });

@@ -60,7 +60,8 @@ struct SessionTimes {
 
 inline constexpr SessionTimes kExampleTimes{std::chrono::seconds(10)};
 // A renewal may fail once without a pause.
-static_assert(2 * kExampleTimes.renew_after() + kExampleTimes.retry_delay() < kExampleTimes.pause_after());
+static_assert(2 * kExampleTimes.renew_after() + kExampleTimes.retry_delay() <
+              kExampleTimes.pause_after());
 // The actors pause before another node can take their names.
 static_assert(kExampleTimes.pause_after() < kExampleTimes.safe_for());
 static_assert(kExampleTimes.safe_for() < kExampleTimes.repair_time());

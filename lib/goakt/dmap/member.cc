@@ -119,8 +119,7 @@ class Member::Impl {
   Collector collector_{core_};
   KeyService keys_{core_, collector_};
   Balancer balancer_{core_, collector_, [this](std::uint64_t signature) {
-                       if (signature != acknowledged_)
-                         core_.scope->start(acknowledge(signature));
+                       if (signature != acknowledged_) core_.scope->start(acknowledge(signature));
                      }};
   Coordinator coordinator_{
       core_,

@@ -16,11 +16,11 @@
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/store/io/map_store.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/node/hosting.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
-#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <chrono>
@@ -217,7 +217,8 @@ void ClusterServices::create_registry() {
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
     options.trusts_gossip = true;
   }
-  registry_ = cluster::Registry::create(*environment_.store, clock_, environment_.control, environment_.bulk, std::move(options));
+  registry_ = cluster::Registry::create(*environment_.store, clock_, environment_.control,
+                                        environment_.bulk, std::move(options));
 }
 
 // Tells the other members in which store this node registers names, once it has a session there.
@@ -225,7 +226,7 @@ void ClusterServices::create_registry() {
 void ClusterServices::announce_store() {
   has_announced_store_ = true;
   if (environment_.resolver) return;
-  const std::string identity = registry_->store_identity();
+  const std::string identity = registry_->run(&cluster::Session::usable_store);
   if (identity.empty())
     has_announced_store_ = false;
   else if (has_announced_store_)
@@ -272,15 +273,16 @@ Status ClusterServices::await_resolver() {
 }
 
 Status ClusterServices::await_lease() {
-  post_repeatedly(environment_.bulk, cluster::SessionTimes{environment_.session_ttl}.retry_delay(), [this] {
-    if (!has_announced_store_) announce_store();
-  });
+  post_repeatedly(environment_.bulk, cluster::SessionTimes{environment_.session_ttl}.retry_delay(),
+                  [this] {
+                    if (!has_announced_store_) announce_store();
+                  });
   // The registry has a timeout of its own.
   auto started = begin_call<void>([this](auto done) { registry_->start(std::move(done)); });
   GOAKT_CHECK(await("the store of names", [&](std::string& reason) -> Result<bool> {
     if (has_outcome(started)) return true;
     GOAKT_CHECK(environment_.check_store());
-    reason = registry_->startup_blocker();
+    reason = registry_->run(&cluster::Session::startup_blocker);
     return false;
   }));
   if (const Status status = started.get(); !status)

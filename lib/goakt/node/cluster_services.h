@@ -72,7 +72,8 @@ class GOAKT_API ClusterServices {
     Duration session_ttl{};
     // Set if the store is the distributed map.
     std::shared_ptr<cluster::SplitBrainResolver> resolver = {};
-    // The executors of docs/threads.md. Stop them after close(), and before this object is destroyed.
+    // The executors of docs/threads.md. Stop them after close(), and before this object is
+    // destroyed.
     PostTask control = {};
     PostTask bulk = {};
     KeepWaiting keep_waiting = [](const auto&) { return true; };
@@ -107,7 +108,8 @@ class GOAKT_API ClusterServices {
   [[nodiscard]] Status stop();
   // The same for a system that no longer runs. Only the first call has an effect.
   void close();
-  // Pauses the actors for good, whatever becomes of the lease. stop() no longer waits for the store.
+  // Pauses the actors for good, whatever becomes of the lease. stop() no longer waits for the
+  // store.
   void halt();
 
   // What other members learn about this one.

@@ -1,9 +1,9 @@
 #include "goakt/base/mutex.h"
+#include "goakt/base/task_thread.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/unit/cluster_core/store_contract.h"
-#include "goakt/base/task_thread.h"
 
 #include <doctest/doctest.h>
 
@@ -244,10 +244,11 @@ TEST_CASE("100,000 names are claimed, and listed while etcd deletes its history"
     Count claimed;
     for (int i = begin; i < begin + kWave; ++i) {
       const std::string address = "goakt://sys@10.0.0.1:1/" + std::to_string(i);
-      registry->claim({.address = *Address::parse(address, Uuid::random()), .kind = "kind"},
-                      [&](const Status& status) {
-                        if (status) claimed.add();
-                      });
+      registry->serve(
+          [&](const Status& status) {
+            if (status) claimed.add();
+          },
+          &Claims::claim, {.address = *Address::parse(address, Uuid::random()), .kind = "kind"});
     }
     REQUIRE(claimed.eventually_is(kWave));
   }
@@ -335,11 +336,12 @@ TEST_CASE("of two nodes that claim 200 names at once, exactly one gets each name
   for (int i = 0; i < kNames; ++i) {
     for (Node& node : nodes) {
       const std::string address = "goakt://sys@" + node.address + "/" + std::to_string(i);
-      node.registry->claim({.address = *Address::parse(address, Uuid::random()), .kind = "kind"},
-                           [&owners, &answered, i](const Status& claimed) {
-                             owners[i] += claimed ? 1 : 0;
-                             answered.add();
-                           });
+      node.registry->serve(
+          [&owners, &answered, i](const Status& claimed) {
+            owners[i] += claimed ? 1 : 0;
+            answered.add();
+          },
+          &Claims::claim, {.address = *Address::parse(address, Uuid::random()), .kind = "kind"});
     }
   }
   REQUIRE(answered.eventually_is(2 * kNames));

@@ -494,7 +494,8 @@ std::string Cluster::check_working(const Ids& ids) {
     if (frozen_.contains(id) || !node(id).is_working()) return name + " does not work. ";
     if (node(id).members() != ids) return name + " has the members " + text_of(node(id).members());
     if (!options_.uses_etcd && !node(id).resolver().is_settled()) return name + " is unsettled. ";
-    if (node(id).registry().store_identity().empty()) return name + " cannot claim names. ";
+    if (node(id).registry().run(&cluster::Session::usable_store).empty())
+      return name + " cannot claim names. ";
     if (!node(id).sees_all_working()) return name + " counts a member as not working. ";
   }
   return {};
@@ -527,7 +528,7 @@ std::string Cluster::check_lookups() {
         if (found == host) wrong->erase(wrong->find(name));
         // The announcement of a move may be lost. A forwarder then notifies the sender's node.
         else if (options_.uses_etcd && world.is_up(found) && node(found).runtime().forwards(name))
-          node(id).registry().forget(*address);
+          node(id).registry().run(&cluster::Lookup::forget, *address);
       });
     }
   world.run_for(500ms);

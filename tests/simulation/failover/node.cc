@@ -214,7 +214,7 @@ std::vector<cluster::NodeAddress> Node::present_nodes() const {
 
 // The store follows the record, where the map ignores it.
 void Node::announce_store() {
-  const std::string store = registry().store_identity();
+  const std::string store = registry().run(&cluster::Session::usable_store);
   if (std::exchange(announced_store_, store) != store)
     member_.gossip().update(clock_.now(), member_.record().encode() + store);
 }

@@ -56,7 +56,7 @@ class Runtime::Route final : public goakt::cluster::OrderedRoute<Ledger::Message
     node_.registry_->resolve(name_, [=, this](Result<Address> address) {
       if (node_.is_closed_) return;
       auto actor = address ? receiver_at(*address) : goakt::unexpected(address.error().clone());
-      if (address && !actor) node_.registry_->forget(*address);
+      if (address && !actor) node_.registry_->run(&goakt::cluster::Lookup::forget, *address);
       const bool is_relocated = address || actor.error().is(ErrorCode::relocation_in_progress);
       if (actor || !is_relocated || time_left <= 0s) return done(std::move(actor));
       node_.after(100ms, [=, this] { resolve(time_left - 100ms, done); });

@@ -108,7 +108,9 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
       id_(id),
       sender_(ledger_.new_sender()),
       pause_{clock},
-      registry_(goakt::cluster::Registry::create(store, clock, std::bind_front(&Runtime::after, this), std::bind_front(&Runtime::after, this), with_callbacks(std::move(options)))),
+      registry_(goakt::cluster::Registry::create(
+          store, clock, std::bind_front(&Runtime::after, this),
+          std::bind_front(&Runtime::after, this), with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
           registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
           std::bind_front(&Runtime::has_actor, this),
@@ -177,17 +179,19 @@ goakt::cluster::ActorRecord Runtime::new_record(const std::string& name) {
 void Runtime::spawn(const std::string& name, Callback<void> done) {
   if (is_cordoned_) return done(goakt::fail(ErrorCode::no_eligible_node));
   if (!actors_.try_emplace(name).second) return done(goakt::fail(ErrorCode::actor_already_exists));
-  registry_->claim(new_record(name), [this, name, done](Status claimed) {
-    if (is_closed_) return;
-    if (claimed) {
-      log("starts " + name);
-      actors_.at(name).life = ledger_.on_spawn(name);
-      run(name);
-    } else {
-      discard(name);
-    }
-    done(std::move(claimed));
-  });
+  registry_->serve(
+      [this, name, done](Status claimed) {
+        if (is_closed_) return;
+        if (claimed) {
+          log("starts " + name);
+          actors_.at(name).life = ledger_.on_spawn(name);
+          run(name);
+        } else {
+          discard(name);
+        }
+        done(std::move(claimed));
+      },
+      &goakt::cluster::Claims::claim, new_record(name));
 }
 
 void Runtime::spawn_on(MachineId node, const std::string& name, Callback<void> done) {
@@ -216,7 +220,7 @@ void Runtime::stop(const std::string& name) {
   if (actor.phase == Phase::moving) ledger_.on_stop(*actor.life, id_);
   if (actor.phase != Phase::running) return;
   discard(name);
-  registry_->offer(name, [](const auto&) {});
+  registry_->serve(nullptr, &goakt::cluster::Claims::offer, name);
 }
 
 void Runtime::discard(const std::string& name) {
@@ -241,7 +245,8 @@ void Runtime::hand_over_actors() {
   report_failure();
   for (const auto& named : std::map(actors_)) {
     discard(named.first);
-    registry_->hand_over(named.first);
+    registry_->serve(nullptr, &goakt::cluster::Claims::release, named.first,
+                     goakt::cluster::Claims::Reason::node_stopping);
   }
 }
 
@@ -351,20 +356,23 @@ void Runtime::arrive(const wire::TakeOver::Actor& arriving, const Callback<void>
     const bool fails = may_fail_to_start(name) && workload_.has_trouble();
     log((fails ? "cannot start " : "continues ") + name);
     if (fails) {
-      registry_->give_back(name);
+      registry_->serve(nullptr, &goakt::cluster::Claims::release, name,
+                       goakt::cluster::Claims::Reason::start_failed);
       abandon_arrival(name, moving);
     } else {
       run(name);
     }
     done(fails ? goakt::fail(ErrorCode::init_failure) : Status());
   };
-  registry_->take_over(new_record(name), moving, [=, this](const Status& taken) {
-    if (is_closed_) return;
-    if (taken) return after(workload_.has_trouble() ? world_.up_to(8s) : 0s, finish_start);
-    log("cannot take over " + name + ": " + taken.error().message());
-    abandon_arrival(name, moving);
-    done(goakt::fail(ErrorCode::init_failure));
-  });
+  registry_->serve(
+      [=, this](const Status& taken) {
+        if (is_closed_) return;
+        if (taken) return after(workload_.has_trouble() ? world_.up_to(8s) : 0s, finish_start);
+        log("cannot take over " + name + ": " + taken.error().message());
+        abandon_arrival(name, moving);
+        done(goakt::fail(ErrorCode::init_failure));
+      },
+      &goakt::cluster::Claims::take_over, new_record(name), moving);
 }
 
 void Runtime::abandon_arrival(const std::string& name, const MovingName& moving) {
@@ -419,7 +427,7 @@ void Runtime::begin(const goakt::HostPort& node, std::shared_ptr<wire::AnyCall> 
   if (const auto* forget = open->as<wire::ForgetNames>()) {
     if (workload_.has_trouble()) return open->finish(goakt::fail(ErrorCode::connection_lost));
     return serve(*forget, [](Runtime& peer, const auto& request, const auto& respond) {
-      for (const std::string& name : request.names) peer.registry_->forget_name(name);
+      for (const std::string& name : request.names) peer.registry_->run(&goakt::cluster::Lookup::forget_name, name);
       respond(Status());
     });
   }

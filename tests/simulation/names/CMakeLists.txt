@@ -24,7 +24,7 @@ goakt_planted_fault(late-claims-kept cluster/names/claims_repair.cc
 goakt_planted_fault(restore-ignored cluster/names/claims_repair.cc
   "std::exchange(is_all_suspect_, false)" "false")
 goakt_planted_fault(deleted-record-ignored cluster/names/registry.cc
-  "claims.suspect(*name)" "void()")
+  "claims_.suspect(*name)" "void()")
 goakt_planted_fault(removal-ignored cluster/names/registry.cc
   "name_in_key(key)" "std::optional<std::string>()")
 goakt_planted_fault(cached-for-ever cluster/names/lookup.cc

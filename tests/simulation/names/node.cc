@@ -59,18 +59,22 @@ void Node::spawn(const std::string& name) {
   const goakt::Uuid incarnation(1, world_.random()());
   const auto address = Address::parse(
       "goakt://sys@" + host_port_of(membership::name_of(id_)).text() + "/" + name, incarnation);
-  registry_->claim({.address = *address, .kind = "kind", .relocatable = options_.is_relocatable},
-                   [this, name, address = *address](const Status& claimed) {
-                     if (claimed) actors_[name] = {address, world_.now()};
-                   });
+  registry_->serve(
+      [this, name, address = *address](const Status& claimed) {
+        if (claimed) actors_[name] = {address, world_.now()};
+      },
+      &goakt::cluster::Claims::claim,
+      {.address = *address, .kind = "kind", .relocatable = options_.is_relocatable});
 }
 
 void Node::stop_actor(const std::string& name) {
-  if (actors_.erase(name) != 0) registry_->release(name);
+  if (actors_.erase(name) != 0)
+    registry_->serve(nullptr, &goakt::cluster::Claims::release, name,
+                     goakt::cluster::Claims::Reason::stopped);
 }
 
 void Node::offer_actor(const std::string& name) {
-  if (actors_.erase(name) != 0) registry_->offer(name, [](const auto&) {});
+  if (actors_.erase(name) != 0) registry_->serve(nullptr, &goakt::cluster::Claims::offer, name);
 }
 
 void Node::resolve(const std::string& name, std::function<void(Result<Address>)> done) {

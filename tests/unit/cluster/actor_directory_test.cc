@@ -8,9 +8,9 @@
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/remoting/client.h"
 #include "tests/unit/cluster_core/memory_store.h"
+#include "tests/unit/manual_executor.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
-#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 
@@ -60,8 +60,8 @@ struct Member {
     node = RemoteAccess(*system).prefix();
     node = node.substr(node.find('@') + 1);
     node.pop_back();
-    registry =
-        Registry::create(store, clock, timers.executor(), timers.executor(), {.node = NodeAddress(node), .birthdate = clock.wall()});
+    registry = Registry::create(store, clock, timers.executor(), timers.executor(),
+                                {.node = NodeAddress(node), .birthdate = clock.wall()});
     registry->start([](const Status& started) { REQUIRE(started); });
     directory.open(*system, client, registry, {});
   }
@@ -95,8 +95,8 @@ struct Member {
 TEST_CASE("an actor that has stopped does not exist, although its name has not been released yet") {
   Member member;
   const auto address = Address::parse("goakt://sys@" + member.node + "/gone", Uuid(1, 1));
-  member.registry->claim({.address = *address, .kind = "kind"},
-                         [](const Status& claimed) { REQUIRE(claimed); });
+  member.registry->serve([](const Status& claimed) { REQUIRE(claimed); }, &Claims::claim,
+                         {.address = *address, .kind = "kind"});
   const auto found = member.resolve("gone");
   REQUIRE_FALSE(found);
   CHECK(found.error().is(ErrorCode::actor_not_found));
@@ -130,7 +130,7 @@ TEST_CASE("a child of a GoAkt 4.6 node is found under its qualified name, until 
   CHECK(found->path() == child.address.text());
   CHECK_FALSE(member.resolve("kid"));
   REQUIRE(member.registry->cached("a/b/kid"));
-  member.registry->forget(child.address);
+  member.registry->run(&Lookup::forget, child.address);
   CHECK_FALSE(member.registry->cached("a/b/kid"));
 }
 

@@ -13,9 +13,9 @@
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"
 #include "tests/unit/cluster_core/memory_store.h"
+#include "tests/unit/manual_executor.h"
 #include "tests/unit/remoting/cable.h"
 #include "tests/unit/remoting/support.h"
-#include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/empty.pb.h>

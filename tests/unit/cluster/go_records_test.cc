@@ -72,7 +72,8 @@ struct GoStarts {
 
   FakeClock clock;
   MemoryStore store{clock};
-  std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
+  std::shared_ptr<coro::Strand> strand =
+      std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
   std::map<std::string, Store::Callback<void>> respond;
   std::map<std::string, bool> results;
 };
@@ -90,12 +91,13 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   put("grains::kind/crashed", grain_on("gone", "kind/crashed"));
   put("grains::kind/moved", grain_on("other", "kind/moved"));
   const Executor executor = ManualExecutor(clock).executor();
-  const auto registry =
-      Registry::create(store, clock, executor, executor, {.node = "here:1", .birthdate = clock.wall()});
+  const auto registry = Registry::create(store, clock, executor, executor,
+                                         {.node = "here:1", .birthdate = clock.wall()});
   registry->start([](const Status& started) { REQUIRE(started); });
   const auto claims = [&](const std::string& name) {
     bool is_claimed = false;
-    registry->claim(actor("here", name), [&](const Status& s) { is_claimed = s.has_value(); });
+    registry->serve([&](const Status& s) { is_claimed = s.has_value(); }, &Claims::claim,
+                    actor("here", name));
     return is_claimed;
   };
   CHECK_FALSE(claims("crashed"));

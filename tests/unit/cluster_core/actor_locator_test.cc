@@ -30,8 +30,9 @@ Address x_on(const std::string& node) {
 // A forwarder on a:1 whose actor has moved to b:1. The third member is c:1.
 struct Forwarder {
   std::shared_ptr<Registry> start_registry(const std::string& node) {
-    auto started = Registry::create(
-        store, clock, timers.executor(), timers.executor(), {.node = NodeAddress(node), .birthdate = clock.wall(), .ttl = 1h});
+    auto started =
+        Registry::create(store, clock, timers.executor(), timers.executor(),
+                         {.node = NodeAddress(node), .birthdate = clock.wall(), .ttl = 1h});
     started->start([](const Status& status) { REQUIRE(status); });
     return started;
   }
@@ -46,8 +47,8 @@ struct Forwarder {
 
   void write_record(const std::string& node) {
     others.push_back(start_registry(node));
-    others.back()->claim({.address = x_on(node), .kind = "kind"},
-                         [](const Status& claimed) { REQUIRE(claimed); });
+    others.back()->serve([](const Status& claimed) { REQUIRE(claimed); }, &Claims::claim,
+                         {.address = x_on(node), .kind = "kind"});
   }
 
   // `result` becomes the node of the actor, or the name of the error.

@@ -67,7 +67,8 @@ struct Leader {
 
   FakeClock clock;
   MemoryStore store{clock};
-  const std::shared_ptr<coro::Strand> strand = std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
+  const std::shared_ptr<coro::Strand> strand =
+      std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
   StoreClient client{*strand, store};
   KnownSingletons known;
   std::vector<KnownMember> members;

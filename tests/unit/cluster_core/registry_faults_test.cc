@@ -156,13 +156,16 @@ class Process {
   void spawn(const std::string& name) {
     const auto parsed =
         Address::parse("goakt://sys@" + address() + "/" + name, Uuid(1, ++spawned_));
-    registry->claim({.address = *parsed, .kind = "kind"}, [this, name](const Status& claimed) {
-      if (claimed) running.insert(name);
-    });
+    registry->serve(
+        [this, name](const Status& claimed) {
+          if (claimed) running.insert(name);
+        },
+        &Claims::claim, {.address = *parsed, .kind = "kind"});
   }
 
   void stop_actor(const std::string& name) {
-    if (running.erase(name) != 0) registry->release(name);
+    if (running.erase(name) != 0)
+      registry->serve(nullptr, &Claims::release, name, Claims::Reason::stopped);
   }
 
   std::string address() const { return address_ + ":1"; }

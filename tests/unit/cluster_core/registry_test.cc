@@ -7,15 +7,15 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
-#include <atomic>
-#include <thread>
 
 namespace registry_test {
 
@@ -157,7 +157,8 @@ class Node {
     options.on_singleton = [this](const StoreEntry& record) {
       reports_singleton = !record.value.empty();
     };
-    registry = Registry::create(link, world.clock, timers.executor(), timers.executor(), std::move(options));
+    registry = Registry::create(link, world.clock, timers.executor(), timers.executor(),
+                                std::move(options));
     registry->start([this](Status result) { started = outcome(result); });
   }
 
@@ -166,12 +167,14 @@ class Node {
         .address = *Address::parse("goakt://sys@" + address_ + "/" + name, Uuid::random()),
         .kind = "kind",
         .relocatable = is_relocatable};
-    return outcome(
-        store_contract::wait<void>([&](auto done) { registry->claim(std::move(record), done); }));
+    return outcome(store_contract::wait<void>(
+        [&](auto done) { registry->serve(done, &Claims::claim, std::move(record)); }));
   }
 
   std::string release(const std::string& name) {
-    return outcome(store_contract::wait<void>([&](auto done) { registry->release(name, done); }));
+    return outcome(store_contract::wait<void>([&](auto done) {
+      registry->serve(done, &Claims::release, name, Claims::Reason::stopped);
+    }));
   }
 
   // Returns HOST:PORT of the actor, or the name of the error.
@@ -250,12 +253,12 @@ struct MapCluster {
     ActorRecord record = moving.record;
     record.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
     return Node::outcome(store_contract::wait<void>(
-        [&](auto done) { target.registry->take_over(record, moving, done); }));
+        [&](auto done) { target.registry->serve(done, &Claims::take_over, record, moving); }));
   }
 
   std::string take_back(const MovingName& moving) {
-    return Node::outcome(
-        store_contract::wait<void>([&](auto done) { source.registry->take_back(moving, done); }));
+    return Node::outcome(store_contract::wait<void>(
+        [&](auto done) { source.registry->serve(done, &Claims::take_back, moving); }));
   }
 
   World world;
@@ -298,7 +301,7 @@ TEST_CASE("a resolved name is read from the store once") {
   b.resolve("y");
   CHECK(b.link.reads == reads + 1);  // that node is known to be alive
 
-  b.registry->forget(*b.registry->cached("x"));
+  b.registry->run(&Lookup::forget, *b.registry->cached("x"));
   CHECK_FALSE(b.registry->cached("x").has_value());
   b.resolve("x");
   b.registry->forget_node("10.0.0.1:1");
@@ -352,8 +355,9 @@ TEST_CASE("the second crash of an actor within ten minutes quarantines its name"
   const auto crash_on = [&](const std::string& address) {
     Node node(world, address);
     REQUIRE(node.claim("x", true) == "ok");
-    REQUIRE(store_contract::wait<void>(
-        [&](auto done) { node.registry->count_crash("x", world.clock.wall(), "SIGSEGV", done); }));
+    REQUIRE(store_contract::wait<void>([&](auto done) {
+      node.registry->serve(done, &Claims::count_crash, "x", world.clock.wall(), "SIGSEGV");
+    }));
     pass(world, 10s, {&observer});
   };
   crash_on("10.0.0.1:1");
@@ -430,8 +434,17 @@ TEST_CASE("the lease is renewed while claims and their callbacks are stuck") {
     }).join();
   };
   SUBCASE("in the strand") {
-    const auto claims = registry->claims();
-    renew_on_another_thread();
+    // The registry converts an argument inside its strand.
+    struct SlowName {
+      operator std::string() const {  // NOLINT(google-explicit-constructor)
+        wait();
+        return "x";
+      }
+
+      std::function<void()> wait;
+    };
+
+    registry->run(&Claims::end_move, SlowName{renew_on_another_thread});
   }
   SUBCASE("in a callback") {
     registry->serve([&](const Status&) { renew_on_another_thread(); }, &Claims::release, "x",
@@ -600,7 +613,8 @@ TEST_CASE("the nodes of a new cluster wait for each other, not for the names of 
   Node a(world, "10.0.0.1:1", true, {"10.0.0.2:1"});
   pass(world, 1s, {&a});
   CHECK(a.started == "(starting)");
-  CHECK(a.registry->startup_blocker().starts_with("the store is new or has lost its data"));
+  CHECK(a.registry->run(&Session::startup_blocker)
+            .starts_with("the store is new or has lost its data"));
   Node b(world, "10.0.0.2:1", true, {"10.0.0.1:1"});
   CHECK(b.started == "ok");
   pass(world, 500ms, {&a, &b});
@@ -646,8 +660,8 @@ TEST_CASE("a node does not wait for a session that it has created itself without
   const NodeSession first{"10.0.0.1:1", world.clock.wall().time_since_epoch() / 1ns};
   Link link(world.store);
   ManualExecutor timers(world.clock);
-  const auto registry =
-      Registry::create(link, world.clock, timers.executor(), timers.executor(), {.node = first.node, .birthdate = world.clock.wall()});
+  const auto registry = Registry::create(link, world.clock, timers.executor(), timers.executor(),
+                                         {.node = first.node, .birthdate = world.clock.wall()});
   link.on_create = [&] {
     world.store.create(session_key(first), first.node.text(), {}, [](auto) {});
   };
@@ -708,16 +722,16 @@ TEST_CASE("a move with an unknown outcome leaves the record of the actor on its 
   Node a(world, "10.0.0.1:1");
   Node b(world, "10.0.0.2:1");
   a.claim("x", true);
-  const MovingName moving = *a.registry->begin_move("x");
+  const MovingName moving = *a.registry->run(&Claims::begin_move, "x");
   ActorRecord arriving = moving.record;
   arriving.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
   a.link.loses_replacements = b.link.loses_replacements = true;
   const auto fails = [](const Status& claimed) { CHECK_FALSE(claimed); };
   SUBCASE("on the target") {
-    b.registry->take_over(arriving, moving, fails);
+    b.registry->serve(fails, &Claims::take_over, arriving, moving);
   }
   SUBCASE("on the source") {
-    a.registry->take_back(moving, fails);
+    a.registry->serve(fails, &Claims::take_back, moving);
   }
   CHECK(b.resolve("x") == "10.0.0.1:1");
   CHECK(b.claim("x") == "actor_already_exists");
@@ -736,11 +750,11 @@ TEST_CASE("actors move to a node that has joined after the map had lost its iden
           })->applied);
   Node b(world, "10.0.0.2:1", false);
   REQUIRE(b.started == "ok");
-  const MovingName moving = *a.registry->begin_move("x");
+  const MovingName moving = *a.registry->run(&Claims::begin_move, "x");
   ActorRecord arriving = moving.record;
   arriving.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
   CHECK(store_contract::wait<void>(
-      [&](auto done) { b.registry->take_over(arriving, moving, done); }));
+      [&](auto done) { b.registry->serve(done, &Claims::take_over, arriving, moving); }));
   CHECK(a.resolve("x") == "10.0.0.2:1");
 }
 
@@ -750,8 +764,8 @@ TEST_CASE("the record of a source is removed if its actor runs elsewhere") {
   Node b(world, "10.0.0.2:1");
   a.claim("x", true);
   a.link.loses_replacements = true;
-  a.registry->take_back(*a.registry->begin_move("x"), [](const Status&) {});
-  a.registry->end_move("x");
+  a.registry->serve(nullptr, &Claims::take_back, *a.registry->run(&Claims::begin_move, "x"));
+  a.registry->run(&Claims::end_move, "x");
   pass(world, 1s, {&a, &b});
   CHECK(b.claim("x") == "ok");
 }
@@ -760,7 +774,7 @@ TEST_CASE("a source's record that the target puts back does not undo what the so
   MapCluster map;
   const auto nodes = {&map.source, &map.target, &map.other};
   REQUIRE(map.source.claim("x", true) == "ok");
-  const MovingName moving = *map.source.registry->begin_move("x");
+  const MovingName moving = *map.source.registry->run(&Claims::begin_move, "x");
   map.target.link.state = Link::State::loses_responses;
   REQUIRE(map.take_over(moving) == "request_timeout");
   const std::string late = map.world.entry("actors::x").value;
@@ -775,10 +789,10 @@ TEST_CASE("a source's record that the target puts back does not undo what the so
   std::string outcome = "relocation_in_progress";
   SUBCASE("an offer that finds the record of the target") {
     overwrite(late);
-    map.source.registry->offer("x", [](const auto&) {});
+    map.source.registry->serve(nullptr, &Claims::offer, "x");
   }
   SUBCASE("an offer that the record of the target replaces") {
-    map.source.registry->offer("x", [](const auto&) {});
+    map.source.registry->serve(nullptr, &Claims::offer, "x");
     overwrite(late);
   }
   SUBCASE("a stop") {
@@ -788,7 +802,7 @@ TEST_CASE("a source's record that the target puts back does not undo what the so
   }
   SUBCASE("an offer that another node has accepted") {
     outcome = "10.0.0.3:1";
-    map.source.registry->offer("x", [](const auto&) {});
+    map.source.registry->serve(nullptr, &Claims::offer, "x");
     REQUIRE(map.other.claim("x", true) == "ok");
     overwrite(late);
     pass(map.world, 6s, {&map.source, &map.target});
@@ -804,7 +818,7 @@ TEST_CASE("a paused actor does not resume while its replacement is moving") {
   map.other.link.state = Link::State::down;
   pass(map.world, 12s, {&map.source, &map.target, &map.other});
   REQUIRE(map.source.claim("x", true) == "ok");
-  const MovingName moving = *map.source.registry->begin_move("x");
+  const MovingName moving = *map.source.registry->run(&Claims::begin_move, "x");
   std::string owner = "10.0.0.1:1";
   SUBCASE("the target has not got the request") {}
   SUBCASE("the source has failed to take the name back") {
@@ -814,7 +828,7 @@ TEST_CASE("a paused actor does not resume while its replacement is moving") {
     owner = "10.0.0.2:1";
     map.before_source_answers = [&] {
       CHECK(map.take_over(moving) == "ok");
-      map.source.registry->end_move("x");
+      map.source.registry->run(&Claims::end_move, "x");
     };
   }
   map.other.link.state = Link::State::up;
@@ -828,7 +842,7 @@ TEST_CASE(
     "an actor that has moved keeps its name against a source that does not know the outcome") {
   MapCluster map;
   map.source.claim("x", true);
-  const MovingName moving = *map.source.registry->begin_move("x");
+  const MovingName moving = *map.source.registry->run(&Claims::begin_move, "x");
   REQUIRE(map.take_over(moving) == "ok");
   // A merge of the map brings the former record back.
   map.world.store.replace("actors::x", moving.encoded, map.world.entry("actors::x").version,
@@ -836,11 +850,11 @@ TEST_CASE(
   pass(map.world, 10s, {&map.source, &map.target, &map.other});
   CHECK(map.target.events.empty());
   CHECK(map.other.resolve("x") == "10.0.0.2:1");
-  REQUIRE(map.target.registry->begin_move("x"));
+  REQUIRE(map.target.registry->run(&Claims::begin_move, "x"));
   CHECK(map.take_back(moving) == "actor_already_exists");
 
   INFO("a record that no member uses is no obstacle");
-  map.target.registry->end_move("x");
+  map.target.registry->run(&Claims::end_move, "x");
   CHECK(map.take_back(moving) == "ok");
 }
 
@@ -851,17 +865,18 @@ TEST_CASE("a moving singleton belongs to its source until the outcome is known")
                      .kind = "kind",
                      .relocatable = true};
   record.options = std::string("\x1a\0", 2);
-  map.source.registry->claim(record, [](const Status& claimed) { REQUIRE(claimed); });
-  const MovingName moving = *map.source.registry->begin_move("x");
+  map.source.registry->serve([](const Status& claimed) { REQUIRE(claimed); }, &Claims::claim,
+                             record);
+  const MovingName moving = *map.source.registry->run(&Claims::begin_move, "x");
   map.source.link.state = Link::State::down;
   REQUIRE(map.take_back(moving) == "unreachable");
   CHECK(map.source.registry->use_of("x", 0) == NameUse::held);
   CHECK(map.take_over(moving) == "ok");
   CHECK(map.source.reports_singleton);
-  map.source.registry->end_move("x");
+  map.source.registry->run(&Claims::end_move, "x");
   CHECK_FALSE(map.source.reports_singleton);
-  CHECK(map.source.registry->singletons().empty());
-  CHECK(map.target.registry->singletons() == std::vector<std::string>{"x"});
+  CHECK(map.source.registry->run(&Claims::singletons).empty());
+  CHECK(map.target.registry->run(&Claims::singletons) == std::vector<std::string>{"x"});
 }
 
 TEST_CASE("a lost response to the transfer to a new session does not lose the name") {
@@ -920,7 +935,8 @@ TEST_CASE("a relocatable actor of a node that stops can be started by another no
   a.claim("stays");
   a.claim("stopped", true);
   a.release("stopped");
-  for (const char* name : {"moves", "stays"}) a.registry->hand_over(name);
+  for (const char* name : {"moves", "stays"})
+    a.registry->serve(nullptr, &Claims::release, name, Claims::Reason::node_stopping);
   CHECK(b.claim("moves") == "actor_already_exists");
   CHECK(a.stop() == "ok");
   CHECK(b.resolve("moves") == "relocation_in_progress");
@@ -934,7 +950,7 @@ TEST_CASE("the records of relocatable actors outlast the last node, also if they
   World world;
   Node a(world, "10.0.0.1:1");
   for (const char* name : {"handed-over", "stuck"}) a.claim(name, true);
-  a.registry->hand_over("handed-over");
+  a.registry->serve(nullptr, &Claims::release, "handed-over", Claims::Reason::node_stopping);
   CHECK(a.stop() == "ok");
   Node later(world, "10.0.0.2:1");
   for (const char* name : {"handed-over", "stuck"})
@@ -1002,12 +1018,12 @@ TEST_CASE("an actor that fails to start after the failure of its node keeps its 
   pass(world, 11s, {&b});
   for (int attempt = 0; attempt < 2; ++attempt) {
     REQUIRE(b.claim("x", true) == "ok");
-    b.registry->give_back("x");
+    b.registry->serve(nullptr, &Claims::release, "x", Claims::Reason::start_failed);
     CHECK(b.resolve("x") == "relocation_in_progress");
   }
   INFO("a new actor leaves none");
   b.claim("y", true);
-  b.registry->give_back("y");
+  b.registry->serve(nullptr, &Claims::release, "y", Claims::Reason::start_failed);
   CHECK(b.resolve("y") == "actor_not_found");
 }
 
@@ -1016,7 +1032,7 @@ TEST_CASE("an offered actor keeps its record if its claim fails halfway") {
   Node a(world, "10.0.0.1:1");
   Node b(world, "10.0.0.2:1");
   a.claim("x", true);
-  a.registry->offer("x", [](const auto&) {});
+  a.registry->serve(nullptr, &Claims::offer, "x");
   // The first attempt finds the offered record. The second one follows its removal.
   b.link.on_create = [&] { b.link.on_create = [&] { b.link.state = Link::State::down; }; };
   CHECK(b.claim("x", true) == "unreachable");
@@ -1093,19 +1109,19 @@ TEST_CASE("a claim that waits for the release of its name ends as the order of t
   REQUIRE(a.claim("x") == "ok");
   const auto begin_claim = [&] {
     const auto address = Address::parse("goakt://sys@10.0.0.1:1/x", Uuid::random());
-    a.registry->claim({.address = *address, .kind = "kind"}, [](const Status&) {});
+    a.registry->serve(nullptr, &Claims::claim, {.address = *address, .kind = "kind"});
   };
   a.link.delays_removal = true;
-  a.registry->release("x");
+  a.registry->serve(nullptr, &Claims::release, "x", Claims::Reason::stopped);
 
   SUBCASE("a spawn that has timed out meanwhile leaves the name free") {
     begin_claim();
-    a.registry->give_back("x");
+    a.registry->serve(nullptr, &Claims::release, "x", Claims::Reason::start_failed);
     a.link.confirm_removal();
     CHECK(b.claim("x") == "ok");
   }
   SUBCASE("a release before the claim does not end it") {
-    a.registry->give_back("x");
+    a.registry->serve(nullptr, &Claims::release, "x", Claims::Reason::start_failed);
     begin_claim();
     a.link.confirm_removal();
     CHECK(b.claim("x") == "actor_already_exists");
@@ -1125,7 +1141,7 @@ TEST_CASE("an actor that its node offers can be started by another node at once"
   Node b(world, "10.0.0.2:1");
   const auto offer = [&](const std::string& name) {
     return *store_contract::wait<std::optional<std::string>>(
-        [&](auto done) { a.registry->offer(name, done); });
+        [&](auto done) { a.registry->serve(done, &Claims::offer, name); });
   };
   a.claim("moves", true);
   a.claim("stays");
@@ -1144,12 +1160,12 @@ TEST_CASE("an actor that is stopping for an offer is no longer resolved to its n
   Node a(world, "10.0.0.1:1");
   a.claim("moves", true);
   a.claim("stays");
-  a.registry->prepare_offer("moves");
-  a.registry->prepare_offer("stays");
+  a.registry->run(&Claims::prepare_offer, "moves");
+  a.registry->run(&Claims::prepare_offer, "stays");
   CHECK(a.resolve("moves") == "relocation_in_progress");
   CHECK(a.resolve("stays") == "10.0.0.1:1");
-  a.registry->offer("moves", [](const auto&) {});
-  a.registry->offer("stays", [](const auto&) {});
+  a.registry->serve(nullptr, &Claims::offer, "moves");
+  a.registry->serve(nullptr, &Claims::offer, "stays");
   CHECK(a.resolve("moves") == "relocation_in_progress");
   CHECK(a.resolve("stays") == "actor_not_found");
 }
@@ -1172,7 +1188,7 @@ TEST_CASE("an offer whose response was lost is repeated") {
   a.claim("moves", true);
   a.link.loses_replacements = true;
   bool has_failed = false;
-  a.registry->offer("moves", [&](const auto& offered) { has_failed = !offered; });
+  a.registry->serve([&](const auto& offered) { has_failed = !offered; }, &Claims::offer, "moves");
   CHECK(has_failed);
   a.link.loses_replacements = false;
   pass(world, 500ms, {&a});
@@ -1205,12 +1221,12 @@ TEST_CASE("the unknown fields of a record survive a relocation and a move") {
   REQUIRE(a.claim("x", true) == "ok");
   check_record("10.0.0.1:1");
 
-  const MovingName moving = *a.registry->begin_move("x");
+  const MovingName moving = *a.registry->run(&Claims::begin_move, "x");
   const ActorRecord arriving{.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random()),
                              .kind = "kind",
                              .options = std::string("\x2a\x00", 2)};
   REQUIRE(store_contract::wait<void>(
-      [&](auto done) { b.registry->take_over(arriving, moving, done); }));
+      [&](auto done) { b.registry->serve(done, &Claims::take_over, arriving, moving); }));
   check_record("10.0.0.2:1");
 }
 

@@ -292,10 +292,9 @@ TimePoint SplitBrainResolver::end_of_support() {
     if (voter.counts()) expiries.push_back(std::max(voter.contact + options_.timeout, now_));
   std::sort(expiries.begin(), expiries.end());
   // No strategy lets a side win by losing a member.
-  const auto end = std::partition_point(expiries.begin(), expiries.end(),
-                                        [&](TimePoint time) {
-                                          return has_support_at(time, time < lease_end);
-                                        });
+  const auto end = std::partition_point(expiries.begin(), expiries.end(), [&](TimePoint time) {
+    return has_support_at(time, time < lease_end);
+  });
   return end == expiries.end() ? TimePoint::max() : *end;
 }
 
@@ -425,7 +424,7 @@ Heartbeat SplitBrainResolver::heartbeat_for(const Voter& voter) {
 
 void SplitBrainResolver::send(const MemberProcess& to, const Heartbeat& message) {
   strand_->output([this, to, key = message.receiver, bytes = message.encode(),
-              is_reliable = message.is_reliable] {
+                   is_reliable = message.is_reliable] {
     if (is_reliable || bytes.size() > kMaxHeartbeatPacket)
       transport_.send_reliably(to, bytes, [this, key] { on_refused(key); });
     else
@@ -448,7 +447,7 @@ void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const Adm
 void SplitBrainResolver::probe(const Voter& voter, bool is_repeated) {
   // The repetition uses the other port, in case only one is closed.
   strand_->output([this, address = is_repeated ? voter.process.address : voter.process.id,
-              process = voter.key, sent = now_] {
+                   process = voter.key, sent = now_] {
     transport_.connect(address, [this, process, sent] { on_connected(process, sent); });
   });
 }

@@ -12,7 +12,8 @@ ActorLocator::ActorLocator(std::shared_ptr<const Environment> environment, Addre
     : environment_(std::move(environment)), name_(expected.name()), last_{std::move(expected)} {}
 
 void ActorLocator::locate(Done done) {
-  const auto strand = std::make_shared<coro::Strand>(environment_->clock, environment_->after.inlined());
+  const auto strand =
+      std::make_shared<coro::Strand>(environment_->clock, environment_->after.inlined());
   strand->serve<Address>(std::move(done), [&] { return search(*strand, shared_from_this()); });
 }
 
@@ -67,7 +68,7 @@ coro::Task<ActorLocator::Answer> ActorLocator::attempt(coro::Strand& strand) {
     const Result<Address> record = co_await lookup;
     if (record) {
       if (co_await ask(strand, *record) == Answer::found) co_return Answer::found;
-      strand.output(std::bind_front(&Registry::forget, registry, *record));
+      strand.output([registry, actor = *record] { registry->run(&Lookup::forget, actor); });
       co_return Answer::unknown;
     }
     if (record.error().is(ErrorCode::relocation_in_progress)) co_return Answer::unknown;

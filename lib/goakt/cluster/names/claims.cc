@@ -41,7 +41,23 @@ Claims::Claims(coro::Strand& strand, Store& store, Session& session, Options opt
 
 // -- Acquiring
 
+coro::Task<Status> Claims::claim(ActorRecord record) {
+  return acquire(std::move(record), Mode::spawn, {});
+}
+
+coro::Task<Status> Claims::take_over(ActorRecord record, MovingName name) {
+  return acquire(std::move(record), Mode::take_over, std::move(name));
+}
+
+coro::Task<Status> Claims::take_back(MovingName name) {
+  return acquire(name.record, Mode::take_back, name);
+}
+
 coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName former) {
+  if (const std::size_t size = record.address.name().size(); size > kMaxName)
+    co_return fail(ErrorCode::invalid_argument, "the name has " + std::to_string(size) +
+                                                    " bytes; in a cluster, names have at most " +
+                                                    std::to_string(kMaxName));
   const std::string name = record.name();
   has_had_grains_ = has_had_grains_ || record.is_grain();
   while (!is_stopping_ && names_.contains(name)) {
@@ -182,7 +198,7 @@ void Claims::hold(const std::string& name, Name& claim) {
   if (claim.release)
     strand_.start(give_up(name, claim));
   else if (singletons_.contains(name))
-    options_.on_singleton({actor_key(name), claim.value, claim.version});
+    report_singleton({actor_key(name), claim.value, claim.version});
 }
 
 // -- Releasing
@@ -192,7 +208,7 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
   if (found == names_.end()) co_return Status();
   Name& claim = found->second;
   if (reason == Reason::stopped && singletons_.contains(name))
-    options_.on_singleton({actor_key(name), {}, 0});
+    report_singleton({actor_key(name), {}, 0});
   if (reason == Reason::node_stopping && claim.state == State::held &&
       ActorRecord::decode(claim.value)->relocatable) {
     MutexLock uses(uses_mutex_);
@@ -260,8 +276,12 @@ void Claims::erase(const std::string& name) {
   erased.mapped().released.finish(strand_, Status());
 }
 
+void Claims::report_singleton(StoreEntry record) {
+  strand_.output(std::bind_front(options_.on_singleton, std::move(record)));
+}
+
 void Claims::forget_singleton(const std::string& name) {
-  if (singletons_.erase(name) != 0) options_.on_singleton({actor_key(name), {}, 0});
+  if (singletons_.erase(name) != 0) report_singleton({actor_key(name), {}, 0});
 }
 
 coro::Task<> Claims::release_all() {
@@ -284,6 +304,12 @@ std::optional<std::string> Claims::prepare_offer(const std::string& name) {
   std::string offered = ownerless(found->second.value);
   if (offered.empty()) return std::nullopt;
   return offered;
+}
+
+coro::Task<Result<std::optional<std::string>>> Claims::offer(std::string name) {
+  auto offered = prepare_offer(name);
+  GOAKT_CO_CHECK(co_await release(name, Reason::offered));
+  co_return offered;
 }
 
 // -- Crashes

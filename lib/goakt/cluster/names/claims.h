@@ -9,6 +9,7 @@
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -30,13 +31,8 @@ namespace goakt::cluster {
 // or erases it. A held name has no coroutine and causes no request.
 class GOAKT_API Claims {
  public:
-  enum class Mode : std::uint8_t {
-    spawn,
-    // On the target of a move. Fails if the record of the source has changed.
-    take_over,
-    // On the source of a move. If it succeeds, take_over fails.
-    take_back,
-  };
+  // The longest name of an actor in a cluster: keys have at most 255 bytes, as in GoAkt.
+  static constexpr std::size_t kMaxName = 247;
 
   // Why a name is released. It determines what becomes of the record.
   enum class Reason : std::uint8_t {
@@ -56,35 +52,53 @@ class GOAKT_API Claims {
         admit;
     // This node has acquired or given up the name, or is about to.
     std::function<void(const std::string& name)> on_change;
+    // See RegistryOptions. These two are called outside the strand.
     std::function<void(const std::string& name)> on_lost;
-    // See RegistryOptions::on_singleton.
-    std::function<void(StoreEntry record)> on_singleton;
+    std::function<void(const StoreEntry& record)> on_singleton;
   };
 
   Claims(coro::Strand& strand, Store& store, Session& session, Options options);
 
-  // See Registry::claim(). `former` is ignored for a spawn.
-  coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
+  // Claims the name in the record's address, and sets its `owner`. Errors: actor_already_exists,
+  // quarantined, invalid_argument (the name is too long), cluster_quorum (this node is suspended,
+  // or the store has lost its data), or an error of the store; the name is then released as soon as
+  // possible.
+  coro::Task<Status> claim(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of relocatable actors remain.
   coro::Task<> release_all();
-  // See Registry::count_crash().
+  // Notes in the record of a claimed name that its actor has crashed this process at `time`. Tries
+  // until the store has the record. Error: actor_not_found.
   coro::Task<Status> count_crash(std::string name, WallTime time, std::string cause);
 
-  // The actor is stopping for an offer. Returns the record that will be offered, if any.
+  // Announces offer() for an actor that is about to stop. From now on, lookups ask the store, and
+  // do not return this node if the actor is relocatable. Returns the record that will be offered.
   std::optional<std::string> prepare_offer(const std::string& name);
+  // Releases the name of an actor that has stopped because another node should run it. Returns the
+  // record with which any node can start it now, or nothing if the actor is not relocatable.
+  coro::Task<Result<std::optional<std::string>>> offer(std::string name);
 
+  // Checks that the name could move now. Errors: actor_not_found, invalid_argument (the actor is
+  // not relocatable), cluster_quorum.
   [[nodiscard]] Result<MovingName> find_movable(const std::string& name) const;
-  // Gives up the claim, but leaves its record and uses the name until end_move() or a successful
-  // take_back.
+  // Gives up the claim of an actor that handles no more messages here, but leaves its record and
+  // uses the name until end_move() or a successful take_back(). Errors: as above.
   [[nodiscard]] Result<MovingName> begin_move(const std::string& name);
+  // As claim(), on the target of a move, with the new record. Fails if the old one has changed.
+  coro::Task<Status> take_over(ActorRecord record, MovingName name);
+  // As claim(), on the source of a move. If it succeeds, take_over() fails.
+  coro::Task<Status> take_back(MovingName name);
+  // On the source of a move: the actor runs on another node.
   void end_move(const std::string& name);
 
-  // See Registry::use_of(). Thread-safe, and the only function that may be called outside the
-  // strand, so that the heartbeats of the resolver do not wait for it.
+  // Tells a member whether this node has an actor of that name. `version` is that of the last
+  // record of the member's actor, or 0 for a new one. The source of a move uses the name until the
+  // outcome is known, unless the member continues the moving actor: its version is then no older.
+  // Only this function may be called outside the strand, so that heartbeats do not wait for it.
   NameUse use_of(const std::string& name, Version version) const;
 
+  // Returns the names of the singletons that start or run on this node, or are moving from it.
   std::vector<std::string> singletons() const { return {singletons_.begin(), singletons_.end()}; }
 
   // Returns the address of the actor if it runs here and is not stopping for an offer.
@@ -113,6 +127,8 @@ class GOAKT_API Claims {
   void register_all(bool is_disputed);
 
  private:
+  enum class Mode : std::uint8_t { spawn, take_over, take_back };
+
   enum class State : std::uint8_t { acquiring, held, registering, releasing };
 
   struct Name {
@@ -146,6 +162,8 @@ class GOAKT_API Claims {
     std::string successor = {};
   };
 
+  // `former` is ignored for a spawn.
+  coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
   coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode,
                                  Expected expected);
   // Decides whether a claim may overwrite `other`, and returns the condition of that write.
@@ -157,6 +175,7 @@ class GOAKT_API Claims {
   void hold(const std::string& name, Name& claim);
   coro::Task<> give_up(std::string name, Name& claim);
   void erase(const std::string& name);
+  void report_singleton(StoreEntry record);
   void forget_singleton(const std::string& name);
   // Returns the version of the record if the actor is moving from this node, else 0.
   Version moving_version(const std::string& name) const;

@@ -111,8 +111,7 @@ coro::Task<> Claims::audit() {
       const auto found = names_.find(name);
       if (found == names_.end()) continue;
       if (found->second.state == State::held)
-        reads.push_back(
-            strand_.spawn(until_finished(verify(name, found->second.version))));
+        reads.push_back(strand_.spawn(until_finished(verify(name, found->second.version))));
       else
         suspects_.insert(name);
     }
@@ -206,7 +205,7 @@ coro::Task<> Claims::register_again(std::string name, Name& claim,
       if (*is_owner) {
         hold(name, claim);
       } else {
-        options_.on_lost(name);
+        strand_.output(std::bind_front(options_.on_lost, name));
         erase(name);
       }
       co_return session_.end_registration();

@@ -33,11 +33,14 @@ class GOAKT_API Lookup {
   Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
          std::size_t cache_size, bool trusts_gossip);
 
-  // See Registry::resolve().
+  // Returns the address of the actor with that name, on whichever node it runs. Errors:
+  // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
+  // it), quarantined, or an error of the store.
   coro::Task<Result<Address>> resolve(std::string name);
   // Thread-safe, and the only function that may be called outside the strand.
   std::optional<Address> cached(const std::string& name);
 
+  // Drops a resolved address, because its node says that it has no such actor.
   void forget(const Address& address);
   void forget_name(const std::string& name);
   // Drop the names of a node, or of a session as text.

@@ -138,7 +138,8 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   virtual void on_held(std::int64_t /*change*/) {}
 
   void search() {
-    const auto strand = std::make_shared<coro::Strand>(clock_, Executor(std::bind_front(&OrderedRoute::after, this)).inlined());
+    const auto strand = std::make_shared<coro::Strand>(
+        clock_, Executor(std::bind_front(&OrderedRoute::after, this)).inlined());
     strand->serve<Receiver>(std::bind_front(&OrderedRoute::on_found, this->shared_from_this()),
                             [&] { return find_receiver(*strand); });
   }

@@ -91,7 +91,8 @@ coro::Task<Result<NodeSession>> Session::find_session() {
 }
 
 coro::Task<> Session::next_retry() {
-  if (!retry_.has_waiters()) strand_.after(times_.retry_delay(), [this] { retry_.notify(strand_); });
+  if (!retry_.has_waiters())
+    strand_.after(times_.retry_delay(), [this] { retry_.notify(strand_); });
   coro::Signal& retry = retry_;
   co_await retry;
 }
@@ -134,7 +135,8 @@ std::string Session::startup_blocker() const {
 
 Lease::Events Session::with_posted(Lease::Events events) {
   events.on_held = [this](Lease::Term term) {
-    strand_.after(Duration::zero(), std::bind_front(&Session::on_lease_held, this, std::move(term)));
+    strand_.after(Duration::zero(),
+                  std::bind_front(&Session::on_lease_held, this, std::move(term)));
   };
   events.on_lapsed = [this](TimePoint safe_until) {
     strand_.after(Duration::zero(), std::bind_front(&Session::on_lease_lapsed, this, safe_until));

@@ -83,6 +83,10 @@ class GOAKT_API Session {
   // The identity of the last store that was open.
   const std::string& store_identity() const { return store_identity_; }
 
+  // Identifies the store in which this node can claim names: another store has another text, and so
+  // has this one when it has lost its data. Empty while there is no such store.
+  std::string usable_store() const { return can_claim() ? store_identity_ : std::string(); }
+
   // Returns the error for a claim while can_claim() is false.
   Error not_ready() const;
   // Returns what start() is waiting for.

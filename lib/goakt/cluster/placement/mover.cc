@@ -177,7 +177,7 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
   if (!snapshot) co_return unexpected(std::move(snapshot).error());
   const bool has_snapshot = snapshot->has_value();
 
-  auto moving = registry().begin_move(name);
+  auto moving = registry().run(&Claims::begin_move, name);
   if (!moving) {
     actor->resume();
     co_return unexpected(std::move(moving).error());
@@ -201,7 +201,7 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
   std::string text = "to " + (is_on_target ? batch->target.id() : std::string(address.host_port()));
   if (has_snapshot && !(is_on_target && batch->target.is_goaktd)) text += ", without its snapshot";
   node_.on_moved(name, std::move(text));
-  registry().end_move(name);
+  registry().run(&Claims::end_move, name);
   auto forwarded =
       strand_->call<void>(std::bind_front(&MovableActor::forward, actor.get(), address));
   co_return co_await forwarded;
@@ -211,7 +211,7 @@ Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
                                                           const std::string& name) {
   auto actor = node_.find(name);
   if (!actor) return unexpected(errors::actor_not_found(name));
-  if (Status movable = registry().check_move(name); !movable) {
+  if (auto movable = registry().run(&Claims::find_movable, name); !movable) {
     if (movable.error().is(ErrorCode::actor_not_found) && actor->is_running())
       return fail(ErrorCode::relocation_in_progress, "the actor is moving already");
     return unexpected(std::move(movable).error());
@@ -254,16 +254,14 @@ coro::Task<Status> Mover::transfer(BatchPtr batch, const MovingName& moving,
 coro::Task<Result<std::optional<Address>>> Mover::settle(const MovingName& moving) {
   const std::string name(moving.record.address.name());
   for (;;) {
-    auto attempt = strand_->call<void>(std::bind_front(&Registry::take_back, &registry(), moving));
-    Status taken = co_await attempt;
+    Status taken = co_await registry().call(&Claims::take_back, moving);
     if (taken.has_value()) co_return std::optional<Address>();
     if (taken.error().is(ErrorCode::system_shutting_down))
       co_return unexpected(std::move(taken).error());
     if (taken.error().is(ErrorCode::actor_already_exists)) {
       // Another node has the name, but its start of the actor may still fail.
-      registry().forget_name(name);
-      auto lookup = strand_->call<Address>(std::bind_front(&Registry::resolve, &registry(), name));
-      const auto owner = co_await lookup;
+      registry().run(&Lookup::forget_name, name);
+      const auto owner = co_await registry().call(&Lookup::resolve, name);
       if (owner && owner->host_port() != moving.record.address.host_port()) {
         auto question = strand_->call<bool>(std::bind_front(node_.names->has_actor, *owner));
         const auto has_started = co_await question;

@@ -66,7 +66,8 @@ coro::Pending<Result<StoreWrite>> Store::remove(std::string key, Expected expect
 }
 
 coro::Pending<Result<bool>> Store::renew(std::string key) {
-  return store_request<bool>([this, key = std::move(key)](auto done) { renew(key, std::move(done)); });
+  return store_request<bool>(
+      [this, key = std::move(key)](auto done) { renew(key, std::move(done)); });
 }
 
 coro::Pending<Result<std::uint64_t>> Store::increment(std::string key) {

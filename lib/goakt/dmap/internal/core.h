@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/scope.h"
 #include "goakt/base/locks.h"
+#include "goakt/base/scope.h"
 #include "goakt/dmap/config.h"
 #include "goakt/dmap/fragment.h"
 #include "goakt/dmap/fragment_pack.h"
@@ -22,9 +22,9 @@
 
 namespace goakt::dmap::internal {
 
-using coro::Scope;
 using coro::Locks;
 using coro::Pending;
+using coro::Scope;
 using coro::Task;
 
 // The entries of one partition on this member.

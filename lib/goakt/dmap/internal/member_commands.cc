@@ -429,8 +429,7 @@ Task<Result<std::string>> MemberCommands::destroy(const Arguments& arguments) {
 
 Task<Result<std::string>> MemberCommands::epoch() {
   // Its writes could not be seen by the next owner otherwise.
-  while (core_.has_earlier_operations())
-    co_await core_.scope->sleep(std::chrono::milliseconds(1));
+  while (core_.has_earlier_operations()) co_await core_.scope->sleep(std::chrono::milliseconds(1));
   std::string reply;
   append_bulk(reply, std::to_string(core_.signature));
   co_return reply;

@@ -181,13 +181,12 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
     done(unexpected(explain_store_error(std::move(claimed).error())));
   };
   if (const Arrival* arrival = arrival_of(actor))
-    names->resolver().registry().take_over(
-        std::move(record),
+    names->resolver().registry().serve(
+        std::move(on_claimed), &Claims::take_over, std::move(record),
         {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
-         arrival->version, arrival->record},
-        std::move(on_claimed));
+         arrival->version, arrival->record});
   else
-    names->resolver().registry().claim(std::move(record), std::move(on_claimed));
+    names->resolver().registry().serve(std::move(on_claimed), &Claims::claim, std::move(record));
 }
 
 void ActorDirectory::release(std::string_view name) {
@@ -195,13 +194,16 @@ void ActorDirectory::release(std::string_view name) {
   if (!names) return;
   const NameResolver& resolver = names->resolver();
   if (resolver.runtime().find_starting(name))
-    resolver.registry().give_back(std::string(name));
+    resolver.registry().serve(nullptr, &Claims::release, std::string(name),
+                              Claims::Reason::start_failed);
   else if (auto offered = names->take_offer(name))
-    resolver.registry().offer(std::string(name), std::move(offered));
+    resolver.registry().serve(std::move(offered), &Claims::offer, std::string(name));
   else if (resolver.runtime().system().is_running())
-    resolver.registry().release(std::string(name));
+    resolver.registry().serve(nullptr, &Claims::release, std::string(name),
+                              Claims::Reason::stopped);
   else
-    resolver.registry().hand_over(std::string(name));
+    resolver.registry().serve(nullptr, &Claims::release, std::string(name),
+                              Claims::Reason::node_stopping);
 }
 
 void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pid>)> done) {
@@ -251,14 +253,15 @@ void ActorDirectory::forget_node(std::string_view node) {
 }
 
 void ActorDirectory::forget_name(std::string_view name) {
-  if (const auto names = this->names()) names->resolver().registry().forget_name(std::string(name));
+  if (const auto names = this->names())
+    names->resolver().registry().run(&Lookup::forget_name, std::string(name));
 }
 
 std::vector<Pid> ActorDirectory::singletons() const {
   const auto names = this->names();
   if (!names) return {};
   std::vector<Pid> actors;
-  for (const std::string& name : names->resolver().registry().singletons())
+  for (const std::string& name : names->resolver().registry().run(&Claims::singletons))
     if (const Pid actor = names->resolver().runtime().find({}, name); actor.is_singleton())
       actors.push_back(actor);
   return actors;
@@ -291,7 +294,7 @@ std::shared_ptr<RemoteRoute> ActorDirectory::route_to_source(const Pid& actor,
 void ActorDirectory::offer_when_stopped(std::string name, Offered done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
-  names->resolver().registry().prepare_offer(name);
+  names->resolver().registry().run(&Claims::prepare_offer, name);
   names->add_offer(std::move(name), std::move(done));
 }
 
@@ -300,8 +303,8 @@ void ActorDirectory::count_crash(const std::string& name, std::string cause,
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
   const NameResolver& resolver = names->resolver();
-  resolver.registry().count_crash(name, resolver.runtime().clock().wall(), std::move(cause),
-                                  std::move(done));
+  resolver.registry().serve(std::move(done), &Claims::count_crash, name,
+                            resolver.runtime().clock().wall(), std::move(cause));
 }
 
 void ActorDirectory::claim_run(Run run, std::function<void(bool)> done) {

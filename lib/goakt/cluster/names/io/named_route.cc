@@ -91,7 +91,7 @@ void NameResolver::resolve(const std::string& name, Found done) const {
       .then([self = shared_from_this(), limit, name, known,
              done = std::move(done)](const Result<bool>& has_actor) {
         if (has_actor.value_or(true)) return done(known);
-        self->registry_->forget(known.remote->address);
+        self->registry_->run(&Lookup::forget, known.remote->address);
         self->resolve_until(limit, name, done);
       });
 }
@@ -116,7 +116,7 @@ Result<Receiver> NameResolver::actor_at(const Address& address) const {
   const Pid starting = runtime_.find_starting(name);
   auto actor = receiver_at(address);
   if (!is_not_found(actor)) return actor;
-  registry_->forget(address);
+  registry_->run(&Lookup::forget, address);
   if (starting || runtime_.find_moved(name)) return fail(ErrorCode::relocation_in_progress);
   // It has stopped, but its name has not been released yet.
   return unexpected(errors::actor_not_found(name));

@@ -80,8 +80,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
  public:
   explicit Protocol(Cluster given)
       : cluster(std::move(given)),
-        strand(
-            std::make_shared<coro::Strand>(cluster.client->runtime().clock(), grain_executor(cluster.client->runtime()))),
+        strand(std::make_shared<coro::Strand>(cluster.client->runtime().clock(),
+                                              grain_executor(cluster.client->runtime()))),
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
         store_(*strand, *cluster.store),
@@ -120,8 +120,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (!cluster.membership->has_quorum())
       co_return fail(ErrorCode::cluster_quorum,
                      "fewer members are present than cluster.minimum-peers-quorum");
-    auto claim =
-        strand->call<void>(std::bind_front(&Registry::claim, cluster.registry, record_of(id)));
+    auto claim = cluster.registry->call(&Claims::claim, record_of(id));
     GOAKT_CO_CHECK(co_await claim);
     auto start = strand->call<Pid>(std::bind_front(&Protocol::post_activation, this, id));
     co_return co_await start;
@@ -152,7 +151,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     Result<Pid> grain = existing ? unless_ending(existing)
                                  : check_can_run(id).and_then([&] { return grains_.activate(id); });
     if (!grain)
-      cluster.registry->release(id.path());
+      cluster.registry->serve(nullptr, &Claims::release, id.path(), Claims::Reason::stopped);
     else if (!is_held())
       grains_.give_up(id);
     return grain;
@@ -352,7 +351,7 @@ std::optional<RemoteActor> GrainPlacer::cached(const GrainId& id) {
 }
 
 void GrainPlacer::forget(const GrainId& id) {
-  if (const auto open = protocol()) open->cluster.registry->forget_name(id.path());
+  if (const auto open = protocol()) open->cluster.registry->run(&Lookup::forget_name, id.path());
 }
 
 void GrainPlacer::locate(const GrainId& id, std::function<void(Result<Owner>)> done) {
@@ -371,7 +370,8 @@ void GrainPlacer::release(const GrainId& id) {
   const auto open = protocol();
   if (!open) return;
   ++*releasing_;
-  open->cluster.registry->release(id.path(), [count = releasing_](const Status&) { --*count; });
+  open->cluster.registry->serve([count = releasing_](const Status&) { --*count; }, &Claims::release,
+                                id.path(), Claims::Reason::stopped);
 }
 
 }  // namespace goakt::cluster

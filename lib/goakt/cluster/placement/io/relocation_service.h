@@ -72,7 +72,7 @@ class GOAKT_API RelocationService {
   void hand_over_singletons();
 
   // Notes in the record of a top-level actor that it has crashed this process. Blocks until the
-  // store has the record. Errors: those of Registry::count_crash().
+  // store has the record. Errors: those of Claims::count_crash().
   [[nodiscard]] Status count_crash(const std::string& name, std::string cause);
 
   WaitingActors waiting_actors() const { return WaitingActors(cluster_.store); }
