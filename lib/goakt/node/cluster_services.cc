@@ -1,9 +1,9 @@
 #include "goakt/node/cluster_services.h"
 
 #include "goakt/actor/remote.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/pending_call.h"
-#include "goakt/base/run_blocking.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"
@@ -151,9 +151,8 @@ remoting::ServiceOptions ClusterServices::service_options() const {
                                                         const auto& grains) -> Status {
     const auto store = directory->store();
     if (!store) return fail(ErrorCode::cluster_quorum, "this node has not joined the cluster");
-    return coro::run_blocking<void>([&](coro::Strand& strand) {
-      return cluster::release_go_records({strand, *store}, NodeAddress(node), actors, grains);
-    });
+    return coro::block_on(
+        [&] { return cluster::release_go_records(*store, NodeAddress(node), actors, grains); });
   };
   return options;
 }

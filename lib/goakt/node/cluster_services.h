@@ -3,10 +3,10 @@
 #include "goakt/actor/cluster_ports.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/event_log.h"
@@ -74,8 +74,8 @@ class GOAKT_API ClusterServices {
     std::shared_ptr<cluster::SplitBrainResolver> resolver = {};
     // The executors of docs/threads.md. Stop them after close(), and before this object is
     // destroyed.
-    PostTask control = {};
-    PostTask bulk = {};
+    Executor control = {};
+    Executor bulk = {};
     KeepWaiting keep_waiting = [](const auto&) { return true; };
     // Polled while open() waits for the store. Fails if that is in vain.
     std::function<Status()> check_store = [] { return Status(); };

@@ -37,6 +37,9 @@ class GOAKT_API MeteredStore final : public cluster::Store {
 
   AllCalls calls() const;
 
+  using Store::get;
+  using Store::list;
+
   void get(std::string key, Callback<std::optional<cluster::StoreEntry>> done) override;
   void create(std::string key, std::string value, Duration ttl,
               Callback<cluster::StoreWrite> done) override;

@@ -322,8 +322,8 @@ Status Node::join() {
                                .store = store_->store,
                                .session_ttl = store_->session_ttl,
                                .resolver = store_->resolver,
-                               .control = control_->poster(),
-                               .bulk = bulk_ ? bulk_->poster() : PostTask(),
+                               .control = control_->executor(),
+                               .bulk = bulk_ ? bulk_->executor() : Executor(),
                                .keep_waiting = keep_waiting,
                                .check_store = [this] { return store_->check_partitions(); }}));
   if (services_->has_names()) {

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/histogram.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/state/batcher.h"
 #include "goakt/state/options.h"
 #include "goakt/state/pool.h"
@@ -49,7 +49,7 @@ class GOAKT_API Client {
   struct Host {
     const Clock& clock;
     Logger logger;
-    PostTask timers;  // must not run tasks after close()
+    Executor timers;  // must not run tasks after close()
     // Wakes an actor that has due messages. Called on any thread.
     std::function<void(std::string_view id)> wake;
   };

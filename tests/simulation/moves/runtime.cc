@@ -427,7 +427,8 @@ void Runtime::begin(const goakt::HostPort& node, std::shared_ptr<wire::AnyCall> 
   if (const auto* forget = open->as<wire::ForgetNames>()) {
     if (workload_.has_trouble()) return open->finish(goakt::fail(ErrorCode::connection_lost));
     return serve(*forget, [](Runtime& peer, const auto& request, const auto& respond) {
-      for (const std::string& name : request.names) peer.registry_->run(&goakt::cluster::Lookup::forget_name, name);
+      for (const std::string& name : request.names)
+        peer.registry_->run(&goakt::cluster::Lookup::forget_name, name);
       respond(Status());
     });
   }

@@ -1,6 +1,6 @@
 #include "goakt/base/strand.h"
 
-#include "goakt/base/run_blocking.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/task_thread.h"
 
 #include <doctest/doctest.h>

@@ -202,7 +202,7 @@ struct Member {
     directory->open(*system, client, registry,
                     {.is_relocatable = [](const auto&) { return true; }, .members = {present}});
     mover = std::make_unique<ActorMover>(
-        *system, bulk.poster(),
+        *system, bulk.executor(),
         ActorMover::Cluster{client, directory, store, [&members] { return members; }});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }

@@ -1,6 +1,6 @@
 #include "goakt/cluster/go/go_records.h"
 
-#include "goakt/base/run_blocking.h"
+#include "goakt/base/block_on.h"
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/orphaned_grains.h"
@@ -57,8 +57,7 @@ struct GoStarts {
     strand->serve<void>(
         [this, name](const Status& started) { results[name] = started.has_value(); },
         [&] {
-          return relocate_to_go_node({*strand, store}, name, actor("gone", name).encode(),
-                                     spawn(name));
+          return relocate_to_go_node(store, name, actor("gone", name).encode(), spawn(name));
         });
   }
 
@@ -109,9 +108,7 @@ TEST_CASE("the names in a batch of a Go leader are freed, unless another node ha
   const std::vector sent_grains{grain_on("gone", "kind/crashed"), grain_on("gone", "kind/left"),
                                 grain_on("gone", "kind/moved", true),
                                 grain_on("gone", "kind/eager", true)};
-  CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
-    return release_go_records({strand, store}, "gone:1", batch, sent_grains);
-  }));
+  CHECK(coro::block_on([&] { return release_go_records(store, "gone:1", batch, sent_grains); }));
   CHECK(claims("crashed"));
   CHECK_FALSE(claims("moved"));
   // An actor that this node does not start is not forgotten.
@@ -146,9 +143,7 @@ TEST_CASE("a record that was removed for a spawn on a Go node returns, unless th
     f.store.remove("actors::ended", (*entry)->version, [](const auto&) {});
   });
   // The next leader.
-  const auto copies = coro::run_blocking<std::size_t>([&](coro::Strand& strand) {
-    return restore_record_copies({strand, f.store});
-  });
+  const auto copies = coro::block_on([&] { return restore_record_copies(f.store); });
   CHECK(copies.value_or(0) == 2);
   CHECK(f.contents() == std::map<std::string, std::string>{
                             {"actors::interrupted", actor("gone", "interrupted").encode()},
@@ -183,12 +178,9 @@ TEST_CASE("the eager grains of a failed node do not wait for the removal of its 
     CHECK_FALSE(f.contents().contains("grains::kind/eager"));
     CHECK(f.contents().contains("grains::kind/lazy"));
   };
-  f.strand->serve<std::size_t>([](const Result<std::size_t>& count) { CHECK(count.has_value()); },
-                               [&] {
-                                 return clear_orphaned_grains({*f.strand, f.store},
-                                                              {NodeAddress("here:1")}, false,
-                                                              activate);
-                               });
+  f.strand->serve<std::size_t>(
+      [](const Result<std::size_t>& count) { CHECK(count.has_value()); },
+      [&] { return clear_orphaned_grains(f.store, {NodeAddress("here:1")}, false, activate); });
   CHECK(activated == std::vector<std::string>{"kind/eager"});
   CHECK(f.contents().size() == 1);
   CHECK(f.contents().contains("grains::kind/running"));

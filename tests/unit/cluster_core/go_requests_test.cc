@@ -1,6 +1,6 @@
 #include "goakt/cluster/go/go_requests.h"
 
-#include "goakt/base/run_blocking.h"
+#include "goakt/base/block_on.h"
 #include "goakt/wire/member_requests.h"
 
 #include <doctest/doctest.h>
@@ -40,8 +40,8 @@ struct GoNode final : wire::Caller {
 
   // Returns the requests with which the actor has been started.
   std::string start(const std::string& record, bool may_run_elsewhere = true) {
-    CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
-      return spawn_on_go_node(strand, *this, "go:1", record, may_run_elsewhere,
+    CHECK(coro::block_on([&] {
+      return spawn_on_go_node(coro::Strand::current(), *this, "go:1", record, may_run_elsewhere,
                               std::chrono::seconds(1));
     }));
     return std::exchange(requests, {});

@@ -69,12 +69,11 @@ struct Leader {
   MemoryStore store{clock};
   const std::shared_ptr<coro::Strand> strand =
       std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
-  StoreClient client{*strand, store};
   KnownSingletons known;
   std::vector<KnownMember> members;
   std::vector<std::size_t> losses;
   PartitionRecovery recovery{
-      client, {3, partition_of}, known, [this](std::size_t lost) { losses.push_back(lost); }};
+      store, {3, partition_of}, known, [this](std::size_t lost) { losses.push_back(lost); }};
 };
 
 }  // namespace
@@ -94,10 +93,10 @@ TEST_CASE_FIXTURE(Leader, "each loss of partitions is reported once, and a new m
   lose(2);
   recover();
   CHECK(losses == std::vector<std::size_t>{2, 1});
-  recovery.forget_old_losses();
+  strand->run([&] { recovery.forget_old_losses(); });
   CHECK(recovery.recently_lost() == 2);
   clock.advance(kUnsettledTime);
-  recovery.forget_old_losses();
+  strand->run([&] { recovery.forget_old_losses(); });
   CHECK(recovery.recently_lost() == 0);
 }
 

@@ -5,8 +5,8 @@
 #include "goakt/admin/api/grain_json.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/pending_call.h"
 #include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -164,8 +164,7 @@ Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node
   auto suspects = find_go_names(members, node);
   if (suspects.empty()) return {};
   // A store that fails is a finding of its own.
-  const auto records = await_call<std::vector<cluster::StoreEntry>>(
-      [&](auto done) { node.store()->list(std::string(cluster::kActorPrefix), std::move(done)); });
+  const auto records = coro::block_on([&] { return node.store()->list(cluster::kActorPrefix); });
   if (!records) return {};
   for (const cluster::StoreEntry& record : *records)
     suspects.erase(record.key.substr(cluster::kActorPrefix.size()));
@@ -173,10 +172,8 @@ Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node
   Findings findings;
   for (const auto& [name, id] : suspects) {
     // A list can omit the entries that the map is moving.
-    const auto record = await_call<std::optional<cluster::StoreEntry>>(
-        [&, key = cluster::actor_key(name)](auto done) {
-          node.store()->get(key, std::move(done));
-        });
+    const auto record =
+        coro::block_on([&, key = cluster::actor_key(name)] { return node.store()->get(key); });
     if (!record || findings.size() > kNamedActors) break;
     if (!*record)
       findings.push_back(

@@ -9,7 +9,7 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/state_store.h"
 #include "goakt/admin/api/tell_and_ask.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/metered_store.h"
@@ -206,8 +206,8 @@ tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_els
     const GrainId& id, node::Node& node) {
   if (node.store() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
     return std::nullopt;
-  const auto entry = await_call<std::optional<cluster::StoreEntry>>(
-      [&](auto done) { node.store()->get(cluster::actor_key(id.path()), std::move(done)); });
+  const auto entry =
+      coro::block_on([&] { return node.store()->get(cluster::actor_key(id.path())); });
   if (!entry) return records_unavailable(entry.error());
   auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
   const auto is_owner = [&](const cluster::MemberInfo& member) {
@@ -238,8 +238,7 @@ HandlerResult list_registered_grains(const Request& request, std::string_view me
   // The store cannot list a range, so this is the only way to read less than all records.
   if (const GrainId of_kind(request.query_value("kind"), "0"); of_kind.validate())
     prefix.append(of_kind.kind()).append("/");
-  const auto entries = await_call<std::vector<cluster::StoreEntry>>(
-      [&](auto done) { node.store()->list(prefix, std::move(done)); });
+  const auto entries = coro::block_on([&] { return node.store()->list(prefix); });
   if (!entries) return records_unavailable(entries.error());
   std::vector<Json> items;
   for (const cluster::StoreEntry& entry : *entries) {

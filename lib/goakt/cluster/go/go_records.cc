@@ -25,18 +25,19 @@ std::string copy_key(const std::string& record) {
 }
 
 // GoAkt may write the record of an actor after it has responded to the spawn.
-coro::Task<> await_record(StoreClient store, std::string key) {
-  const TimePoint deadline = store.strand().now() + kGoRecordTimeout;
-  for (Duration delay = kGoRecordInterval; store.strand().now() < deadline; delay *= 2) {
+coro::Task<> await_record(Store& store, std::string key) {
+  coro::Strand& strand = coro::Strand::current();
+  const TimePoint deadline = strand.now() + kGoRecordTimeout;
+  for (Duration delay = kGoRecordInterval; strand.now() < deadline; delay *= 2) {
     const auto entry = co_await store.get(key);
     if (entry && *entry) break;
-    co_await store.strand().sleep(std::min(delay, kMaxLookupInterval));
+    co_await strand.sleep(std::min(delay, kMaxLookupInterval));
   }
 }
 
 }  // namespace
 
-coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes::Change> changes) {
+coro::Task<Status> write_changes(Store& store, std::vector<DepartedGoNodes::Change> changes) {
   std::vector<coro::Pending<Result<StoreWrite>>> writes;
   for (const auto& [key, value, version] : changes)
     writes.push_back(value.empty() ? store.remove(key, version) : store.put(key, value, version));
@@ -44,7 +45,7 @@ coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes:
   co_return Status();
 }
 
-coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
+coro::Task<Status> release_go_records(Store& store, NodeAddress departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains) {
   // A node that was shut down has removed its records, so those of the batch stand in for them.
@@ -82,7 +83,7 @@ std::vector<DepartedGoNodes::Change> yield_to_go_actors(const std::vector<StoreE
   return changes;
 }
 
-coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
+coro::Task<Status> start_on_go_node(Store& store, std::string name, std::string record,
                                     coro::Task<Status> spawn) {
   const std::string key = actor_key(name);
   GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
@@ -93,7 +94,7 @@ coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::st
   co_return Status();
 }
 
-coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
+coro::Task<Status> relocate_to_go_node(Store& store, std::string name, std::string record,
                                        coro::Task<Status> spawn) {
   GOAKT_CO_TRY(const StoreWrite copy,
                co_await store.create(copy_key(record), record, Duration::zero()));
@@ -111,21 +112,21 @@ coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std:
   co_return std::move(started);
 }
 
-coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, std::string record,
+coro::Task<Status> activate_on_go_node(Store& store, Address grain, std::string record,
                                        std::function<void(wire::Callback<void>)> request) {
   const std::string name(grain.qualified_name());
   const std::string key = actor_key(name);
   GOAKT_CO_TRY(const StoreWrite written,
                co_await store.create(key, std::move(record), Duration::zero()));
   if (!written.applied) co_return unexpected(errors::actor_already_exists(name));
-  auto response = store.strand().call<void>(std::move(request));
+  auto response = coro::Strand::current().call<void>(std::move(request));
   Status activated = co_await response;
   // A node that has activated the grain after all has written the record again.
   if (!activated) static_cast<void>(co_await store.remove(key, unchanged(written.entry)));
   co_return std::move(activated);
 }
 
-coro::Task<Result<std::string>> remove_go_grain(StoreClient store, Address grain) {
+coro::Task<Result<std::string>> remove_go_grain(Store& store, Address grain) {
   const std::string key = actor_key(std::string(grain.qualified_name()));
   GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
   if (!stored || DepartedGoNodes::owner_of(*stored) != NodeAddress::of(grain))
@@ -134,7 +135,7 @@ coro::Task<Result<std::string>> remove_go_grain(StoreClient store, Address grain
   co_return stored->value;
 }
 
-coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::string spec) {
+coro::Task<Status> mark_go_singleton(Store& store, Address actor, std::string spec) {
   const std::string key = actor_key(std::string(actor.name()));
   co_await await_record(store, key);
   GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(key));
@@ -146,7 +147,7 @@ coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::stri
   co_return Status();
 }
 
-coro::Task<Result<std::size_t>> restore_record_copies(StoreClient store) {
+coro::Task<Result<std::size_t>> restore_record_copies(Store& store) {
   GOAKT_CO_TRY(const auto copies, co_await store.list(kCopyPrefix));
   std::vector<DepartedGoNodes::Change> records, removals;
   for (const StoreEntry& copy : copies) {

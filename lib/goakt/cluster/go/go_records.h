@@ -4,7 +4,7 @@
 #include "goakt/base/result.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/wire/call.h"
 
 #include <cstddef>
@@ -17,13 +17,13 @@
 namespace goakt::cluster {
 
 // Makes each change, unless its entry has changed since it was read.
-coro::Task<Status> write_changes(StoreClient store, std::vector<DepartedGoNodes::Change> changes);
+coro::Task<Status> write_changes(Store& store, std::vector<DepartedGoNodes::Change> changes);
 
 // For a batch that a Go leader has sent: the encoded records of actors and grains of the node
 // `departed`. The actors get a session that has ended, so this node can claim their names, and
 // Relocator finds another member for those that it cannot run, and for the eager grains. Records
 // that name another node by now remain.
-coro::Task<Status> release_go_records(StoreClient store, NodeAddress departed,
+coro::Task<Status> release_go_records(Store& store, NodeAddress departed,
                                       std::vector<std::string> actors,
                                       std::vector<std::string> grains);
 
@@ -38,30 +38,30 @@ std::vector<DepartedGoNodes::Change> yield_to_go_actors(const std::vector<StoreE
 
 // Starts an actor on a Go node, and returns the result of `spawn`. GoAkt refuses a name that has a
 // record, so that is removed first, unless it differs from `record`.
-coro::Task<Status> start_on_go_node(StoreClient store, std::string name, std::string record,
+coro::Task<Status> start_on_go_node(Store& store, std::string name, std::string record,
                                     coro::Task<Status> spawn);
 
 // The same for an actor of which nothing but the record remains. That is copied to another key
 // meanwhile, and returns if the start fails.
-coro::Task<Status> relocate_to_go_node(StoreClient store, std::string name, std::string record,
+coro::Task<Status> relocate_to_go_node(Store& store, std::string name, std::string record,
                                        coro::Task<Status> spawn);
 
 // Activates a grain on the Go node of its address, and returns the result of `request`. GoAkt
 // expects the caller to have written the record. Error: also actor_already_exists.
-coro::Task<Status> activate_on_go_node(StoreClient store, Address grain, std::string record,
+coro::Task<Status> activate_on_go_node(Store& store, Address grain, std::string record,
                                        std::function<void(wire::Callback<void>)> request);
 
 // Removes the record of a grain if a Go node has written it for the node of that address. Returns
 // that record, or an empty text.
-coro::Task<Result<std::string>> remove_go_grain(StoreClient store, Address grain);
+coro::Task<Result<std::string>> remove_go_grain(Store& store, Address grain);
 
 // Adds an encoded internalpb.SingletonSpec to the record of an actor that a Go node has just
 // started as an ordinary one. Spawns and relocations then treat it as a singleton, until that node
 // writes the record again.
-coro::Task<Status> mark_go_singleton(StoreClient store, Address actor, std::string spec);
+coro::Task<Status> mark_go_singleton(Store& store, Address actor, std::string spec);
 
 // Turns the copies of relocate_to_go_node() into records again, unless their names are taken. They
 // remain if the store or the node has failed meanwhile. Returns the number of copies.
-coro::Task<Result<std::size_t>> restore_record_copies(StoreClient store);
+coro::Task<Result<std::size_t>> restore_record_copies(Store& store);
 
 }  // namespace goakt::cluster

@@ -1,7 +1,7 @@
 #include "goakt/cluster/go/go_requests.h"
 
+#include "goakt/base/block_on.h"
 #include "goakt/base/names.h"
-#include "goakt/base/run_blocking.h"
 #include "goakt/wire/member_requests.h"
 
 #include <array>
@@ -55,8 +55,8 @@ coro::Task<Result<std::vector<Address>>> list_go_actors(coro::Strand& strand, wi
 
 Result<std::vector<Address>> await_go_actors(wire::Caller& peers, const NodeAddress& node,
                                              Duration timeout) {
-  return coro::run_blocking<std::vector<Address>>(
-      [&](coro::Strand& strand) { return list_go_actors(strand, peers, node, timeout); });
+  return coro::block_on(
+      [&] { return list_go_actors(coro::Strand::current(), peers, node, timeout); });
 }
 
 }  // namespace goakt::cluster

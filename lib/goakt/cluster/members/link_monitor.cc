@@ -29,7 +29,7 @@ void append(BrokenLinks& links, const BrokenLinks& more) {
 
 }  // namespace
 
-LinkMonitor::LinkMonitor(Clock& clock, PostTask post, Transport& transport,
+LinkMonitor::LinkMonitor(Clock& clock, Executor post, Transport& transport,
                          LinkMonitorOptions options)
     : post_(std::move(post)),
       strand_(std::make_shared<coro::Strand>(clock, post_)),
@@ -198,7 +198,7 @@ coro::Task<> LinkMonitor::probe_members() {
   if (isolation_.empty() && !options_.view().has_go_members) nodes = peers();
   std::vector<coro::Pending<Probe>> probes;
   for (const LinkNode& node : nodes)
-    probes.push_back(strand_->executor().spawn(probe(node, kLinkProbeTimeout)));
+    probes.push_back(strand_->spawn(probe(node, kLinkProbeTimeout)));
   BrokenLinks broken;
   // A request that waits for its connection would deliver an outdated report later.
   std::vector<std::string> reached;
@@ -307,7 +307,7 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
   if (other && !other->has_go_members && !options_.view().has_go_members) {
     std::vector<coro::Pending<Result<BrokenLinks>>> checks;
     for (const LinkNode& node : nodes_to_check(*other))
-      checks.push_back(strand_->executor().spawn(check(node)));
+      checks.push_back(strand_->spawn(check(node)));
     for (auto& pending : checks) {
       GOAKT_CO_TRY(const BrokenLinks more, co_await pending);
       append(broken, more);
@@ -356,7 +356,7 @@ coro::Task<Result<BrokenLinks>> LinkMonitor::check(LinkNode node) {
       if (response && *response) append(probed.broken, (*response)->broken);
       if (response && *response && !(*response)->isolation.empty()) probed.broken.clear();
     }
-    checks_.extract(node.id).mapped().finish(strand_->executor(), probed.broken);
+    checks_.extract(node.id).mapped().finish(*strand_, probed.broken);
   }
   co_return co_await outcome;
 }

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/base/strand.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/links.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
 
@@ -84,7 +84,7 @@ class GOAKT_API LinkMonitor {
     virtual void on_status(const LinkStatus& status) = 0;
   };
 
-  LinkMonitor(Clock& clock, PostTask post, Transport& transport, LinkMonitorOptions options);
+  LinkMonitor(Clock& clock, Executor post, Transport& transport, LinkMonitorOptions options);
   ~LinkMonitor();
 
   // Checks the links to the node at the address and to its members, and joins it if they work. A
@@ -151,7 +151,7 @@ class GOAKT_API LinkMonitor {
   coro::Task<> rejoin(std::string address);
   void add_contact(const LinkNode& node);
 
-  const PostTask post_;
+  const Executor post_;
   const std::shared_ptr<coro::Strand> strand_;
   Transport& transport_;
   const LinkMonitorOptions options_;

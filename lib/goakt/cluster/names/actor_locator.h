@@ -43,7 +43,7 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     std::shared_ptr<Registry> registry;
     Clock& clock;
     Members members;
-    PostTask after;
+    Executor after;
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
     // there for the end of a move. An error means that this is not known yet.
     std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;

@@ -8,11 +8,11 @@
 
 namespace goakt::cluster {
 
-RunClaimer::RunClaimer(Store& store, Clock& clock, PostTask post, Logger log)
+RunClaimer::RunClaimer(Store& store, Clock& clock, Executor post, Logger log)
     : clock_(clock),
       log_(std::move(log)),
       strand_(std::make_shared<coro::Strand>(clock, std::move(post))),
-      store_(*strand_, store) {}
+      store_(store) {}
 
 void RunClaimer::claim(RunClaim run, std::function<void(bool)> done) {
   Request request{std::move(run), std::move(done)};

@@ -7,7 +7,7 @@
 #include "goakt/base/strand.h"
 #include "goakt/base/task.h"
 #include "goakt/cluster/names/run_claim.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 
 #include <atomic>
 #include <cstddef>
@@ -29,7 +29,7 @@ class GOAKT_API RunClaimer {
   static constexpr std::size_t kMaxWaiting = 65'536;
 
   // `store` must exist until close().
-  RunClaimer(Store& store, Clock& clock, PostTask post, Logger log);
+  RunClaimer(Store& store, Clock& clock, Executor post, Logger log);
 
   ~RunClaimer() { close(); }
 
@@ -59,7 +59,7 @@ class GOAKT_API RunClaimer {
   Clock& clock_;
   const Logger log_;
   const std::shared_ptr<coro::Strand> strand_;
-  StoreClient store_;
+  Store& store_;
   std::deque<Request> waiting_;
   std::size_t workers_ = 0;
   std::atomic<std::uint64_t> skipped_{0};

@@ -72,10 +72,10 @@ struct Mover::Batch {
   coro::Wakeup all_decided;
 };
 
-Mover::Mover(PostTask post, Store& store, wire::Caller& peers, Node node)
+Mover::Mover(Executor post, Store& store, wire::Caller& peers, Node node)
     : node_(std::move(node)),
       strand_(std::make_shared<coro::Strand>(node_.names->clock, std::move(post))),
-      store_(*strand_, store),
+      store_(store),
       peers_(peers) {}
 
 Mover::~Mover() {
@@ -151,9 +151,9 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
     const auto started = co_await response;
     for (std::size_t i = 0; i < sent.size(); ++i) {
       if (started)
-        sent[i].started.finish(strand_->executor(), started->at(i));
+        sent[i].started.finish(*strand_, started->at(i));
       else
-        sent[i].started.finish(strand_->executor(), unexpected(started.error().clone()));
+        sent[i].started.finish(*strand_, unexpected(started.error().clone()));
     }
   }
   batch->is_sending = false;

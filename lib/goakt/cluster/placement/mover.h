@@ -6,7 +6,7 @@
 #include "goakt/base/strand.h"
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/placement/host.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/wire/member_requests.h"
 
 #include <chrono>
@@ -65,7 +65,7 @@ class Mover {
   };
 
   // `store` and `peers` must exist until close().
-  Mover(PostTask post, Store& store, wire::Caller& peers, Node node);
+  Mover(Executor post, Store& store, wire::Caller& peers, Node node);
   // Calls close().
   ~Mover();
   Mover(const Mover&) = delete;
@@ -116,7 +116,7 @@ class Mover {
 
   const Node node_;
   const std::shared_ptr<coro::Strand> strand_;
-  StoreClient store_;
+  Store& store_;
   wire::Caller& peers_;
 };
 

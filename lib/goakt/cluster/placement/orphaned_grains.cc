@@ -12,7 +12,7 @@ namespace goakt::cluster {
 
 namespace {
 
-coro::Task<Status> remove_grain_records(StoreClient store, std::vector<const StoreEntry*> entries) {
+coro::Task<Status> remove_grain_records(Store& store, std::vector<const StoreEntry*> entries) {
   constexpr std::size_t kRemovalsAtOnce = 256;
   std::vector<DepartedGoNodes::Change> removals;
   for (const StoreEntry* entry : entries) {
@@ -27,7 +27,7 @@ coro::Task<Status> remove_grain_records(StoreClient store, std::vector<const Sto
 }  // namespace
 
 coro::Task<Result<std::size_t>> clear_orphaned_grains(
-    StoreClient store, std::vector<NodeAddress> present, bool has_go_nodes,
+    Store& store, std::vector<NodeAddress> present, bool has_go_nodes,
     std::function<void(const GrainId&)> activate) {
   constexpr std::size_t kRecordsAtOnce = 10'000;
   GOAKT_CO_TRY(const auto grains, co_await store.list(kGrainPrefix));
@@ -54,7 +54,7 @@ coro::Task<Result<std::size_t>> clear_orphaned_grains(
   std::size_t decoded = 0;
   for (const StoreEntry& entry : grains) {
     // The relocation of actors shares the strand.
-    if (++decoded % kRecordsAtOnce == 0) co_await store.strand().sleep(Duration::zero());
+    if (++decoded % kRecordsAtOnce == 0) co_await coro::Strand::current().yield();
     const auto record = ActorRecord::decode(entry.value);
     if (!record || !record->is_grain() || !has_failed(record->owner)) continue;
     // The record of an eager grain remains until its claim replaces it, so that it is not
@@ -67,7 +67,7 @@ coro::Task<Result<std::size_t>> clear_orphaned_grains(
     }
   }
   GOAKT_CO_CHECK(co_await remove_grain_records(store, std::move(eager_of_go)));
-  store.strand().output([activate, eager] { std::ranges::for_each(eager, activate); });
+  coro::Strand::current().output([activate, eager] { std::ranges::for_each(eager, activate); });
   // Last, because this takes long if the node had many grains.
   GOAKT_CO_CHECK(co_await remove_grain_records(store, std::move(others)));
   co_return grains.size();

@@ -3,7 +3,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/store/node_address.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 
 #include <cstddef>
 #include <functional>
@@ -15,7 +15,7 @@ namespace goakt::cluster {
 // ones. Other grains need neither, because their next message replaces the record, but it may never
 // come. The grains of GoAkt (Go) nodes are left to DepartedGoNodes while `has_go_nodes`. Returns
 // the number of all records. Errors: those of the store.
-coro::Task<Result<std::size_t>> clear_orphaned_grains(StoreClient store,
+coro::Task<Result<std::size_t>> clear_orphaned_grains(Store& store,
                                                       std::vector<NodeAddress> present,
                                                       bool has_go_nodes,
                                                       std::function<void(const GrainId&)> activate);

@@ -37,7 +37,7 @@ bool is_process_present(const NodeSession& owner, const std::vector<KnownMember>
 
 }  // namespace
 
-PartitionRecovery::PartitionRecovery(StoreClient& store, Partitioning partitioning,
+PartitionRecovery::PartitionRecovery(Store& store, Partitioning partitioning,
                                      const KnownSingletons& singletons,
                                      std::function<void(std::size_t)> on_lost)
     : store_(store),
@@ -68,7 +68,8 @@ coro::Task<Status> PartitionRecovery::recover(const std::vector<KnownMember>& me
 }
 
 void PartitionRecovery::forget_old_losses() {
-  if (unmarked_.empty() && store_.strand().now() >= lost_at_ + kUnsettledTime) lost_.clear();
+  if (unmarked_.empty() && coro::Strand::current().now() >= lost_at_ + kUnsettledTime)
+    lost_.clear();
 }
 
 coro::Task<Status> PartitionRecovery::find_losses(const std::vector<StoreEntry>& markers) {
@@ -85,7 +86,7 @@ coro::Task<Status> PartitionRecovery::find_losses(const std::vector<StoreEntry>&
   if (found.empty()) co_return Status();
   unmarked_.insert(found.begin(), found.end());
   lost_.insert(found.begin(), found.end());
-  lost_at_ = store_.strand().now();
+  lost_at_ = coro::Strand::current().now();
   on_lost_(found.size());
   co_return Status();
 }

@@ -4,7 +4,7 @@
 #include "goakt/base/strand.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/survey.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 
 #include <cstddef>
 #include <functional>
@@ -31,8 +31,8 @@ struct Partitioning {
 class PartitionRecovery {
  public:
   // `on_lost` gets the number of partitions, once for each loss.
-  PartitionRecovery(StoreClient& store, Partitioning partitioning,
-                    const KnownSingletons& singletons, std::function<void(std::size_t)> on_lost);
+  PartitionRecovery(Store& store, Partitioning partitioning, const KnownSingletons& singletons,
+                    std::function<void(std::size_t)> on_lost);
 
   // Call it before the records are read. After an error of the store, the next call continues.
   coro::Task<Status> recover(const std::vector<KnownMember>& members);
@@ -50,7 +50,7 @@ class PartitionRecovery {
                                         const std::vector<KnownMember>& members);
   coro::Task<Status> mark_new_map();
 
-  StoreClient& store_;
+  Store& store_;
   const Partitioning partitioning_;
   const KnownSingletons& singletons_;
   const std::function<void(std::size_t)> on_lost_;

@@ -13,10 +13,10 @@
 
 namespace goakt::cluster {
 
-Relocator::Relocator(Clock& clock, PostTask post, Store& store, wire::Caller& peers,
+Relocator::Relocator(Clock& clock, Executor post, Store& store, wire::Caller& peers,
                      RelocatorOptions options)
     : strand_(std::make_shared<coro::Strand>(clock, std::move(post))),
-      store_(*strand_, store),
+      store_(store),
       peers_(peers),
       options_(std::move(options)),
       reporter_(*strand_, peers_, *options_.singletons, options_.log),
@@ -279,8 +279,7 @@ coro::Task<> Relocator::clear_grains() {
 coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {
   std::vector<coro::Pending<Result<std::vector<Address>>>> lists;
   for (const NodeAddress& node : present_go_nodes())
-    lists.push_back(
-        strand_->executor().spawn(list_go_actors(*strand_, peers_, node, kSurveyTimeout)));
+    lists.push_back(strand_->spawn(list_go_actors(*strand_, peers_, node, kSurveyTimeout)));
   if (lists.empty()) co_return Status();
   // A node that does not respond is asked again with the next read.
   std::vector<Address> running;
@@ -333,7 +332,7 @@ coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_go_node(
     const Relocation::Batch& batch) {
   std::vector<coro::Pending<Status>> starts;
   for (std::size_t i = 0; i < batch.names.size(); ++i)
-    starts.push_back(strand_->executor().spawn(relocate_to_go_node(
+    starts.push_back(strand_->spawn(relocate_to_go_node(
         store_, batch.names[i], batch.records[i],
         spawn_on_go_node(*strand_, peers_, batch.target, batch.records[i],
                          /*may_run_elsewhere=*/true, kRelocationStartTimeout))));

@@ -11,7 +11,7 @@
 #include "goakt/cluster/placement/relocator_status.h"
 #include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/survey.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/wire/member_requests.h"
 
 #include <atomic>
@@ -34,7 +34,7 @@ struct ClusterView {
   bool is_settled = true;
 };
 
-// The functions are called by the tasks of the relocator's PostTask.
+// The functions are called by the tasks of the relocator's executor.
 struct RelocatorOptions {
   std::function<ClusterView()> view;
   std::function<std::shared_ptr<const PlacementRules>()> rules;
@@ -86,7 +86,7 @@ struct RelocatorOptions {
 class Relocator {
  public:
   // `store` and `peers` must exist until close().
-  Relocator(Clock& clock, PostTask post, Store& store, wire::Caller& peers,
+  Relocator(Clock& clock, Executor post, Store& store, wire::Caller& peers,
             RelocatorOptions options);
   // Calls close().
   ~Relocator();
@@ -157,7 +157,7 @@ class Relocator {
   void report_loss(std::size_t partitions);
 
   const std::shared_ptr<coro::Strand> strand_;
-  StoreClient store_;
+  Store& store_;
   wire::Caller& peers_;
   const RelocatorOptions options_;
 

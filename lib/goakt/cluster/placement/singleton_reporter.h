@@ -15,7 +15,7 @@
 namespace goakt::cluster {
 
 // Sends the singletons of this node to each other goaktd, until that one has the current report. A
-// cluster at rest sends nothing. Is used inside a strand that has a PostTask.
+// cluster at rest sends nothing. Is used inside a strand.
 class SingletonReporter {
  public:
   SingletonReporter(coro::Strand& strand, wire::Caller& peers, const KnownSingletons& singletons,

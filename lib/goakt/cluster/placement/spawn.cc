@@ -3,11 +3,12 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
+#include "goakt/base/strand.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/singleton.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
@@ -166,9 +167,7 @@ class Spawn {
     // Otherwise the first actor of each kind would run on the oldest member.
     const auto first = static_cast<std::uint32_t>(stable_hash(counter));
     if (can_count_in_store_) {
-      auto increment = strand_.call<std::uint64_t>(
-          std::bind_front(&Store::increment, environment_.store, counter));
-      const auto counted = co_await increment;
+      const auto counted = co_await environment_.store->increment(counter);
       if (counted) co_return first + *counted;
       can_count_in_store_ = false;  // One spawn waits for a failing store only once.
     }
@@ -177,7 +176,7 @@ class Spawn {
 
   // Error: actor_already_exists if another actor than the wanted singleton has the name.
   coro::Task<Status> find_singleton() {
-    auto read = StoreClient(strand_, *environment_.store).get(actor_key(actor_.name));
+    auto read = environment_.store->get(actor_key(actor_.name));
     GOAKT_CO_TRY(const auto entry, co_await read);
     std::optional<ActorRecord> record;
     if (entry) record = ActorRecord::decode(entry->value);

@@ -38,7 +38,7 @@ coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, wire::C
   std::vector<coro::Pending<Result<Host>>> answers;
   for (const KnownMember& member : members)
     if (member.is_working() && member.host.is_active())
-      answers.push_back(strand.executor().spawn(survey_host(strand, peers, member.host, timeout)));
+      answers.push_back(strand.spawn(survey_host(strand, peers, member.host, timeout)));
   std::vector<Host> hosts;
   for (auto& answer : answers)
     if (auto host = co_await answer) hosts.push_back(*std::move(host));

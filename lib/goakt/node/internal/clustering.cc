@@ -81,7 +81,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   JoinedCluster joined;
   joined.control = std::make_unique<TaskThread>("goakt-control", ThreadRole::control);
   cluster::MembershipOptions options;
-  options.control = joined.control->poster();
+  options.control = joined.control->executor();
   options.node = describe_node(settings, remoting.host(), remoting.port());
   options.birthdate = birthdate;
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.

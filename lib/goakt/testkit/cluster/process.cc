@@ -2,8 +2,8 @@
 
 #include "goakt/actor/remote.h"
 #include "goakt/actor/state_access.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
@@ -165,7 +165,7 @@ Status Process::join() {
   const auto quorum = static_cast<std::size_t>(settings_.number("cluster.minimum-peers-quorum"));
   members_ = std::make_shared<Members>(site_.world, site_.running, machine_, quorum);
   update_members();
-  const PostTask executor = std::bind_front(&Process::post, this);
+  const Executor executor = std::bind_front(&Process::post, this);
   post_repeatedly(executor, kGossipInterval, [this] { update_members(); });
   GOAKT_CHECK(services_->open({.members = members_,
                                .client = client_,

@@ -1,6 +1,6 @@
 #include "goakt/cluster/go/io/go_successors.h"
 
-#include "goakt/base/pending_call.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/store/actor_record.h"
@@ -27,11 +27,8 @@ constexpr std::size_t kReceivers = 3;
 // Returns the records of the node's relocatable actors whose kinds are in `kinds`.
 std::vector<std::string> find_records(Store& store, const NodeAddress& node,
                                       const std::vector<std::string>& kinds) {
-  auto listed = begin_call<std::vector<StoreEntry>>(
-      [&](auto done) { store.list(std::string(kActorPrefix), std::move(done)); });
+  auto entries = coro::block_on([&] { return store.list(kActorPrefix); }, kGoHandOverTimeout);
   std::vector<std::string> records;
-  if (listed.wait_for(kGoHandOverTimeout) != std::future_status::ready) return records;
-  auto entries = listed.get();
   if (!entries) return records;
   for (StoreEntry& entry : *entries) {
     const auto record = ActorRecord::decode(entry.value);

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/gossip/config.h"
@@ -75,7 +75,7 @@ struct MembershipOptions {
   std::shared_ptr<SplitBrainResolver> resolver = nullptr;
   // The control executor of the node, for the timers of the resolver and the link monitor. Required
   // with a resolver. It must drop its tasks before the membership is destroyed.
-  PostTask control = {};
+  Executor control = {};
   // Replaces the protocol settings of GoAkt, for tests.
   std::optional<gossip::Config> profile = {};
   Logger log = {};

@@ -63,7 +63,7 @@ Mover::Node node_of(ActorSystem& system, const ActorMover::Cluster& cluster) {
 
 }  // namespace
 
-ActorMover::ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster)
+ActorMover::ActorMover(ActorSystem& system, Executor bulk, Cluster cluster)
     : system_(system),
       cluster_(std::move(cluster)),
       bulk_(std::move(bulk)),

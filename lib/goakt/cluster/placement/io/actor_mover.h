@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/mover.h"
 
@@ -40,7 +40,7 @@ class GOAKT_API ActorMover {
   };
 
   // `system` and the executor `bulk` must outlive it. The directory must be open.
-  ActorMover(ActorSystem& system, PostTask bulk, Cluster cluster);
+  ActorMover(ActorSystem& system, Executor bulk, Cluster cluster);
 
   // As Mover::move(), from any thread.
   void begin_move(std::vector<std::string> names, const NodeMeta& target, MoveOptions options,
@@ -58,7 +58,7 @@ class GOAKT_API ActorMover {
   const Cluster cluster_;
   std::atomic<bool> is_closed_{false};
   std::atomic<int> running_{0};
-  const PostTask bulk_;
+  const Executor bulk_;
   Mover mover_;
 };
 

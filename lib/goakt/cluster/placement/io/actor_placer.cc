@@ -2,8 +2,8 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/actor/virtual_time.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/run_blocking.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
@@ -49,18 +49,17 @@ Result<Pid> spawn_remotely(const KnownMember& member, remoting::Client& client,
   return client.pid_of(address);
 }
 
-// As coro::run_blocking(). A seeded system has no other thread, so it runs meanwhile.
+// As coro::block_on(). A seeded system has no other thread, so it runs meanwhile.
 template <class Begin>
 Status run_spawn(const RemoteAccess& runtime, const Begin& begin) {
-  if (!runtime.options().seed) return coro::run_blocking<void>(begin);
+  if (!runtime.options().seed) return coro::block_on(begin);
   const auto post = [runtime](Duration delay, std::function<void()> task) {
     runtime.at(runtime.clock().now() + delay,
                [runtime, task] { runtime.run_in(ThreadPool::placement, task); });
   };
   const auto strand = std::make_shared<coro::Strand>(runtime.clock(), post);
   std::optional<Status> result;
-  strand->template serve<void>([&](Status value) { result.emplace(std::move(value)); },
-                               [&] { return begin(*strand); });
+  strand->template serve<void>([&](Status value) { result.emplace(std::move(value)); }, begin);
   const auto has_ended = [&] { return result || !runtime.system().is_running(); };
   run_until(runtime.system(), has_ended, Duration::max());
   strand->close();  // sets the result if the spawn has not ended
@@ -152,8 +151,8 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .start = start,
       .use_existing = [&](const Address& address) { return keep(client.pid_of(address)); },
       .wait = [this](Duration delay, const wire::Callback<void>& done) { done(wait(delay)); }};
-  GOAKT_CHECK(run_spawn(client.runtime(), [&](coro::Strand& strand) {
-    return spawn_actor(strand, environment, new_actor(name, kind, options));
+  GOAKT_CHECK(run_spawn(client.runtime(), [&] {
+    return spawn_actor(coro::Strand::current(), environment, new_actor(name, kind, options));
   }));
   return result;
 }

@@ -84,7 +84,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
                                               grain_executor(cluster.client->runtime()))),
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
-        store_(*strand, *cluster.store),
+        store_(*cluster.store),
         go_route_(remoting::make_go_grain_route(cluster.client)) {
     for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
       if (member.is_self) self_ = member.host;
@@ -314,7 +314,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   const RemoteAccess runtime_;
   const GrainAccess grains_;
-  StoreClient store_;
+  Store& store_;
   const std::shared_ptr<RemoteRoute> go_route_;
   Host self_;  // constant after the constructor; its state and weight are outdated
   Rng random_{Rng::local()()};

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/known_members.h"
 
-#include "goakt/base/run_blocking.h"
+#include "goakt/base/block_on.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 
@@ -25,9 +25,8 @@ std::vector<KnownMember> known_members(const MemberList& membership, const Membe
 
 std::vector<Host> await_survey(wire::Caller& peers, std::vector<KnownMember> members,
                                Duration timeout) {
-  return *coro::run_blocking<std::vector<Host>>([&](coro::Strand& strand) {
-    return survey_hosts(strand, peers, std::move(members), timeout);
-  });
+  return *coro::block_on(
+      [&] { return survey_hosts(coro::Strand::current(), peers, std::move(members), timeout); });
 }
 
 }  // namespace goakt::cluster

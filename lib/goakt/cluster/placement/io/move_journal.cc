@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/move_journal.h"
 
-#include "goakt/base/pending_call.h"
+#include "goakt/base/block_on.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/timing.h"
 
@@ -43,11 +43,10 @@ void MoveJournal::flush() {
   while (store && !unwritten_.empty()) {
     const auto end = unwritten_.begin() + std::min(std::ssize(unwritten_), kActorsPerJournalEntry);
     const JournalEntry entry{header_, {unwritten_.begin(), end}};
-    auto pending = begin_call<StoreWrite>([&](auto done) {
-      store->create_expiring(journal_key(operation_id_, versions_.size()), entry.encode(),
-                             kJournalTtl, done);
+    const auto written = coro::block_on([&] {
+      return store->create_expiring(journal_key(operation_id_, versions_.size()), entry.encode(),
+                                    kJournalTtl);
     });
-    const auto written = pending.get();
     if (!written) return;
     versions_.push_back(written->entry.version);
     // Otherwise, an earlier write has taken this number although it timed out.
@@ -59,10 +58,8 @@ void MoveJournal::remove() {
   const auto store = placement_.store();
   // Entry 0 is removed first, so that a reader does not take the rest for a journal.
   for (std::size_t number = 0; store && number < versions_.size(); ++number) {
-    auto removed = begin_call<StoreWrite>([&](auto done) {
-      store->remove(journal_key(operation_id_, number), versions_[number], done);
-    });
-    if (!removed.get()) return;
+    const std::string key = journal_key(operation_id_, number);
+    if (!coro::block_on([&] { return store->remove(key, versions_[number]); })) return;
   }
 }
 
@@ -73,9 +70,8 @@ Result<std::optional<MoveJournal::Contents>> MoveJournal::read(const PlacementSe
   Contents contents;
   std::map<std::string, PlannedMove> latest;
   for (std::size_t number = 0;; ++number) {
-    auto found = begin_call<std::optional<StoreEntry>>(
-        [&](auto done) { store->get(journal_key(operation_id, number), done); });
-    GOAKT_TRY(const auto stored, found.get());
+    const std::string key = journal_key(operation_id, number);
+    GOAKT_TRY(const auto stored, coro::block_on([&] { return store->get(key); }));
     const auto entry = stored ? JournalEntry::decode(stored->value) : std::nullopt;
     if (!entry) break;
     contents.header = entry->header;

@@ -1,10 +1,9 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 
 #include "goakt/actor/directory.h"
+#include "goakt/base/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
-#include "goakt/base/pending_call.h"
-#include "goakt/base/run_blocking.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/go_requests.h"
@@ -45,10 +44,8 @@ Result<NodeMeta> node_with_id(const std::vector<MemberInfo>& members, const std:
 // Returns the records of all actors or, with a name, at most one.
 Result<std::vector<StoreEntry>> read_actor_entries(Store& store, const std::string& name) {
   const std::string key = std::string(kActorPrefix) + name;
-  if (name.empty())
-    return begin_call<std::vector<StoreEntry>>([&](auto done) { store.list(key, done); }).get();
-  auto found = begin_call<std::optional<StoreEntry>>([&](auto done) { store.get(key, done); });
-  GOAKT_TRY(const auto entry, found.get());
+  if (name.empty()) return coro::block_on([&] { return store.list(key); });
+  GOAKT_TRY(const auto entry, coro::block_on([&] { return store.get(key); }));
   return entry ? std::vector{*entry} : std::vector<StoreEntry>();
 }
 
@@ -84,8 +81,9 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   cluster.directory.forget_node(from.remoting_address().text());
 
   const auto spawn_on = [&](const NodeMeta& node) {
-    return coro::run_blocking<void>([&](coro::Strand& strand) {
-      return spawn_on_go_node(strand, cluster.client, node.remoting_address(), entries[0].value,
+    return coro::block_on([&] {
+      return spawn_on_go_node(coro::Strand::current(), cluster.client, node.remoting_address(),
+                              entries[0].value,
                               /*may_run_elsewhere=*/false, kDelegationTimeout);
     });
   };
@@ -93,8 +91,8 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   if (started || spawn_on(from)) return started;
   // With a session that has ended, the record lets the leader try again.
   if (record->relocatable)
-    GOAKT_CHECK(coro::run_blocking<void>([&](coro::Strand& strand) {
-      return write_changes({strand, cluster.store},
+    GOAKT_CHECK(coro::block_on([&] {
+      return write_changes(cluster.store,
                            {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})});
     }));
   return unexpected(std::move(started).error().while_doing(
@@ -298,9 +296,7 @@ void PlacementService::mark_singleton(const Address& actor, const std::string& s
   const auto cluster = this->cluster();
   if (!cluster) return;
   // The actor runs anyway, and GoAkt can remove the mark at any time.
-  static_cast<void>(coro::run_blocking<void>([&](coro::Strand& strand) {
-    return mark_go_singleton({strand, cluster->store}, actor, spec);
-  }));
+  static_cast<void>(coro::block_on([&] { return mark_go_singleton(cluster->store, actor, spec); }));
 }
 
 std::string PlacementService::exchange_status(const std::string& status) {

@@ -38,7 +38,7 @@ std::string describe_failures(const std::vector<wire::NotRelocated>& failures) {
 
 }  // namespace
 
-RelocationService::RelocationService(ActorSystem& system, PostTask bulk, Cluster cluster)
+RelocationService::RelocationService(ActorSystem& system, Executor bulk, Cluster cluster)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocator_status.h"
@@ -60,7 +60,7 @@ class GOAKT_API RelocationService {
   };
 
   // `system` must outlive it. `bulk` runs the relocator.
-  RelocationService(ActorSystem& system, PostTask bulk, Cluster cluster);
+  RelocationService(ActorSystem& system, Executor bulk, Cluster cluster);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.

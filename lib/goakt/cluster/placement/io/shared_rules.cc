@@ -1,9 +1,9 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 
+#include "goakt/base/block_on.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/pending_call.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/store/store.h"
 
@@ -23,9 +23,7 @@ constexpr int kUpdateAttempts = 10;
 
 // The version is 0 if there are no rules.
 Result<StoreEntry> get_rules_entry(Store& store) {
-  auto found = begin_call<std::optional<StoreEntry>>(
-      [&](auto done) { store.get(kRulesKey, std::move(done)); });
-  GOAKT_TRY(const auto entry, found.get());
+  GOAKT_TRY(const auto entry, coro::block_on([&] { return store.get(kRulesKey); }));
   return entry.value_or(StoreEntry());
 }
 
@@ -134,11 +132,8 @@ Result<bool> SharedRules::update(const std::function<bool(PlacementRules&)>& cha
                               "the placement rules would have " + std::to_string(value.size()) +
                                   " bytes; the limit is " + std::to_string(kMaxRulesBytes))
                             .with_hint("use roles instead of many pins"));
-    auto pending = begin_call<StoreWrite>([&](auto done) {
-      if (entry.version == 0) return store_->create(kRulesKey, value, {}, std::move(done));
-      store_->replace(kRulesKey, value, entry.version, std::move(done));
-    });
-    GOAKT_TRY(const StoreWrite written, pending.get());
+    GOAKT_TRY(const StoreWrite written,
+              coro::block_on([&] { return store_->put(kRulesKey, value, entry.version); }));
     entry = written.entry;
     cache_->set(entry);
     if (written.applied) return true;

@@ -1,9 +1,10 @@
 #include "goakt/cluster/placement/io/waiting_actors.h"
 
 #include "goakt/base/pending_call.h"
+#include "goakt/base/strand.h"
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/cluster/store/store_client.h"
+#include "goakt/cluster/store/store.h"
 
 namespace goakt::cluster {
 

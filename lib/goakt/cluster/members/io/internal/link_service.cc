@@ -7,7 +7,7 @@
 
 namespace goakt::cluster {
 
-LinkService::LinkService(gossip::MemberlistService& service, PostTask control,
+LinkService::LinkService(gossip::MemberlistService& service, Executor control,
                          LinkMonitorOptions options,
                          std::function<void(const LinkStatus&)> on_status)
     : service_(service),

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/task_thread.h"
+#include "goakt/base/executor.h"
 #include "goakt/cluster/members/link_monitor.h"
 #include "goakt/gossip/io/memberlist_service.h"
 
@@ -13,7 +13,7 @@ namespace goakt::cluster {
 class LinkService final : private LinkMonitor::Transport {
  public:
   // `control` runs the monitor and `on_status`. It must have stopped before stop().
-  LinkService(gossip::MemberlistService& service, PostTask control, LinkMonitorOptions options,
+  LinkService(gossip::MemberlistService& service, Executor control, LinkMonitorOptions options,
               std::function<void(const LinkStatus&)> on_status);
 
   ~LinkService() override { stop(); }

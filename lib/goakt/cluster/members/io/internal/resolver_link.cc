@@ -62,7 +62,7 @@ void ResolverLink::with_service(const std::string& address, const Send& send) {
   if (to && service_ != nullptr) send(*service_, *to);
 }
 
-void ResolverLink::start(gossip::MemberlistService& service, PostTask control) {
+void ResolverLink::start(gossip::MemberlistService& service, Executor control) {
   MutexLock lock(mutex_);
   service_ = &service;
   post_repeatedly(std::move(control), resolver_->tick_interval(),

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/base/executor.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/task_thread.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/gossip/io/memberlist_service.h"
 #include "goakt/gossip/outputs.h"
@@ -24,7 +24,7 @@ class ResolverLink {
 
   // Heartbeats are dropped until then. `service` must exist until stop(). `control` runs the ticks
   // of the resolver.
-  void start(gossip::MemberlistService& service, PostTask control);
+  void start(gossip::MemberlistService& service, Executor control);
   // Closes the resolver.
   void stop();
 

@@ -32,9 +32,4 @@ auto block_on(const Begin& begin, std::optional<Duration> timeout = {})
   return *std::move(result);
 }
 
-template <class T, class Begin>
-Result<T> run_blocking(const Begin& begin) {
-  return block_on([&] { return begin(Strand::current()); });
-}
-
 }  // namespace goakt::coro
