@@ -10,7 +10,8 @@ goakt_command_test(NAME sim.names.late-attempt COMMAND test_sim_names --seed 292
 goakt_planted_fault(never-paused cluster/names/lease.cc
   "strand_->now() >= deadline()" "false")
 goakt_planted_fault(session-without-deadline cluster/names/lease.cc
-  "on_deadline, deadline()" "on_deadline, TimePoint::max()")
+  "std::bind_front(events_.on_deadline, deadline())"
+  "std::bind_front(events_.on_deadline, TimePoint::max())")
 goakt_planted_fault(session-comes-back cluster/names/lease.cc
   "++session_.number" "session_.number += 0")
 goakt_planted_fault(live-owner-replaced cluster/names/session.cc
