@@ -43,6 +43,8 @@
   X(tls_sessions, evicted) \
   X(go_grain_tells, refused) \
   X(name_cache, evicted) \
+  X(name_lookups, refused) \
+  X(ended_sessions, evicted) \
   X(name_messages, refused) \
   X(held_messages, refused) \
   X(placement_rules, refused) \

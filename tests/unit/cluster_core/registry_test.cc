@@ -10,6 +10,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -24,6 +25,8 @@ using namespace goakt::cluster;
 using namespace std::chrono_literals;
 
 namespace {
+
+constexpr std::size_t kMaxLookups = 100;
 
 // One node's connection to the store that all nodes share.
 class Link final : public Store {
@@ -143,6 +146,7 @@ class Node {
     link.can_watch = can_watch;
     RegistryOptions options{.node = NodeAddress(address_), .birthdate = world.clock.wall()};
     options.ttl = 10s;
+    options.max_lookups = kMaxLookups;
     options.admit = std::move(admit);
     present = std::move(members);
     options.members = [this] { return present; };
@@ -1072,6 +1076,40 @@ TEST_CASE("a node that has lost many records reads a few at a time, and restores
   for (int i = 0; i < kNames; ++i)
     world.store.get(key(i), [&](const auto& entry) { restored += entry->has_value() ? 1 : 0; });
   CHECK(restored == kNames);
+}
+
+TEST_CASE("lookups are refused while too many wait for the store") {
+  World world;
+  Node node(world, "10.0.0.1:1");
+  node.claim("own");
+  node.link.holds_reads = true;
+  for (std::size_t i = 0; i < kMaxLookups; ++i)
+    REQUIRE(*node.begin_resolve(std::to_string(i % 10)) == "(waits)");
+  CHECK(*node.begin_resolve("further") == "mailbox_full");
+  CHECK(node.resolve("own") == "10.0.0.1:1");
+  node.link.holds_reads = false;
+  for (const auto& read : std::exchange(node.link.held_reads, {})) read();
+  pass(world, 500ms, {&node});
+  CHECK(node.resolve("further") == "actor_not_found");
+}
+
+TEST_CASE("a node remembers a limited number of ended sessions") {
+  World world;
+  Node node(world, "10.0.0.1:1");
+  // Returns the number of reads that it takes to find out that the session has ended.
+  const auto reads_for = [&](std::int64_t birthdate) {
+    const int before = node.link.reads;
+    NodeSession other{NodeAddress("10.0.0.2:1"), birthdate};
+    other.number = 1;
+    const auto ended = store_contract::wait<bool>(
+        [&](auto done) { node.registry->serve(done, &Session::has_ended, other); });
+    REQUIRE(ended.value_or(false));
+    return node.link.reads - before;
+  };
+  CHECK(reads_for(1) == 1);
+  CHECK(reads_for(1) == 0);
+  for (std::int64_t birthdate = 2; birthdate < 4'100; ++birthdate) reads_for(birthdate);
+  CHECK(reads_for(1) == 1);
 }
 
 TEST_CASE("after close(), a registry does not use its store") {

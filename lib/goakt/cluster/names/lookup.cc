@@ -10,12 +10,13 @@
 namespace goakt::cluster {
 
 Lookup::Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
-               std::size_t cache_size, bool trusts_gossip)
+               std::size_t cache_size, std::size_t max_lookups, bool trusts_gossip)
     : strand_(strand),
       store_(store),
       session_(session),
       claims_(claims),
-      trusts_gossip_(trusts_gossip) {
+      trusts_gossip_(trusts_gossip),
+      waiting_(Limit::name_lookups, max_lookups) {
   constexpr std::size_t kShards = 32;
   while (shards_.size() < kShards) shards_.push_back(std::make_unique<Shard>(cache_size / kShards));
 }
@@ -23,6 +24,8 @@ Lookup::Lookup(coro::Strand& strand, Store& store, Session& session, const Claim
 coro::Task<Result<Address>> Lookup::resolve(std::string name) {
   if (auto own = claims_.address_of(name)) co_return *std::move(own);
   if (auto known = cached(name)) co_return *std::move(known);
+  const Quota::Share share = waiting_.take();
+  if (!share) co_return fail(ErrorCode::mailbox_full, "too many lookups of names are waiting");
   const auto [request, is_new] = requests_.try_emplace(name);
   auto found = request->second.next.add();
   if (is_new) strand_.start(serve(name, request->second));

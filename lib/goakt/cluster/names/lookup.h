@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/quota.h"
 #include "goakt/base/strand.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/name_cache.h"
@@ -29,9 +30,9 @@ namespace goakt::cluster {
 // that has departed are not resolved while its session is being ended.
 class GOAKT_API Lookup {
  public:
-  // See RegistryOptions for the last two arguments.
+  // See RegistryOptions for the last three arguments.
   Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
-         std::size_t cache_size, bool trusts_gossip);
+         std::size_t cache_size, std::size_t max_lookups, bool trusts_gossip);
 
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
@@ -81,6 +82,7 @@ class GOAKT_API Lookup {
   const Claims& claims_;
   const bool trusts_gossip_;
 
+  Quota waiting_;
   std::unordered_map<std::string, Request> requests_;
   // Sessions, as text, and when they were last seen to last.
   std::unordered_map<std::string, TimePoint> live_;

@@ -20,7 +20,8 @@ Registry::Registry(Store& store, Clock& clock, Executor control, const Executor&
                {options_.node, options_.birthdate.time_since_epoch() / std::chrono::nanoseconds(1)},
                {options_.ttl}, session_hooks(), lease_events()),
       claims_(*strand_, store, session_, claims_options()),
-      lookup_(*strand_, store, session_, claims_, options_.cache_size, options_.trusts_gossip) {
+      lookup_(*strand_, store, session_, claims_, options_.cache_size, options_.max_lookups,
+              options_.trusts_gossip) {
   // Removals suffice: a record is replaced only after its owner's session has been removed, or by a
   // move, after which the former owner forwards.
   auto watch = store.watch({}, WatchedChanges::removals, [this](const StoreChange& change) {

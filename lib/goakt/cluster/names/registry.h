@@ -35,6 +35,8 @@ struct RegistryOptions {
   Duration ttl = std::chrono::seconds(10);
   // Maximum number of resolved names that are cached.
   std::size_t cache_size = 100'000;
+  // Maximum number of lookups that wait for the store. Further ones fail with mailbox_full.
+  std::size_t max_lookups = 1'000'000;
   // Returns the other goaktd that are present. Must not block.
   std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
   // The session of a node that is not among them is about to end (RelocatorOptions::trusts_gossip).

@@ -1,6 +1,7 @@
 #include "goakt/cluster/names/session.h"
 
 #include "goakt/base/assert.h"
+#include "goakt/base/limits.h"
 #include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
@@ -107,6 +108,8 @@ coro::Task<Result<bool>> Session::has_ended(NodeSession other) {
   if (other.number == NodeSession::kNone || ended_.contains(other.to_string())) co_return true;
   GOAKT_CO_TRY(const auto entry, co_await store_.get(session_key(other)));
   if (entry) co_return false;
+  constexpr std::size_t kMaxEnded = 4'096;
+  if (at_limit(Limit::ended_sessions, ended_.size() >= kMaxEnded)) ended_.clear();
   if (ended_.insert(other.to_string()).second && !has_watch_)
     strand_.after(times_.retry_delay(), [this, text = other.to_string()] { ended_.erase(text); });
   co_return true;
