@@ -1,8 +1,9 @@
 #include "goakt/datacenter/endpoint_search.h"
 
 #include "goakt/actor/remote.h"
-#include "goakt/base/mutex.h"
+#include "goakt/base/first_result.h"
 #include "goakt/base/random.h"
+#include "goakt/base/strand.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"
 
@@ -10,6 +11,7 @@
 #include <chrono>
 #include <cstddef>
 #include <utility>
+#include <vector>
 
 namespace goakt::datacenter {
 
@@ -31,78 +33,67 @@ std::optional<std::string> connection_problem(const Error& error) {
 // The next member is asked, too, if one has not responded for this time.
 constexpr Duration kHedgeDelay = std::chrono::milliseconds(300);
 
-// Thread-safe.
-class EndpointSearch : public std::enable_shared_from_this<EndpointSearch> {
- public:
-  using Done = std::function<void(Result<SearchResult>)>;
+// Limits the connections that one record can cause.
+constexpr std::size_t kMaxAttempts = 32;
 
-  EndpointSearch(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
-                 std::string actor, Duration timeout, Done done)
-      : client_(std::move(client)),
-        datacenter_(std::move(datacenter)),
-        actor_(std::move(actor)),
-        deadline_(SystemClock::instance().now() + timeout),
-        done_(std::move(done)) {}
+// Shared with the requests, which may end after the search.
+struct EndpointSearch {
+  std::weak_ptr<remoting::Client> client;
+  wire::FindActor request;
+  coro::Wakeup responded;
+  std::size_t open = 0;
+  // The first response that is final.
+  std::optional<Result<SearchResult>> result = {};
+  std::string last_problem = {};
+};
 
-  // Asks the member with that index, unless it has been asked or the search has ended.
-  void ask(std::size_t index) {
-    const auto client = client_.lock();
-    if (!client) return finish(fail(ErrorCode::system_shutting_down));
-    const Duration left = deadline_ - SystemClock::instance().now();
-    MutexLock lock(mutex_);
-    if (!done_ || index < asked_) return;
-    if (index == datacenter_.endpoints.size() || left <= Duration::zero()) {
-      if (failed_ < asked_) return;
-      const std::string text =
-          "no member of the datacenter " + datacenter_.id + " responds" + last_problem_;
-      lock.unlock();
-      return finish(fail(ErrorCode::unreachable, text));
-    }
-    ++asked_;
-    lock.unlock();
-    const HostPort member = parse_host_port(datacenter_.endpoints[index]).value_or(HostPort());
-    client->runtime().at(client->runtime().clock().now() + kHedgeDelay,
-                         [weak = weak_from_this(), index] {
-                           if (const auto self = weak.lock()) self->ask(index + 1);
-                         });
-    client->call(member, wire::FindActor{actor_, datacenter_.id}, left)
-        .then([self = shared_from_this(), member](Result<Address> found) {
-          self->on_response(member, std::move(found));
-        });
+coro::Task<> ask_endpoint(std::shared_ptr<EndpointSearch> search, HostPort member,
+                          Duration timeout) {
+  auto response = coro::Strand::current().call<Address>([=](wire::Callback<Address> done) {
+    const auto client = search->client.lock();
+    if (!client) return done(fail(ErrorCode::system_shutting_down));
+    client->call(member, search->request, timeout).then(std::move(done));
+  });
+  ++search->open;
+  Result<Address> found = co_await response;
+  --search->open;
+  if (search->result) co_return;
+  if (found)
+    search->result.emplace(SearchResult{member, *std::move(found)});
+  else if (found.error().is(ErrorCode::address_not_found))
+    search->result.emplace(SearchResult{member, std::nullopt});
+  else if (const auto problem = connection_problem(found.error()))
+    search->last_problem = "; " + join_host_port(member.host, member.port) + ": " + *problem;
+  else
+    search->result.emplace(unexpected(std::move(found).error()));
+  search->responded.set();
+}
+
+coro::Task<Result<SearchResult>> ask_endpoints(std::shared_ptr<EndpointSearch> search,
+                                               std::vector<std::string> endpoints,
+                                               Duration timeout) {
+  coro::Strand& strand = coro::Strand::current();
+  const TimePoint deadline = strand.now() + timeout;
+  std::shuffle(endpoints.begin(), endpoints.end(), Rng::local());
+  if (endpoints.size() > kMaxAttempts) endpoints.resize(kMaxAttempts);
+  for (const std::string& endpoint : endpoints) {
+    const Duration left = deadline - strand.now();
+    if (search->result || left <= Duration::zero()) break;
+    strand.start(ask_endpoint(search, parse_host_port(endpoint).value_or(HostPort()), left));
+    co_await search->responded.wait_for(kHedgeDelay);
   }
+  while (!search->result && search->open != 0) co_await search->responded.wait_for(kHedgeDelay);
+  if (search->result) co_return std::move(*search->result);
+  co_return fail(ErrorCode::unreachable, "no member of the datacenter " +
+                                             search->request.datacenter + " responds" +
+                                             search->last_problem);
+}
 
- private:
-  void on_response(const HostPort& member, Result<Address> found) {
-    if (found) return finish(SearchResult{member, *std::move(found)});
-    if (found.error().is(ErrorCode::address_not_found))
-      return finish(SearchResult{member, std::nullopt});
-    const auto problem = connection_problem(found.error());
-    if (!problem) return finish(unexpected(std::move(found).error()));
-    MutexLock lock(mutex_);
-    ++failed_;
-    last_problem_ = "; " + join_host_port(member.host, member.port) + ": " + *problem;
-    const std::size_t next = asked_;
-    lock.unlock();
-    ask(next);
-  }
+// A system that stops drops its timers, and with them the strand of a search.
+struct SearchCallback : FirstResult<SearchResult> {
+  using FirstResult::FirstResult;
 
-  void finish(Result<SearchResult> result) {
-    MutexLock lock(mutex_);
-    const Done done = std::exchange(done_, nullptr);
-    lock.unlock();
-    if (done) done(std::move(result));
-  }
-
-  const std::weak_ptr<remoting::Client> client_;
-  const controlplane::Record datacenter_;
-  const std::string actor_;
-  const TimePoint deadline_;
-  Mutex mutex_;
-  // Null when the search has ended.
-  Done done_ GOAKT_GUARDED_BY(mutex_);
-  std::size_t asked_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::size_t failed_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::string last_problem_ GOAKT_GUARDED_BY(mutex_);
+  ~SearchCallback() { report(fail(ErrorCode::system_shutting_down)); }
 };
 
 }  // namespace
@@ -110,13 +101,16 @@ class EndpointSearch : public std::enable_shared_from_this<EndpointSearch> {
 void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
                       std::string actor, Duration timeout,
                       std::function<void(Result<SearchResult>)> done) {
-  // Limits the connections, and the depth of the calls, that one record can cause.
-  constexpr std::size_t kMaxAttempts = 32;
-  std::shuffle(datacenter.endpoints.begin(), datacenter.endpoints.end(), Rng::local());
-  if (datacenter.endpoints.size() > kMaxAttempts) datacenter.endpoints.resize(kMaxAttempts);
-  std::make_shared<EndpointSearch>(std::move(client), std::move(datacenter), std::move(actor),
-                                   timeout, std::move(done))
-      ->ask(0);
+  const Executor timers = [client](Duration delay, std::function<void()> task) {
+    if (const auto open = client.lock())
+      open->runtime().at(open->runtime().clock().now() + delay, std::move(task));
+  };
+  const auto strand = std::make_shared<coro::Strand>(SystemClock::instance(), timers.inlined());
+  const auto search = std::make_shared<EndpointSearch>(
+      EndpointSearch{std::move(client), {std::move(actor), datacenter.id}, coro::Wakeup(*strand)});
+  strand->serve<SearchResult>(
+      std::bind_front(&SearchCallback::report, std::make_shared<SearchCallback>(std::move(done))),
+      [&] { return ask_endpoints(search, std::move(datacenter.endpoints), timeout); });
 }
 
 }  // namespace goakt::datacenter
