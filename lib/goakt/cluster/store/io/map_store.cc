@@ -1,5 +1,6 @@
 #include "goakt/cluster/store/io/map_store.h"
 
+#include "goakt/base/strand.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/dmap/entry.h"
 #include "goakt/dmap/hash.h"
@@ -89,82 +90,10 @@ std::size_t partition_of_key(std::size_t partitions, std::string_view key) {
   return dmap::hash_key(kMapName, key) % partitions;
 }
 
-// Asks all partitions for their entries, several at a time.
-class MapStore::Listing : public std::enable_shared_from_this<Listing> {
- public:
-  Listing(MapStore& store, std::string prefix, Callback<std::vector<StoreEntry>> done)
-      : store_(store), prefix_(std::move(prefix)), done_(std::move(done)) {}
-
-  void start() {
-    for (std::size_t i = 0; i < kParallelRequests; ++i) ask_next();
-  }
-
- private:
-  void ask_next() {
-    std::string partition;
-    {
-      MutexLock lock(mutex_);
-      if (!done_ || next_ == store_.options_.partitions) return;
-      partition = std::to_string(next_++);
-    }
-    ask(partition, {});
-  }
-
-  void ask(const std::string& partition, const std::string& after) {
-    store_.call({"goaktd.list", kMapName, partition, prefix_, after}, store_.options_.read_timeout,
-                [self = shared_from_this(), partition, after](Result<dmap::Reply> reply) {
-                  self->on_reply(partition, after, std::move(reply));
-                });
-  }
-
-  void on_reply(const std::string& partition, const std::string& after, Result<dmap::Reply> reply) {
-    Callback<std::vector<StoreEntry>> done;
-    Result<std::vector<StoreEntry>> result;
-    {
-      MutexLock lock(mutex_);
-      if (!done_) return;
-      if (const auto bytes = add(std::move(reply)); !bytes) {
-        result = unexpected(bytes.error().clone());
-      } else if (*bytes >= dmap::kListPageBytes && entries_.back().key <= after) {
-        result = unexpected(invalid_reply());  // The list would never end.
-      } else if (*bytes >= dmap::kListPageBytes) {
-        const std::string last = entries_.back().key;
-        lock.unlock();
-        return ask(partition, last);
-      } else if (++answered_ == store_.options_.partitions) {
-        std::sort(entries_.begin(), entries_.end(),
-                  [](const StoreEntry& a, const StoreEntry& b) { return a.key < b.key; });
-        result = std::move(entries_);
-      } else {
-        lock.unlock();
-        return ask_next();
-      }
-      done = std::exchange(done_, nullptr);
-    }
-    done(std::move(result));
-  }
-
-  // Returns the size of the page.
-  Result<std::size_t> add(Result<dmap::Reply> reply) GOAKT_REQUIRES(mutex_) {
-    if (!reply) return unexpected(std::move(reply).error());
-    std::size_t bytes = 0;
-    for (const dmap::Reply& item : reply->items) {
-      auto entry = decode_entry(item.text);
-      if (!entry) return unexpected(invalid_reply());
-      entries_.push_back(*std::move(entry));
-      bytes += item.text.size();
-    }
-    return bytes;
-  }
-
-  MapStore& store_;
-  const std::string prefix_;
-  Mutex mutex_;
-  // Null when the result is known.
-  Callback<std::vector<StoreEntry>> done_ GOAKT_GUARDED_BY(mutex_);
-  std::size_t next_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::size_t answered_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::vector<StoreEntry> entries_ GOAKT_GUARDED_BY(mutex_);
+struct MapStore::Listing {
+  std::string prefix;
+  std::size_t next_partition = 0;
+  std::vector<StoreEntry> entries = {};
 };
 
 MapStore::MapStore(std::shared_ptr<dmap::MapService> service, MapStoreOptions options)
@@ -297,7 +226,59 @@ void MapStore::renew(std::string key, Callback<bool> done) {
 }
 
 void MapStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
-  std::make_shared<Listing>(*this, std::move(prefix), std::move(done))->start();
+  // A listing has no timers, and its replies come from one thread, which therefore runs it.
+  const Executor at_once = [](Duration, const std::function<void()>& task) { task(); };
+  std::make_shared<coro::Strand>(SystemClock::instance(), at_once)
+      ->serve<std::vector<StoreEntry>>(std::move(done),
+                                       [&] { return list_all(std::move(prefix)); });
+}
+
+coro::Task<Result<std::vector<StoreEntry>>> MapStore::list_all(std::string prefix) {
+  Listing listing{std::move(prefix)};
+  std::vector<coro::Pending<Status>> readers;
+  for (std::size_t i = 0; i < kParallelRequests; ++i)
+    readers.push_back(coro::Strand::current().spawn(list_partitions(listing)));
+  // All of them must end, because they refer to the listing.
+  Status status;
+  for (auto& reader : readers) {
+    Status read = co_await reader;
+    if (status) status = std::move(read);
+  }
+  GOAKT_CO_CHECK(std::move(status));
+  std::ranges::sort(listing.entries, {}, &StoreEntry::key);
+  co_return std::move(listing.entries);
+}
+
+coro::Task<Status> MapStore::list_partitions(Listing& listing) {
+  while (listing.next_partition < options_.partitions) {
+    const std::size_t partition = listing.next_partition++;
+    Status listed = co_await list_partition(listing, partition);
+    if (listed) continue;
+    listing.next_partition = options_.partitions;
+    co_return std::move(listed);
+  }
+  co_return Status();
+}
+
+coro::Task<Status> MapStore::list_partition(Listing& listing, std::size_t partition) {
+  for (std::string after;; after = listing.entries.back().key) {
+    auto response = coro::Strand::current().call<dmap::Reply>(
+        std::bind_front(&MapStore::call_encoded, this,
+                        dmap::encode_request({"goaktd.list", kMapName, std::to_string(partition),
+                                              listing.prefix, after}),
+                        options_.read_timeout));
+    GOAKT_CO_TRY(const dmap::Reply page, co_await response);
+    std::size_t bytes = 0;
+    for (const dmap::Reply& item : page.items) {
+      auto entry = decode_entry(item.text);
+      if (!entry) co_return unexpected(invalid_reply());
+      listing.entries.push_back(*std::move(entry));
+      bytes += item.text.size();
+    }
+    if (bytes < dmap::kListPageBytes) co_return Status();
+    // The list would never end.
+    if (listing.entries.back().key <= after) co_return unexpected(invalid_reply());
+  }
 }
 
 void MapStore::increment(std::string key, Callback<std::uint64_t> done) {

@@ -5,6 +5,7 @@
 #include "goakt/base/goakt_version.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/base/task.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/dmap/resp.h"
 
@@ -73,7 +74,14 @@ class GOAKT_API MapStore final : public Store {
                                     std::function<void(const StoreChange&)> on_change) override;
 
  private:
-  class Listing;
+  struct Listing;
+
+  // Asks all partitions for their entries, several at a time.
+  coro::Task<Result<std::vector<StoreEntry>>> list_all(std::string prefix);
+  // Takes one partition after another, until none is left or one has failed.
+  coro::Task<Status> list_partitions(Listing& listing);
+  // Reads one partition, page by page.
+  coro::Task<Status> list_partition(Listing& listing, std::size_t partition);
 
   // Sends a request to the own member. `done` gets error replies as errors.
   void call(std::initializer_list<std::string_view> request, Duration timeout,
