@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,7 @@
   X(name_cache, evicted) \
   X(name_lookups, refused) \
   X(ended_sessions, evicted) \
+  X(actor_queries, delayed) \
   X(name_messages, refused) \
   X(held_messages, refused) \
   X(placement_rules, refused) \
@@ -87,6 +89,10 @@
 // clang-format on
 
 namespace goakt {
+
+// The route of a name holds so many messages while it is resolved. Their senders no longer wait, so
+// a mailbox takes as many beyond its capacity.
+inline constexpr std::size_t kMaxHeldMessages = 10'000;
 
 enum class Limit : std::uint8_t {
 #define GOAKT_LIMIT_NAME(name, effect) name,

@@ -109,7 +109,10 @@ inline constexpr Duration kRouteSweepInterval = std::chrono::seconds(2);
 // A forwarder sends to a node for this time after it has asked whether that node has the actor. The
 // confirmation ends earlier if the connection is lost.
 inline constexpr Duration kConfirmationTime = std::chrono::seconds(5);
-// For the wait of that question in a queue, and again for its response.
+// All forwarders may ask at once, and tells wait behind their questions, so only a few are open to
+// one node at a time.
+inline constexpr std::size_t kMaxOpenActorQueries = 16;
+// For the wait of a question in a queue, and again for its response.
 inline constexpr Duration kActorQueryTimeout = std::chrono::seconds(2);
 static_assert(2 * kActorQueryTimeout < kConfirmationTime);
 // A forwarder searches its actor for this time. Further searches end after their first attempt.

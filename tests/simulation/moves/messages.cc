@@ -47,20 +47,23 @@ class Runtime::Route final : public goakt::cluster::OrderedRoute<Ledger::Message
     return address ? receiver_at(*address).value_or(Receiver()) : Receiver();
   }
 
-  void find(Callback<Receiver> done) const override {
-    if (HandlePtr local = node_.find_started(name_)) return done(Receiver{std::move(local)});
-    resolve(goakt::cluster::kRelocationWait, done);
-  }
-
-  void resolve(Duration time_left, const Callback<Receiver>& done) const {
-    node_.registry_->resolve(name_, [=, this](Result<Address> address) {
-      if (node_.is_closed_) return;
+  goakt::coro::Task<Result<Receiver>> find() const override {
+    goakt::coro::Strand& strand = goakt::coro::Strand::current();
+    if (HandlePtr local = node_.find_started(name_)) co_return Receiver{std::move(local)};
+    for (Duration time_left = goakt::cluster::kRelocationWait;; time_left -= 100ms) {
+      auto lookup = strand.call<Address>(
+          std::bind_front(&goakt::cluster::Registry::resolve, node_.registry_, name_));
+      const Result<Address> address = co_await lookup;
+      if (node_.is_closed_) co_return goakt::fail(ErrorCode::system_shutting_down);
       auto actor = address ? receiver_at(*address) : goakt::unexpected(address.error().clone());
-      if (address && !actor) node_.registry_->run(&goakt::cluster::Lookup::forget, *address);
+      if (address && !actor)
+        strand.output([registry = node_.registry_, stale = *address] {
+          registry->run(&goakt::cluster::Lookup::forget, stale);
+        });
       const bool is_relocated = address || actor.error().is(ErrorCode::relocation_in_progress);
-      if (actor || !is_relocated || time_left <= 0s) return done(std::move(actor));
-      node_.after(100ms, [=, this] { resolve(time_left - 100ms, done); });
-    });
+      if (actor || !is_relocated || time_left <= 0s) co_return std::move(actor);
+      co_await strand.sleep(100ms);
+    }
   }
 
   Result<Receiver> receiver_at(const Address& address) const override {
@@ -122,9 +125,7 @@ class Runtime::Route final : public goakt::cluster::OrderedRoute<Ledger::Message
     return false;
   }
 
-  void after(Duration delay, std::function<void()> task) override {
-    node_.after(delay, std::move(task));
-  }
+  goakt::Executor timers() const override { return std::bind_front(&Runtime::after, &node_); }
 
   // No other work shares the thread of a simulated machine, and its mailboxes have no limit.
   void post(std::function<void()> task) override { task(); }

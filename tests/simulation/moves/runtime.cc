@@ -112,8 +112,7 @@ Runtime::Runtime(Workload& workload, MachineId id, goakt::cluster::Store& store,
           store, clock, std::bind_front(&Runtime::after, this),
           std::bind_front(&Runtime::after, this), with_callbacks(std::move(options)))),
       locator_environment_(std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
-          registry_, clock, std::move(members), std::bind_front(&Runtime::after, this),
-          std::bind_front(&Runtime::has_actor, this),
+          registry_, clock, std::move(members), std::bind_front(&Runtime::has_actor, this),
           [&workload](const Address& actor) {
             return workload.lost_connections[machine_at(actor.host_port())];
           }})),
@@ -270,7 +269,7 @@ bool Runtime::has_report_of(const Runtime& other) const {
 
 // -- Messages
 
-// As cluster::ActorQueries and RemoteAccess::has_actor do.
+// As cluster::ActorDirectory and RemoteAccess::has_actor do.
 void Runtime::has_actor(const Address& actor, goakt::cluster::Registry::Callback<bool> done) {
   const auto ask = [name = std::string(actor.name())](Runtime& node,
                                                       const Callback<bool>& respond) {

@@ -9,7 +9,7 @@
 #include "goakt/base/task_thread.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/cluster/names/io/actor_queries.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"
 #include "tests/unit/cluster_core/memory_store.h"
@@ -749,7 +749,7 @@ TEST_CASE_FIXTURE(Trio, "many questions to one node share a connection, and all 
       answers, [&](auto& answer) { return answer.get().value_or(false) == responds; }));
   // A second one after the timeout of tells.
   CHECK(cable->dialled() <= (responds ? 1 : 2));
-  CHECK(cable->discarded() <= 2 * ActorQueries::kMaxOpenPerNode);
+  CHECK(cable->discarded() <= 2 * kMaxOpenActorQueries);
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {

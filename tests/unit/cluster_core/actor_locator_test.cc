@@ -1,5 +1,6 @@
 #include "goakt/cluster/names/actor_locator.h"
 
+#include "goakt/base/strand.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/manual_executor.h"
 
@@ -54,9 +55,11 @@ struct Forwarder {
   // `result` becomes the node of the actor, or the name of the error.
   const std::string& locate() {
     result = "(waits)";
-    locator->locate([this](const Result<Address>& actor) {
-      result = actor ? actor->host_port() : error_name(actor.error().code());
-    });
+    strand->serve<Address>(
+        [this](const Result<Address>& actor) {
+          result = actor ? actor->host_port() : error_name(actor.error().code());
+        },
+        [this] { return locator->locate(); });
     return result;
   }
 
@@ -81,16 +84,19 @@ struct Forwarder {
   std::function<void()> retry;
   std::string result;
   std::shared_ptr<ActorLocator> locator = std::make_shared<ActorLocator>(
-      std::make_shared<ActorLocator::Environment>(ActorLocator::Environment{
-          start_registry("a:1"),
-          clock,
-          {[this] { return members; }, [this] { return is_settled; }},
-          [this](Duration, std::function<void()> task) { retry = std::move(task); },
-          std::bind_front(&Forwarder::answer, this),
-          [this](const Address& actor) {
-            return lost_connections[std::string(actor.host_port())];
-          }}),
+      std::make_shared<ActorLocator::Environment>(
+          ActorLocator::Environment{start_registry("a:1"),
+                                    clock,
+                                    {[this] { return members; }, [this] { return is_settled; }},
+                                    std::bind_front(&Forwarder::answer, this),
+                                    [this](const Address& actor) {
+                                      return lost_connections[std::string(actor.host_port())];
+                                    }}),
       x_on("b:1"));
+  std::shared_ptr<coro::Strand> strand =
+      std::make_shared<coro::Strand>(clock, Executor([this](Duration, std::function<void()> task) {
+                                              retry = std::move(task);
+                                            }).inlined());
 };
 
 }  // namespace

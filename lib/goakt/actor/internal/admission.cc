@@ -109,7 +109,7 @@ Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, boo
 }
 
 bool take_place_for_held(Admission& admission) {
-  return !at_limit(Limit::held_messages, !take_place(admission, Admission::kMaxExcess));
+  return !at_limit(Limit::held_messages, !take_place(admission, std::int64_t{kMaxHeldMessages}));
 }
 
 void free_places(Admission& admission, std::int64_t places) {

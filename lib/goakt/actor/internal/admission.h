@@ -21,9 +21,6 @@ struct Admission {
   Admission(std::size_t places, Overflow policy)
       : capacity(static_cast<std::int64_t>(places)), overflow(policy), room(capacity) {}
 
-  // As many as the route of a name holds.
-  static constexpr std::int64_t kMaxExcess = 10'000;
-
   const std::int64_t capacity;
   const Overflow overflow;
   // Free places; negative while the capacity is exceeded. Blocked senders wait on this atomic.
@@ -56,7 +53,7 @@ struct Admission {
 // message stays the caller's: mailbox_full, dead. Thread-safe; may block (Overflow::block).
 Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, bool& accepted);
 // Takes a place for a message whose sender can no longer wait for one. The mailbox may exceed its
-// capacity by kMaxExcess. Returns false beyond that.
+// capacity by kMaxHeldMessages. Returns false beyond that.
 bool take_place_for_held(Admission& admission);
 void free_places(Admission& admission, std::int64_t places);
 // Lets no message in any more and wakes blocked senders. Call when the actor stops.

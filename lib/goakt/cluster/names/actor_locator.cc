@@ -11,12 +11,6 @@ namespace goakt::cluster {
 ActorLocator::ActorLocator(std::shared_ptr<const Environment> environment, Address expected)
     : environment_(std::move(environment)), name_(expected.name()), last_{std::move(expected)} {}
 
-void ActorLocator::locate(Done done) {
-  const auto strand =
-      std::make_shared<coro::Strand>(environment_->clock, environment_->after.inlined());
-  strand->serve<Address>(std::move(done), [&] { return search(*strand, shared_from_this()); });
-}
-
 bool ActorLocator::is_confirmed() const {
   MutexLock lock(mutex_);
   return environment_->clock.now() < last_.valid_until &&
@@ -38,8 +32,8 @@ Address ActorLocator::last_confirmed() const {
   return last_.actor;
 }
 
-coro::Task<Result<Address>> ActorLocator::search(coro::Strand& strand,
-                                                 std::shared_ptr<ActorLocator> /*self*/) {
+coro::Task<Result<Address>> ActorLocator::locate() {
+  coro::Strand& strand = coro::Strand::current();
   for (;;) {
     Answer answer = co_await attempt(strand);
     // While the answer was on its way, this process may have been frozen, or the other one ended.

@@ -25,10 +25,8 @@ namespace goakt::cluster {
 // member denies having it. While neither is known, the search continues.
 //
 // Has no threads and timers of its own, and does not block. Thread-safe.
-class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator> {
+class GOAKT_API ActorLocator {
  public:
-  using Done = Registry::Callback<Address>;
-
   // The nodes that may have an actor. The functions must not block.
   struct Members {
     // Returns those that are present, including this node and GoAkt (Go) nodes.
@@ -43,7 +41,6 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
     std::shared_ptr<Registry> registry;
     Clock& clock;
     Members members;
-    Executor after;
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
     // there for the end of a move. An error means that this is not known yet.
     std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
@@ -54,9 +51,9 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
   // `expected` is the target of the move, or its source if the actor has failed to move here.
   ActorLocator(std::shared_ptr<const Environment> environment, Address expected);
 
-  // Calls `done` once, on any thread, possibly before it returns. Call it again only after that.
-  // Errors: actor_not_found if the actor has ended, request_timeout after kActorSearchTimeout.
-  void locate(Done done);
+  // Runs on any strand, one search at a time. The locator must outlive it. Errors: actor_not_found
+  // if the actor has ended, request_timeout after kActorSearchTimeout.
+  coro::Task<Result<Address>> locate();
 
   // Returns true if messages may still go to the last result of locate().
   bool is_confirmed() const;
@@ -74,8 +71,6 @@ class GOAKT_API ActorLocator : public std::enable_shared_from_this<ActorLocator>
   // What the nodes have answered. Only `found` has a confirmation.
   enum class Answer : std::uint8_t { found, denied, unknown };
 
-  // Each search has a strand of its own. `self` keeps the locator alive.
-  coro::Task<Result<Address>> search(coro::Strand& strand, std::shared_ptr<ActorLocator> self);
   // Returns `denied` if the actor has ended.
   coro::Task<Answer> attempt(coro::Strand& strand);
   coro::Task<Answer> ask_members(coro::Strand& strand);

@@ -3,6 +3,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/executor.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -40,13 +41,10 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   template <class T>
   using Callback = std::function<void(Result<T>)>;
 
-  // A full queue rejects further messages with mailbox_full.
-  static constexpr std::size_t kMaxWaiting = 10'000;
-
   virtual ~OrderedRoute() = default;
 
-  // The limit does not apply to a message that this node has accepted earlier (`was_held`). Error:
-  // mailbox_full; `message` is then unchanged.
+  // Holds up to kMaxHeldMessages. The limit does not apply to a message that this node has accepted
+  // earlier (`was_held`). Error: mailbox_full; `message` is then unchanged.
   Status send(Message& message, bool was_held) {
     MutexLock lock(mutex_);
     if (const Receiver actor = direct_receiver()) {
@@ -57,7 +55,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       --sending_;
       return {};
     }
-    if (!was_held && at_limit(Limit::name_messages, waiting_.size() >= kMaxWaiting))
+    if (!was_held && at_limit(Limit::name_messages, waiting_.size() >= kMaxHeldMessages))
       return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
     if (is_of_forwarder()) {
@@ -116,7 +114,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   // Returns the actor if it is known without asking the store, else none. `likely` saves work if it
   // is the result.
   virtual Receiver cached(const Receiver& likely) const = 0;
-  virtual void find(Callback<Receiver> done) const = 0;
+  virtual coro::Task<Result<Receiver>> find() const = 0;
   // Error: actor_not_found if the address is one of this node, which does not have the actor.
   virtual Result<Receiver> receiver_at(const Address& address) const = 0;
   virtual bool is_starting_here() const = 0;
@@ -130,16 +128,17 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   // Returns false if the node of that actor has left, or runs GoAkt (Go), whose actors do not move.
   virtual bool can_forward(const Receiver& former) const = 0;
 
-  virtual void after(Duration delay, std::function<void()> task) = 0;
+  virtual Executor timers() const = 0;
   // Runs a task on a thread on which messages may be serialized, delivered and rejected.
   virtual void post(std::function<void()> task) = 0;
 
   // The number of messages that the route of a forwarder holds has changed.
   virtual void on_held(std::int64_t /*change*/) {}
 
+  // Each search has a strand of its own, which runs on the threads that bring its inputs.
   void search() {
-    const auto strand = std::make_shared<coro::Strand>(
-        clock_, Executor(std::bind_front(&OrderedRoute::after, this)).inlined());
+    const Executor executor = timers();
+    const auto strand = std::make_shared<coro::Strand>(clock_, executor.inlined());
     strand->serve<Receiver>(std::bind_front(&OrderedRoute::on_found, this->shared_from_this()),
                             [&] { return find_receiver(*strand); });
   }
@@ -147,7 +146,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   // Returns the actor to which the messages may go without overtaking earlier ones.
   coro::Task<Result<Receiver>> find_receiver(coro::Strand& strand) {
     for (;;) {
-      auto attempt = is_of_forwarder() ? locate(strand) : look_up(strand);
+      auto attempt = is_of_forwarder() ? locate() : look_up(strand);
       Result<Receiver> actor = co_await attempt;
       // A flush must follow the messages that other threads are sending.
       if (sending_ != 0) {
@@ -168,17 +167,15 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     for (;;) {
       // The start may fail just before the lookup gives up.
       const bool was_starting = is_starting_here();
-      auto lookup = strand.call<Receiver>(std::bind_front(&OrderedRoute::find, this));
-      Result<Receiver> actor = co_await lookup;
+      Result<Receiver> actor = co_await find();
       if (actor || !(was_starting || is_starting_here())) co_return std::move(actor);
       co_await strand.sleep(kStartingActorInterval);
     }
   }
 
-  coro::Task<Result<Receiver>> locate(coro::Strand& strand) {
+  coro::Task<Result<Receiver>> locate() {
     for (;;) {
-      auto located = strand.call<Address>(std::bind_front(&ActorLocator::locate, locator_));
-      GOAKT_CO_TRY(const Address address, co_await located);
+      GOAKT_CO_TRY(const Address address, co_await locator_->locate());
       Result<Receiver> actor = receiver_at(address);
       if (actor || !actor.error().is(ErrorCode::actor_not_found)) co_return std::move(actor);
       // The actor was on this node, and has just left it.

@@ -4,17 +4,24 @@
 #include "goakt/actor/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/strand.h"
 #include "goakt/base/uuid.h"
-#include "goakt/cluster/names/io/actor_queries.h"
+#include "goakt/cluster/names/io/name_resolver.h"
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/cluster/names/run_claim.h"
 #include "goakt/cluster/names/run_claimer.h"
 #include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
+#include "goakt/wire/call.h"
+#include "goakt/wire/member_requests.h"
 
 #include <chrono>
+#include <cstddef>
+#include <deque>
 #include <utility>
 
 namespace goakt::cluster {
@@ -44,6 +51,47 @@ ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
   if (!options.role.empty()) record.role = options.role;
   if (encoded) record.options = *std::move(encoded);
   return record;
+}
+
+// The questions whether one node has an actor.
+struct Questions {
+  std::size_t open = 0;
+  // The oldest gets the place of a question that ends, with an error if the node does not respond.
+  std::deque<coro::Waiters<void>> waiting;
+};
+
+using QuestionsByNode = std::map<NodeAddress, Questions>;
+
+coro::Task<Result<bool>> ask_in_turn(std::shared_ptr<remoting::Client> client,
+                                     std::shared_ptr<QuestionsByNode> nodes, Address actor) {
+  coro::Strand& strand = coro::Strand::current();
+  const TimePoint limit = strand.now() + kActorQueryTimeout;
+  const auto node = nodes->try_emplace(NodeAddress::of(actor)).first;
+  Questions& questions = node->second;
+  Status responds;
+  if (at_limit(Limit::actor_queries, questions.open == kMaxOpenActorQueries)) {
+    auto turn = questions.waiting.emplace_back().add();
+    responds = co_await turn;
+  } else {
+    ++questions.open;
+  }
+  Result<bool> answer = fail(ErrorCode::request_timeout);
+  if (responds && strand.now() < limit) {
+    auto response = client
+                        ->call(wire::node_of(actor), wire::HasActor{std::string(actor.name())},
+                               kActorQueryTimeout)
+                        .on(strand);
+    answer = co_await response;
+    if (!answer && !answer.error().is(ErrorCode::relocation_in_progress))
+      responds = fail(ErrorCode::request_timeout);
+  }
+  if (!questions.waiting.empty()) {
+    questions.waiting.front().finish(strand, responds);
+    questions.waiting.pop_front();
+  } else if (--questions.open == 0) {
+    nodes->erase(node);
+  }
+  co_return std::move(answer);
 }
 
 }  // namespace
@@ -86,12 +134,12 @@ class ActorDirectory::Names {
     if (const auto offered = take_offer(name)) offered(std::nullopt);
   }
 
-  // Converts a callback for a handle into one for the resolver.
-  NameResolver::Found with_handle(std::function<void(Result<Pid>)> done) const {
-    return [resolver = resolver_, done = std::move(done)](Result<Receiver> actor) {
-      if (!actor) return done(unexpected(std::move(actor).error()));
-      done(resolver->pid_of(*actor));
-    };
+  void find_handle(NameResolver::Search search, std::function<void(Result<Pid>)> done) const {
+    resolver_->start(std::move(search),
+                     [resolver = resolver_, done = std::move(done)](Result<Receiver> actor) {
+                       if (!actor) return done(unexpected(std::move(actor).error()));
+                       done(resolver->pid_of(*actor));
+                     });
   }
 
   std::shared_ptr<NamedRoute> route_after_move(const Pid& actor, const Address& address) {
@@ -109,16 +157,23 @@ class ActorDirectory::Names {
   ActorLocator::Environment make_locator_environment(
       std::shared_ptr<remoting::Client> client) const {
     const RemoteAccess& runtime = resolver_->runtime();
-    const auto after = [runtime](Duration delay, std::function<void()> task) {
-      runtime.at(runtime.clock().now() + delay, std::move(task));
+    const auto has_actor =
+        [runtime, client, nodes = std::make_shared<QuestionsByNode>(),
+         strand = std::make_shared<coro::Strand>(runtime.clock(), resolver_->timers().inlined())](
+            const Address& actor, Registry::Callback<bool> done) {
+          if (actor.text().starts_with(runtime.prefix()))
+            return done(runtime.has_actor(actor.name()));
+          strand->serve<bool>(std::move(done), [&] { return ask_in_turn(client, nodes, actor); });
+        };
+    const auto lost_connections = [client](const Address& actor) {
+      const HostPort node = wire::node_of(actor);
+      return client->lost_connections(node.host, node.port);
     };
-    const auto queries = std::make_shared<ActorQueries>(runtime, std::move(client));
     return {.registry = resolver_->shared_registry(),
             .clock = runtime.clock(),
             .members = options.members,
-            .after = after,
-            .has_actor = std::bind_front(&ActorQueries::has_actor, queries),
-            .lost_connections = std::bind_front(&ActorQueries::lost_connections, queries)};
+            .has_actor = has_actor,
+            .lost_connections = lost_connections};
   }
 
   const std::shared_ptr<NameResolver> resolver_;
@@ -209,13 +264,13 @@ void ActorDirectory::release(std::string_view name) {
 void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pid>)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
-  names->resolver().resolve(std::string(name), names->with_handle(std::move(done)));
+  names->find_handle(names->resolver().resolve(std::string(name)), std::move(done));
 }
 
 void ActorDirectory::discover(std::string_view name, std::function<void(Result<Pid>)> done) {
   const auto names = this->names();
   if (!names) return done(unexpected(not_joined()));
-  names->resolver().discover(std::string(name), names->with_handle(std::move(done)));
+  names->find_handle(names->resolver().discover(std::string(name)), std::move(done));
 }
 
 Pid ActorDirectory::cached(std::string_view name) {

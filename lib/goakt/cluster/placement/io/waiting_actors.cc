@@ -2,7 +2,7 @@
 
 #include "goakt/base/pending_call.h"
 #include "goakt/base/strand.h"
-#include "goakt/cluster/names/io/named_route.h"
+#include "goakt/cluster/names/io/name_resolver.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 
