@@ -16,8 +16,9 @@ from support.node import Node
 
 # The exit code of a node that has not found its members or its store in time. A service manager starts it again.
 TRY_AGAIN = 75
-# The exit code after a drain that has left actors behind.
+# The exit code after a drain that has left actors or tells behind, and the warnings that say so.
 NOT_DRAINED = 81
+NOT_DRAINED_WARNINGS = "the drain has ended before all actors have moved", "the node stops before all tells were delivered; they may be lost"
 # `cluster check` begins so many seconds after a fault, if that lasts until the probes of the check have timed out.
 CHECK_BEGIN, CHECKED_LENGTH = 2, 9
 # A shutdown and a restore of etcd keep no actor from running.
@@ -57,8 +58,8 @@ class FaultyCluster:
         """Starts the nodes that have ended. One that has ended without a reason fails the test."""
         for number, node in enumerate(self.nodes):
             if (code := node.process.poll()) is not None and number not in self.held_down:
-                # Another fault can keep the drain of a shutdown from moving the actors.
-                if code == NOT_DRAINED and node.lines("the drain has ended before all actors have moved"):
+                # Another fault can keep the drain of a shutdown from moving the actors, or from forwarding their messages.
+                if code == NOT_DRAINED and any(map(node.lines, NOT_DRAINED_WARNINGS)):
                     code = 0
                 assert code == self.exit_codes.pop(number, TRY_AGAIN), f"node {number} has ended with {code}: {node.stderr()}"
                 self.nodes[number] = self.start(number)
