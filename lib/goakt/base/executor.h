@@ -46,8 +46,6 @@ class Executor {
   ThreadRole role_ = ThreadRole::application;
 };
 
-using PostTask = Executor;
-
 // Calls `task` at that interval until the executor drops its tasks.
 inline void post_repeatedly(const Executor& executor, Duration interval,
                             std::function<void()> task) {

@@ -107,8 +107,6 @@ class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
 
   Scope& scope() { return scope_; }
 
-  Strand& executor() { return *this; }
-
   // Runs the task until it waits for the first time.
   void start(Task<> task) {
     if (!is_closed_) scope_.start(std::move(task));

@@ -21,8 +21,6 @@ class TaskThread {
   // The result may be used for longer than this object. It drops its tasks then.
   Executor executor() const;
 
-  Executor poster() const { return executor(); }
-
   // Waits for the running task and drops the others. Must not be called by a task.
   void stop();
 
