@@ -31,6 +31,7 @@ namespace goakt::cluster {
 class ActorDirectory;
 class DepartedGoNodes;
 class MemberList;
+class MemberStates;
 class Relocator;
 class SharedRules;
 class SplitBrainResolver;
