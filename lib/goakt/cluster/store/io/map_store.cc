@@ -226,7 +226,8 @@ void MapStore::renew(std::string key, Callback<bool> done) {
 }
 
 void MapStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
-  // A listing has no timers, and its replies come from one thread, which therefore runs it.
+  // The replies come from one thread, which runs the listing. Unlike other executors, this one runs
+  // a task before it returns, so the coroutines must not use timers: they would deadlock.
   const Executor at_once = [](Duration, const std::function<void()>& task) { task(); };
   std::make_shared<coro::Strand>(SystemClock::instance(), at_once)
       ->serve<std::vector<StoreEntry>>(std::move(done),
