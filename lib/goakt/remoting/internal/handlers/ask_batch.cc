@@ -91,7 +91,9 @@ class AskBatchRunner final : public RemoteAskHandler {
     if (batch_.is_from_goaktd && node_.check_enabled()) return end(wire::to_remote_whole(error));
     // In GoAkt, an actor that fails does not reply, so the sender waits until its timeout.
     const bool has_failed = error.code() == ErrorCode::panic || receiver_.is_suspended();
-    if (has_failed && node_.runtime.clock().now() < limit_)
+    // That wait is an ask too, which would be refused again at once if too many are open.
+    if (has_failed && error.code() != ErrorCode::mailbox_full &&
+        node_.runtime.clock().now() < limit_)
       return node_.runtime.ask(Pid(), Message(), {}, limit_, *this);
     // If the actor has handled the message without a reply, there is no reason to wait.
     if (has_failed || error.code() == ErrorCode::request_timeout ||
