@@ -23,6 +23,16 @@ bool trusts_nodes(node::Node& node) {
          (node.remoting()->is_secured() && settings.flag("tls.client-auth"));
 }
 
+// The other node chooses the size of every field.
+std::size_t bytes_of_forwarded(const remoting::AdminRequest& request) {
+  std::size_t bytes = request.method.size() + request.path.size() + request.body.size() +
+                      request.caller.size() + request.role.size() + request.request_id.size();
+  for (const auto* fields : {&request.query, &request.headers})
+    for (const auto& field : *fields)
+      bytes += sizeof field + field.first.size() + field.second.size();
+  return bytes;
+}
+
 remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwarded) {
   Request request;
   request.path = forwarded.path;
@@ -39,7 +49,7 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
     : node_(node), pipeline_(pipeline) {
   if (node_.remoting() == nullptr) return;
   node_.remoting()->set_admin_handler([this](remoting::AdminRequest forwarded, auto respond) {
-    Quota::Share share = in_pool_.take_request(forwarded.body.size());
+    Quota::Share share = in_pool_.take_request(bytes_of_forwarded(forwarded));
     if (!share) return respond(refusal_of_forwarded(forwarded));
     workers_.submit([this, forwarded = std::move(forwarded), respond = std::move(respond),
                      share = std::move(share)] { respond(handle(forwarded)); });
