@@ -205,11 +205,12 @@ coro::Task<Status> Relocator::read_records() {
   const std::size_t were_missing = relocation_.missing_count();
   const auto departed = relocation_.update(records, sessions_, present_, strand_->now());
   const bool has_stalled = departed.empty() && relocation_.missing_count() == were_missing;
-  if (is_on_duty())
+  if (is_on_duty()) {
     report_missing(departed, were_quarantined);
-  else if (!has_stalled)
+    if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
+  } else if (!has_stalled) {
     relocation_.postpone();
-  if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
+  }
   record_count_ = std::ssize(records);
   read_at_ = strand_->now();
   co_return Status();
