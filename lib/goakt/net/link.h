@@ -142,7 +142,7 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   explicit Link(const LinkOptions& options) : options_(options) {}
 
   // Calls `done` once, with a connection on its thread, or with null if the work should take
-  // another way. `deadline` is that of the newest work that waits.
+  // another way. `deadline` is the latest one of the work that waits.
   virtual void dial(TimePoint deadline, Dialed done) = 0;
   // Called on the connection's thread. `connection` is null if the dial has returned null.
   virtual void send(Connection* connection, Work& work) = 0;
@@ -258,10 +258,13 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
       detach_if_current(*slot, connection.get());
       return;
     }
-    const TimePoint deadline = slot->queue.back().work.deadline;
-    if (waits_for_backoff(deadline)) return;
+    if (waits_for_backoff(slot->queue.back().work.deadline)) return;
     slot->state = State::dialing;
-    for (Entry& entry : slot->queue) entry.has_dial = true;
+    TimePoint deadline = TimePoint::min();
+    for (Entry& entry : slot->queue) {
+      entry.has_dial = true;
+      deadline = std::max(deadline, entry.work.deadline);
+    }
     lock.unlock();
     dial(deadline, [self = this->shared_from_this(), slot](Result<ConnectionPtr> made) {
       if (!made) return self->dial_failed(slot, made.error());

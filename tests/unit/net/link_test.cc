@@ -51,9 +51,13 @@ class FailingLink final : public net::Link<net::LinkConnection, Job, net::Thread
   Failures failed() { return std::exchange(failed_, {}); }
 
   std::deque<Dialed> dials;
+  TimePoint dial_deadline;
 
  private:
-  void dial(TimePoint, Dialed done) override { dials.push_back(std::move(done)); }
+  void dial(TimePoint deadline, Dialed done) override {
+    dial_deadline = deadline;
+    dials.push_back(std::move(done));
+  }
 
   void send(net::LinkConnection*, Job&) override { FAIL("there is no connection"); }
 
@@ -92,6 +96,14 @@ TEST_CASE("the work that waits for a connection is limited, and fails at its dea
   CHECK(link->dials.empty());
   CHECK(!link->release_if_idle());
   CHECK(link->release_if_idle());
+}
+
+TEST_CASE("a dial may last as long as any of the work that waits for it") {
+  const auto link = std::make_shared<FailingLink>(net::LinkOptions());
+  for (const auto timeout : {1s, 3s, 2s}) link->submit({"a", link->now() + timeout});
+  link->refuse();
+  CHECK(link->dial_deadline == link->now() + 3s);
+  link->refuse();
 }
 
 TEST_CASE("the connections of a link share a backoff, which failures during it do not prolong") {
