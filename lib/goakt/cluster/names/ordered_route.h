@@ -58,10 +58,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     if (!was_held && at_limit(Limit::name_messages, waiting_.size() >= kMaxHeldMessages))
       return fail(ErrorCode::mailbox_full);
     waiting_.push_back(std::move(message));
-    if (is_of_forwarder()) {
-      ++held_;
-      on_held(1);
-    }
+    on_held(1);
     if (state_ == State::holding) return {};
     state_ = State::holding;
     lock.unlock();
@@ -108,6 +105,12 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     return std::exchange(waiting_, {});
   }
 
+  // For the result of take_waiting().
+  void reject_all(std::vector<Message> messages, const Error& why) {
+    for (Message& message : messages) reject(std::move(message), why);
+    on_held(-std::ssize(messages));
+  }
+
  private:
   enum class State : std::uint8_t { direct, holding };
 
@@ -132,7 +135,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   // Runs a task on a thread on which messages may be serialized, delivered and rejected.
   virtual void post(std::function<void()> task) = 0;
 
-  // The number of messages that the route of a forwarder holds has changed.
+  // The number of messages that the route holds has changed.
   virtual void on_held(std::int64_t /*change*/) {}
 
   // Each search has a strand of its own, which runs on the threads that bring its inputs.
@@ -190,7 +193,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     // The error does not apply to later messages, because the actor may exist by then.
     post([self, messages = std::make_shared<std::vector<Message>>(take_waiting()),
           why = std::make_shared<Error>(std::move(actor).error())] {
-      for (Message& message : *messages) self->reject(std::move(message), *why);
+      self->reject_all(std::move(*messages), *why);
       if (!self->end_holding({})) self->search();
     });
   }
@@ -199,7 +202,9 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     // A sender that is faster than this loop must not keep the thread from other routes.
     constexpr int kRounds = 8;
     for (int round = 0; round < kRounds; ++round) {
-      for (Message& message : take_waiting()) forward(actor, std::move(message), true);
+      std::vector<Message> messages = take_waiting();
+      for (Message& message : messages) forward(actor, std::move(message), true);
+      on_held(-std::ssize(messages));
       if (end_holding(actor)) return;
     }
     on_found(actor);
@@ -212,7 +217,6 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     if (actor) note_receiver(actor);
     GOAKT_ASSERT(state_ == State::holding);
     state_ = State::direct;
-    if (held_ != 0) on_held(-std::exchange(held_, 0));
     const auto flushes = std::exchange(flushes_, {});
     lock.unlock();
     for (const auto& next : flushes) next();
@@ -257,8 +261,6 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
   Mutex mutex_;
   State state_ GOAKT_GUARDED_BY(mutex_) = State::direct;
   std::vector<Message> waiting_ GOAKT_GUARDED_BY(mutex_);
-  // The sum of what on_held() has been told.
-  std::int64_t held_ GOAKT_GUARDED_BY(mutex_) = 0;
   // Flushes that follow the messages that wait.
   std::vector<std::function<void()>> flushes_ GOAKT_GUARDED_BY(mutex_);
   // Where the last message went, and when (Clock::coarse_ms).

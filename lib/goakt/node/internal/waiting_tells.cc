@@ -16,8 +16,8 @@ namespace goakt::node {
 std::uint64_t await_waiting_tells(Node& node,
                                   const std::function<bool(std::uint64_t)>& keep_waiting) {
   constexpr std::chrono::milliseconds kInterval{25};
-  // A tell in flight may still be returned to a backlog. But this node may never be without such
-  // tells, so they count only until those of the forwarders must have been acknowledged.
+  // A tell that waits for a lookup or an acknowledgement may still reach a backlog. But this node
+  // may never be without such tells, so they count only for a while after the last move or backlog.
   const Duration flight_time = remoting::ClientOptions().tell_timeout;
   Clock& clock = SystemClock::instance();
   ActorSystem& system = node.system();
@@ -30,12 +30,14 @@ std::uint64_t await_waiting_tells(Node& node,
     const std::uint64_t at_senders = node.remoting()->tells_for_former_actors();
     const std::uint64_t in_mailboxes = messages_to_forward(system);
     const std::uint64_t in_routes = directory.held_messages();
+    const bool is_resolving = directory.is_resolving();
     const remoting::ClientStats sent = node.remoting()->client().stats();
     const std::uint64_t waiting = at_senders + in_mailboxes + in_routes + sent.backlogged_tells;
 
     const TimePoint now = clock.now();
     if (at_senders + sent.backlogged_tells != 0) acknowledged_at = now + flight_time;
-    if (waiting == 0 && (sent.pending_tells == 0 || now >= acknowledged_at)) return 0;
+    const bool is_in_flight = is_resolving || sent.pending_tells != 0;
+    if (waiting == 0 && (!is_in_flight || now >= acknowledged_at)) return 0;
     if (node.cluster()->size() == 1 || !keep_waiting(waiting)) return waiting;
   }
 }

@@ -324,7 +324,12 @@ std::vector<Pid> ActorDirectory::singletons() const {
 
 std::uint64_t ActorDirectory::held_messages() const {
   const auto names = this->names();
-  return names ? names->resolver().held() : 0;
+  return names ? static_cast<std::uint64_t>(names->resolver().held(true).load()) : 0;
+}
+
+bool ActorDirectory::is_resolving() const {
+  const auto names = this->names();
+  return names && names->resolver().held(false) != 0;
 }
 
 std::shared_ptr<const ActorLocator::Environment> ActorDirectory::locator_environment() const {

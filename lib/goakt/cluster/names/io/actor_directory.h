@@ -89,6 +89,8 @@ class GOAKT_API ActorDirectory final : public Directory {
 
   // Returns the number of messages that forwarders hold until they have found their actors.
   std::uint64_t held_messages() const;
+  // Returns true if messages of this node's own senders wait for the lookup of a name.
+  bool is_resolving() const;
 
   // These return null unless the directory is open.
   std::shared_ptr<const ActorLocator::Environment> locator_environment() const;

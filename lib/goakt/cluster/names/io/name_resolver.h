@@ -8,6 +8,7 @@
 #include "goakt/cluster/names/io/other_clusters.h"
 #include "goakt/cluster/names/registry.h"
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -88,10 +89,8 @@ class NameResolver {
   // Returns the handle of the address that the registry has cached, or an empty one.
   Pid cached_pid(const std::string& name) const;
 
-  // Count the messages that the routes of forwarders hold.
-  void on_held(std::int64_t change) { held_ += change; }
-
-  std::uint64_t held() const { return static_cast<std::uint64_t>(held_.load()); }
+  // The number of messages that the routes of forwarders hold, or the other routes.
+  std::atomic<std::int64_t>& held(bool by_forwarders) { return held_[by_forwarders ? 1 : 0]; }
 
  private:
   // Returns the actor for an address that the registry has. Error: relocation_in_progress if it is
@@ -107,7 +106,7 @@ class NameResolver {
   const std::shared_ptr<remoting::Client> client_;
   const std::shared_ptr<Registry> registry_;
   const std::shared_ptr<OtherClusters> others_;
-  std::atomic<std::int64_t> held_{0};
+  std::array<std::atomic<std::int64_t>, 2> held_{};
 };
 
 }  // namespace goakt::cluster

@@ -52,7 +52,7 @@ Status NamedRoute::deliver_held(const Address&, Envelope* envelope) {
 }
 
 void NamedRoute::reject_waiting(const Error& why) {
-  for (Message& message : take_waiting()) reject(std::move(message), why);
+  reject_all(take_waiting(), why);
 }
 
 void NamedRoute::reject(Message message, const Error& why) {

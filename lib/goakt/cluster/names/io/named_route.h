@@ -61,7 +61,7 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
 
   void post(std::function<void()> task) override { resolver_->runtime().post(std::move(task)); }
 
-  void on_held(std::int64_t change) override { resolver_->on_held(change); }
+  void on_held(std::int64_t change) override { resolver_->held(is_of_forwarder()) += change; }
 
   void ask_again(Message ask);
 
