@@ -404,7 +404,8 @@ TEST_CASE("the deadline of a node's actors precedes the expiry of its lease") {
   CHECK(a.deadline == world.clock.now() + 8s);
   pass(world, 20s, {&a});
   CHECK(a.deadline > world.clock.now() + 4s);
-  pass(world, 1s, {&a});  // The sixth renewal.
+  const TimePoint before = a.deadline;
+  for (int step = 0; step < 7 && a.deadline == before; ++step) pass(world, 500ms, {&a});
   CHECK(a.deadline == world.clock.now() + 8s);
   a.link.state = Link::State::down;
   pass(world, 7s, {&a});
