@@ -168,13 +168,7 @@ Status ClusterServices::open(Environment environment) {
   GOAKT_CHECK(await_same_store());
   open_directory();
   rules_ = std::make_shared<cluster::SharedRules>(environment_.store);
-  cluster::ActorMover::Cluster parts;
-  parts.client = environment_.client;
-  parts.directory = directory_;
-  parts.store = environment_.store;
-  parts.peers = std::bind_front(&cluster::MemberList::peers, environment_.members);
-  parts.on_moved = std::bind_front(add_event_, "actor.moved");
-  mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, std::move(parts));
+  mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
   placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
                     *directory_, *mover_});
   return {};
@@ -329,35 +323,33 @@ void ClusterServices::open_directory() {
   directory_->open(system_, environment_.client, registry_, std::move(options));
 }
 
-void ClusterServices::start_placement() {
-  const Environment& given = environment_;
-  if (!directory_) return placer_->open({given.members, given.client, nullptr});
-  const auto& states = placement_->states();
-  grains_->open({given.members, given.client, given.store, registry_, states, rules_});
-  start_relocator();
-  placer_->open({given.members, given.client, given.store, states, rules_});
+cluster::ClusterParts ClusterServices::parts() const {
+  return {.membership = environment_.members,
+          .client = environment_.client,
+          .store = environment_.store,
+          .registry = registry_,
+          .directory = directory_,
+          .states = placement_->states(),
+          .rules = rules_,
+          .singletons = placement_->singletons(),
+          .departed_go_nodes = departed_go_nodes_,
+          .resolver = environment_.resolver,
+          .log = log_,
+          .on_event = add_event_};
 }
 
-void ClusterServices::start_relocator() {
-  cluster::RelocationService::Cluster parts;
-  parts.membership = environment_.members;
-  parts.client = environment_.client;
-  parts.store = environment_.store;
-  parts.resolver = environment_.resolver;
-  parts.directory = directory_;
-  parts.states = placement_->states();
-  parts.rules = rules_;
-  parts.departed_go_nodes = departed_go_nodes_;
+void ClusterServices::start_placement() {
+  if (!directory_) return placer_->open({environment_.members, environment_.client});
+  grains_->open(parts());
+  cluster::Partitioning partitioning;
   if (environment_.resolver) {
     const auto count = static_cast<std::size_t>(settings_.number("cluster.partition-count"));
-    parts.partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
+    partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
   }
-  parts.singletons = placement_->singletons();
-  parts.log = log_;
-  parts.on_event = add_event_;
-  relocator_ =
-      std::make_unique<cluster::RelocationService>(system_, environment_.bulk, std::move(parts));
+  relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk, parts(),
+                                                            std::move(partitioning));
   environment_.members->on_change([this] { relocator_->wake(); });
+  placer_->open(parts());
 }
 
 // -- While it runs

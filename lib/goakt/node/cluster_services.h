@@ -8,6 +8,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/event_log.h"
 #include "goakt/node/keep_waiting.h"
@@ -23,18 +24,11 @@
 #include <vector>
 
 namespace goakt::cluster {
-class ActorDirectory;
 class ActorMover;
 class ActorPlacer;
-class DepartedGoNodes;
 class GrainPlacer;
-class MemberList;
 class PlacementService;
-class Registry;
 class RelocationService;
-class SharedRules;
-class SplitBrainResolver;
-class Store;
 }  // namespace goakt::cluster
 
 namespace goakt::node {
@@ -146,7 +140,7 @@ class GOAKT_API ClusterServices {
   Status await_lease();
   Status await_same_store();
   void open_directory();
-  void start_relocator();
+  cluster::ClusterParts parts() const;
   void announce_store();
   // Calls `check` until it returns true or fails, and reports `reason` meanwhile.
   Status await(const std::string& what,

@@ -8,6 +8,7 @@
 #include "goakt/base/pending_call.h"
 #include "goakt/base/task_thread.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
@@ -165,6 +166,25 @@ NodeMeta meta_of(std::uint16_t port) {
   return {"sys", "127.0.0.1", 0, port, port, {}, NodeMeta::Mark{}};
 }
 
+// Has only what the mover uses.
+class FixedMembers final : public MemberList {
+ public:
+  explicit FixedMembers(const std::vector<NodeMeta>& members) : members_(members) {}
+
+  std::vector<MemberInfo> members() const override { return {}; }
+
+  std::vector<NodeMeta> peers() const override { return members_; }
+
+  bool has_quorum() const override { return true; }
+
+  void on_change(std::function<void()>) override {}
+
+  void announce_store(std::string) override {}
+
+ private:
+  const std::vector<NodeMeta>& members_;
+};
+
 struct Member {
   Member(const std::shared_ptr<remoting::Cable>& cable, const std::shared_ptr<Store>& store,
          Clock& clock, const std::vector<NodeMeta>& members, std::uint16_t port)
@@ -203,7 +223,10 @@ struct Member {
                     {.is_relocatable = [](const auto&) { return true; }, .members = {present}});
     mover = std::make_unique<ActorMover>(
         *system, bulk.executor(),
-        ActorMover::Cluster{client, directory, store, [&members] { return members; }});
+        ClusterParts{.membership = std::make_shared<FixedMembers>(members),
+                     .client = client,
+                     .store = store,
+                     .directory = directory});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }
 

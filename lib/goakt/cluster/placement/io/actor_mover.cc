@@ -5,6 +5,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/pending_call.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
@@ -43,7 +44,7 @@ class LocalActor final : public MovableActor {
   std::function<void()> cancel_ = [] {};
 };
 
-Mover::Node node_of(ActorSystem& system, const ActorMover::Cluster& cluster) {
+Mover::Node node_of(ActorSystem& system, const ClusterParts& cluster) {
   Mover::Node node;
   node.names = cluster.directory->locator_environment();
   node.find = [&system, &cluster](const std::string& name) -> std::unique_ptr<MovableActor> {
@@ -53,17 +54,17 @@ Mover::Node node_of(ActorSystem& system, const ActorMover::Cluster& cluster) {
   };
   node.goaktd_peers = [&cluster] {
     std::vector<NodeAddress> addresses;
-    for (const NodeMeta& member : cluster.peers())
+    for (const NodeMeta& member : cluster.membership->peers())
       if (member.goaktd) addresses.push_back(member.remoting_address());
     return addresses;
   };
-  node.on_moved = cluster.on_moved;
+  node.on_moved = std::bind_front(cluster.on_event, "actor.moved");
   return node;
 }
 
 }  // namespace
 
-ActorMover::ActorMover(ActorSystem& system, Executor bulk, Cluster cluster)
+ActorMover::ActorMover(ActorSystem& system, Executor bulk, ClusterParts cluster)
     : system_(system),
       cluster_(std::move(cluster)),
       bulk_(std::move(bulk)),

@@ -5,6 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/cluster/placement/mover.h"
 
 #include <atomic>
@@ -17,30 +18,13 @@ namespace goakt {
 class ActorSystem;
 }
 
-namespace goakt::remoting {
-class Client;
-}
-
 namespace goakt::cluster {
-
-class ActorDirectory;
 
 // Connects the Mover of a node to its actors and the network. Thread-safe.
 class GOAKT_API ActorMover {
  public:
-  struct Cluster {
-    std::shared_ptr<remoting::Client> client;
-    std::shared_ptr<ActorDirectory> directory;
-    std::shared_ptr<Store> store;
-    // Returns the other members that are present.
-    std::function<std::vector<NodeMeta>()> peers;
-    // Called for each actor that has moved, on any thread. `text` says where to.
-    std::function<void(const std::string& name, std::string text)> on_moved =
-        [](const std::string&, const std::string&) {};
-  };
-
   // `system` and the executor `bulk` must outlive it. The directory must be open.
-  ActorMover(ActorSystem& system, Executor bulk, Cluster cluster);
+  ActorMover(ActorSystem& system, Executor bulk, ClusterParts cluster);
 
   // As Mover::move(), from any thread.
   void begin_move(std::vector<std::string> names, const NodeMeta& target, MoveOptions options,
@@ -55,7 +39,7 @@ class GOAKT_API ActorMover {
 
  private:
   ActorSystem& system_;
-  const Cluster cluster_;
+  const ClusterParts cluster_;
   std::atomic<bool> is_closed_{false};
   std::atomic<int> running_{0};
   const Executor bulk_;

@@ -72,13 +72,13 @@ ActorPlacer::ActorPlacer(SpawnHere spawn_here) : spawn_here_(std::move(spawn_her
 
 ActorPlacer::~ActorPlacer() = default;
 
-void ActorPlacer::open(Cluster cluster) {
+void ActorPlacer::open(ClusterParts cluster) {
   MutexLock lock(mutex_);
-  cluster_ = std::make_shared<const Cluster>(std::move(cluster));
+  cluster_ = std::make_shared<const ClusterParts>(std::move(cluster));
 }
 
 void ActorPlacer::close() {
-  std::shared_ptr<const Cluster> closed;  // destroyed without the mutex
+  std::shared_ptr<const ClusterParts> closed;  // destroyed without the mutex
   MutexLock lock(mutex_);
   closed = std::exchange(cluster_, nullptr);
   closed_.notify_all();
@@ -101,7 +101,7 @@ std::uint64_t ActorPlacer::count_here(const std::string& counter) {
   return ++own_counters_[counter];
 }
 
-std::shared_ptr<const ActorPlacer::Cluster> ActorPlacer::cluster() {
+std::shared_ptr<const ClusterParts> ActorPlacer::cluster() {
   MutexLock lock(mutex_);
   return cluster_;
 }

@@ -5,6 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/placement/io/cluster_parts.h"
 
 #include <cstdint>
 #include <functional>
@@ -17,16 +18,7 @@ namespace goakt {
 class ActorSystem;
 }
 
-namespace goakt::remoting {
-class Client;
-}
-
 namespace goakt::cluster {
-
-class MemberList;
-class MemberStates;
-class SharedRules;
-class Store;
 
 // Runs spawn_actor() on the thread of the caller, with remoting and the runtime. Thread-safe.
 class GOAKT_API ActorPlacer final : public Placer {
@@ -35,21 +27,12 @@ class GOAKT_API ActorPlacer final : public Placer {
   using SpawnHere = std::function<Result<Pid>(std::string_view name, std::string_view kind,
                                               const KindOptions& options)>;
 
-  struct Cluster {
-    std::shared_ptr<const MemberList> membership;
-    std::shared_ptr<remoting::Client> client;
-    // Has the counters for `round_robin`. If it is null, this node counts for itself.
-    std::shared_ptr<Store> store;
-    // If these are null, all members are active and there are no rules.
-    std::shared_ptr<const MemberStates> states = {};
-    std::shared_ptr<const SharedRules> rules = {};
-  };
-
   explicit ActorPlacer(SpawnHere spawn_here);
   ~ActorPlacer() override;
 
-  // Without a cluster, all actors are spawned on this node.
-  void open(Cluster cluster);
+  // Without a cluster, all actors are spawned on this node. Without a store, it counts for
+  // `round_robin` by itself.
+  void open(ClusterParts cluster);
   // Spawns that are in progress continue with the cluster.
   void close();
 
@@ -59,7 +42,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   [[nodiscard]] Status check(const SpawnOnOptions& options);
 
  private:
-  std::shared_ptr<const Cluster> cluster();
+  std::shared_ptr<const ClusterParts> cluster();
   std::uint64_t count_here(const std::string& counter);
   // Fails if the placer was closed meanwhile.
   Status wait(Duration duration);
@@ -67,7 +50,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   const SpawnHere spawn_here_;
   Mutex mutex_;
   CondVar closed_;
-  std::shared_ptr<const Cluster> cluster_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<const ClusterParts> cluster_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t> own_counters_ GOAKT_GUARDED_BY(mutex_);
 };
 

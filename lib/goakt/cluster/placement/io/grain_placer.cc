@@ -78,7 +78,7 @@ bool lacks_kind(const Error& error) {
 // What exists while the node is a member. The coroutines run on `strand`.
 class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
  public:
-  explicit Protocol(Cluster given)
+  explicit Protocol(ClusterParts given)
       : cluster(std::move(given)),
         strand(std::make_shared<coro::Strand>(cluster.client->runtime().clock(),
                                               grain_executor(cluster.client->runtime()))),
@@ -90,7 +90,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       if (member.is_self) self_ = member.host;
   }
 
-  const Cluster cluster;
+  const ClusterParts cluster;
   const std::shared_ptr<coro::Strand> strand;
 
   // These two are thread-safe.
@@ -324,7 +324,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 GrainPlacer::GrainPlacer() = default;
 GrainPlacer::~GrainPlacer() = default;
 
-void GrainPlacer::open(Cluster cluster) {
+void GrainPlacer::open(ClusterParts cluster) {
   auto opened = std::make_shared<Protocol>(std::move(cluster));
   MutexLock lock(mutex_);
   protocol_ = std::move(opened);

@@ -3,6 +3,7 @@
 #include "goakt/actor/grain_directory.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/placement/io/cluster_parts.h"
 
 #include <atomic>
 #include <cstddef>
@@ -10,17 +11,7 @@
 #include <memory>
 #include <optional>
 
-namespace goakt::remoting {
-class Client;
-}
-
 namespace goakt::cluster {
-
-class MemberList;
-class MemberStates;
-class Registry;
-class SharedRules;
-class Store;
 
 // Finds grains in the Registry, and places those that are not active as spawn_actor() places an
 // actor (docs/design/024-grains.md).
@@ -29,20 +20,11 @@ class Store;
 // open() and after close(), its calls fail with cluster_quorum. Thread-safe.
 class GOAKT_API GrainPlacer final : public GrainDirectory {
  public:
-  struct Cluster {
-    std::shared_ptr<const MemberList> membership;
-    std::shared_ptr<remoting::Client> client;
-    std::shared_ptr<Store> store;
-    std::shared_ptr<Registry> registry;
-    std::shared_ptr<const MemberStates> states;
-    std::shared_ptr<const SharedRules> rules;
-  };
-
   GrainPlacer();
   ~GrainPlacer() override;
 
   // Blocks until the gossip thread responds. The system of the client must exist until close().
-  void open(Cluster cluster);
+  void open(ClusterParts cluster);
   // Lets open calls fail with system_shutting_down.
   void close();
 

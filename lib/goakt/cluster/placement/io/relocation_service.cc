@@ -38,10 +38,12 @@ std::string describe_failures(const std::vector<wire::NotRelocated>& failures) {
 
 }  // namespace
 
-RelocationService::RelocationService(ActorSystem& system, Executor bulk, Cluster cluster)
+RelocationService::RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster,
+                                     Partitioning partitioning)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
+      partitioning_(std::move(partitioning)),
       relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store,
                                              *cluster_.client, relocator_options())) {}
 
@@ -58,7 +60,7 @@ RelocatorOptions RelocationService::relocator_options() {
   options.trusts_gossip = cluster_.resolver != nullptr;
   options.max_batch_bytes = cluster_.client->max_batch_bytes();
   options.departed_go_nodes = cluster_.departed_go_nodes;
-  options.partitioning = cluster_.partitioning;
+  options.partitioning = partitioning_;
   options.singletons = cluster_.singletons;
   options.activate_grain = [this](const GrainId& id) {
     RemoteAccess(system_).tell(id, Message::make<ActivateGrain>(), {});
@@ -87,7 +89,7 @@ RelocatorOptions RelocationService::relocator_options() {
     last_loss_ = clock_.wall();
     lost_partitions_ += lost;
     cluster_.on_event("partitions.lost", "",
-                      std::to_string(lost) + " of " + std::to_string(cluster_.partitioning.count) +
+                      std::to_string(lost) + " of " + std::to_string(partitioning_.count) +
                           " partitions have lost all copies");
   };
   return options;

@@ -3,8 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/executor.h"
 #include "goakt/base/export.h"
-#include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocator_status.h"
@@ -12,56 +12,25 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
-#include <string_view>
 
 namespace goakt {
 class ActorSystem;
 class Pid;
 }  // namespace goakt
 
-namespace goakt::remoting {
-class Client;
-}
-
 namespace goakt::cluster {
 
-class ActorDirectory;
-class DepartedGoNodes;
-class MemberList;
-class MemberStates;
 class Relocator;
-class SharedRules;
-class SplitBrainResolver;
 struct RelocatorOptions;
 
 // Runs the Relocator of a node, and publishes what it does. Thread-safe.
 class GOAKT_API RelocationService {
  public:
-  struct Cluster {
-    std::shared_ptr<const MemberList> membership;
-    std::shared_ptr<remoting::Client> client;
-    // Has the names of the actors.
-    std::shared_ptr<Store> store;
-    // Set if the store is the distributed map. See RelocatorOptions::trusts_gossip.
-    std::shared_ptr<const SplitBrainResolver> resolver;
-    std::shared_ptr<ActorDirectory> directory;
-    std::shared_ptr<const MemberStates> states;
-    std::shared_ptr<const SharedRules> rules;
-    std::shared_ptr<DepartedGoNodes> departed_go_nodes;
-    Partitioning partitioning;
-    std::shared_ptr<KnownSingletons> singletons;
-    Logger log;
-    // Called for "actor.relocated" with the name and the new node, for "relocation.finished"
-    // with the node that has left and the numbers, and for "partitions.lost". The other events are
-    // on the system's stream, except for "actor.quarantined", which has the name and the reason.
-    std::function<void(std::string_view type, std::string subject, std::string text)> on_event;
-  };
-
   // `system` must outlive it. `bulk` runs the relocator.
-  RelocationService(ActorSystem& system, Executor bulk, Cluster cluster);
+  RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster,
+                    Partitioning partitioning);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.
@@ -101,7 +70,8 @@ class GOAKT_API RelocationService {
 
   ActorSystem& system_;
   Clock& clock_;
-  const Cluster cluster_;
+  const ClusterParts cluster_;
+  const Partitioning partitioning_;
   std::atomic<std::uint64_t> relocated_{0};
   std::atomic<std::uint64_t> failed_{0};
   std::atomic<std::uint64_t> lost_partitions_{0};

@@ -1,0 +1,47 @@
+#pragma once
+
+#include "goakt/base/log.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::cluster {
+
+class ActorDirectory;
+class DepartedGoNodes;
+class KnownSingletons;
+class MemberList;
+class MemberStates;
+class Registry;
+class SharedRules;
+class SplitBrainResolver;
+class Store;
+
+// What the placers, the mover and the relocator of a member work with. In a cluster without a
+// registry, only the first two are set.
+struct ClusterParts {
+  std::shared_ptr<const MemberList> membership;
+  std::shared_ptr<remoting::Client> client;
+  std::shared_ptr<Store> store = {};
+  std::shared_ptr<Registry> registry = {};
+  std::shared_ptr<ActorDirectory> directory = {};
+  std::shared_ptr<const MemberStates> states = {};
+  std::shared_ptr<const SharedRules> rules = {};
+  std::shared_ptr<KnownSingletons> singletons = {};
+  std::shared_ptr<DepartedGoNodes> departed_go_nodes = {};
+  // Set if the store is the distributed map.
+  std::shared_ptr<const SplitBrainResolver> resolver = {};
+  Logger log = {};
+  // Gets events for operators, such as "actor.moved", on any thread. The subject is an actor or a
+  // node.
+  std::function<void(std::string_view type, std::string subject, std::string text)> on_event =
+      [](auto&&...) {};
+};
+
+}  // namespace goakt::cluster
