@@ -3,6 +3,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
+#include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/testkit/testkit.h"
 
@@ -27,7 +28,7 @@ struct TestRun {
   };
 
   // Also seeds what the runtime draws on this thread, such as the delays between tries.
-  explicit TestRun(std::uint64_t chosen_seed);
+  GOAKT_API explicit TestRun(std::uint64_t chosen_seed);
 
   // Returns the text of a TestFailure: `text`, the line and the seed.
   std::string describe(std::string text, TestLine at) const;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/kinds.h"
@@ -56,7 +57,7 @@ std::string address_of(Machine machine);
 //
 // It must exist until the world is closed: events refer to it, and the test may keep its handles.
 // The functions that return a Status run the world while they wait.
-class Process {
+class GOAKT_API Process {
  public:
   // `site` must outlive it.
   Process(Site& site, Machine machine);

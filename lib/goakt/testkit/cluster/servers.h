@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/state/engine.h"
 #include "goakt/state/pool.h"
@@ -17,7 +18,7 @@ namespace goakt::testkit {
 class Servers {
  public:
   // `world` must outlive it. `clock` is that of the world.
-  Servers(World& world, const std::shared_ptr<FakeClock>& clock);
+  GOAKT_API Servers(World& world, const std::shared_ptr<FakeClock>& clock);
   Servers(const Servers&) = delete;
   Servers& operator=(const Servers&) = delete;
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/random.h"
 #include "goakt/net/function.h"
 
@@ -51,7 +52,7 @@ class ConnectionFaults {
 
 // Runs the turns of several seeded actor systems, and the events between them, on one clock. The
 // seed decides which of those that are due comes next. Turns take no time.
-class World {
+class GOAKT_API World {
  public:
   using Task = net::Function<void()>;
 
