@@ -355,9 +355,11 @@ void ClusterServices::start_placement() {
 // -- While it runs
 
 Result<Pid> ClusterServices::resolve(std::string_view name, Duration timeout) const {
-  auto found = begin_call<Pid>([&](auto done) { directory_->resolve(name, std::move(done)); });
-  if (found.wait_for(timeout) != std::future_status::ready) return fail(ErrorCode::request_timeout);
-  return found.get();
+  // The callback may be dropped if the node stops, which would break a promise.
+  const auto begin = [&](std::function<void(Result<Pid>)> done) {
+    directory_->resolve(name, std::move(done));
+  };
+  return coro::block_on([&] { return coro::Strand::current().call<Pid>(begin); }, timeout);
 }
 
 std::vector<Pid> ClusterServices::singletons() const {
