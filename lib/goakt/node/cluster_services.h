@@ -93,8 +93,8 @@ class GOAKT_API ClusterServices {
   // nodes. Read the rules and the states of the members first.
   void start_placement();
 
-  // Passes on what others must know or run before the actors stop. Blocks
-  // without running a seeded system.
+  // Passes on what others must know or run before the actors stop. Blocks, and must not be called
+  // on a seeded system.
   void hand_over();
   // Stops the actor system, releases all names and ends the lease, so that other nodes can start
   // the actors again. Waits a few seconds for the store; names that it has not released then become

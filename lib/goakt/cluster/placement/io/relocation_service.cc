@@ -7,6 +7,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/pending_call.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
