@@ -196,13 +196,17 @@ bool needs_directory(const Result<Pid>& local) {
 
 }  // namespace
 
-Result<Pid> ReceiveContext::resolve(std::string_view name) const {
-  Directory* const directory = cell_of(*this).system->ports.directory.get();
-  if (directory == nullptr) return system().actor_of(name);
-  auto local = find_actor(system(), name, NameMatch::exact, ActorScope::user);
+Result<Pid> internal::receiver_by_name(const ActorSystem& system, std::string_view name) {
+  Directory* const directory = system.internals().ports.directory.get();
+  if (directory == nullptr) return system.actor_of(name);
+  auto local = find_actor(system, name, NameMatch::exact, ActorScope::user);
   if (!needs_directory(local)) return local;
   if (local) return directory->handle_of(local->name()).value_or(*local);
   return directory->handle_of(name);
+}
+
+Result<Pid> ReceiveContext::resolve(std::string_view name) const {
+  return internal::receiver_by_name(system(), name);
 }
 
 Pid ReceiveContext::find(std::string_view name) const {

@@ -1,12 +1,12 @@
 #include "goakt/actor/internal/callback_asks.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
-#include "goakt/actor/lookup.h"
 #include "goakt/actor/remote.h"
+#include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
 
@@ -76,15 +76,6 @@ class CallbackAsk final : public RemoteAskHandler {
   std::uint64_t& started_;
   std::uint64_t origin_ = 0;
 };
-
-// As ActorSystem::actor_of, but never blocks.
-Result<Pid> receiver_by_name(const ActorSystem& system, std::string_view name) {
-  Directory* const directory = system.internals().ports.directory.get();
-  if (directory == nullptr) return system.actor_of(name);
-  auto local = find_actor(system, name, NameMatch::exact, ActorScope::user);
-  if (local || !local.error().is(ErrorCode::actor_not_found)) return local;
-  return directory->handle_of(name);
-}
 
 }  // namespace
 

@@ -33,6 +33,9 @@ void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
 // mailbox that blocks its senders takes the message beyond its capacity, within a limit.
 void deliver_held(System& system, const Pid& to, Message message);
 
+// As ActorSystem::actor_of, but never blocks, and its messages follow those of deliver_by_name().
+Result<Pid> receiver_by_name(const ActorSystem& system, std::string_view name);
+
 // As deliver_or_dead_letter(), for the actor of that name, on any node of the cluster.
 void deliver_by_name(ActorSystem& system, std::string_view name, Message message);
 
