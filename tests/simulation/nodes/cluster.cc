@@ -156,16 +156,18 @@ void Cluster::start_node(Machine node) {
   nodes_[node] = &process;
   for (Process* other : nodes_)
     if (other != nullptr && other->is_up()) other->update_members();
+  const auto report = [this, node](const goakt::Deadletter& letter) {
+    if (letter.type == kTellType || letter.type == goakt::message_type<Tell>().name)
+      ledger_.on_dead_letter(node, name_in(letter.sender), name_in(letter.receiver), letter.reason);
+  };
+  // A node accepts messages while it waits for its session.
+  for (const goakt::Deadletter& letter : process.kit().dead_letters()) report(letter);
   // A filter sees each event at once.
-  const auto report = [this, node](const goakt::Event& event) {
-    const auto* letter = std::get_if<goakt::Deadletter>(&event);
-    if (letter != nullptr &&
-        (letter->type == kTellType || letter->type == goakt::message_type<Tell>().name))
-      ledger_.on_dead_letter(node, name_in(letter->sender), name_in(letter->receiver),
-                             letter->reason);
+  const auto filter = [report](const goakt::Event& event) {
+    if (const auto* letter = std::get_if<goakt::Deadletter>(&event)) report(*letter);
     return false;
   };
-  static_cast<void>(process.kit().system().subscribe({.filter = report}));
+  static_cast<void>(process.kit().system().subscribe({.filter = filter}));
 }
 
 Cluster::Actor Cluster::spawn(Machine node, const std::string& name, const std::string& kind) {

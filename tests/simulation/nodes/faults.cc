@@ -136,10 +136,11 @@ bool Faults::have_separated(Machine a, Machine b) const {
   });
 }
 
-TimePoint Faults::recovery_without(Machine node) const {
+TimePoint Faults::recovery_of_links(std::optional<Machine> except) const {
   TimePoint last = TimePoint::min();
   for (const Fault& fault : faults_)
-    if (fault.node != node && fault.peer != node) last = std::max(last, fault.recovery());
+    if (!is_of_node(fault) && fault.node != except && fault.peer != except)
+      last = std::max(last, fault.recovery());
   return last;
 }
 

@@ -64,8 +64,8 @@ class Faults final : public goakt::testkit::ConnectionFaults {
   bool disturb(Machine a, Machine b, TimePoint from, TimePoint until) const;
   // Returns true if a fault that has begun by now can make one of the nodes declare the other dead.
   bool have_separated(Machine a, Machine b) const;
-  // Returns the time by which the links between all nodes but that one have recovered.
-  TimePoint recovery_without(Machine node) const;
+  // Returns the time by which all links have recovered, apart from those of `except`.
+  TimePoint recovery_of_links(std::optional<Machine> except) const;
 
   void print(std::ostream& out, TimePoint start) const;
 

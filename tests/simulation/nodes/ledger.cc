@@ -97,16 +97,20 @@ void Ledger::check_failover() {
   const std::optional<Fault> fault = faults_.of_node();
   if (!fault) return;
   // A leader that could not reach a node tries again after a pause.
-  const TimePoint limit =
-      std::max(fault->begin + kFailoverTime, faults_.recovery_without(fault->node) + 5s);
-  if (limit >= fault->end) return;
+  const auto limit_without = [&](std::optional<Machine> node) {
+    return std::max(fault->begin + kFailoverTime, faults_.recovery_of_links(node) + 5s);
+  };
+  const bool lasts = limit_without(fault->node) < fault->end;
+  // After other faults, the node may keep its actors.
+  if (!lasts && fault->kind != Fault::Kind::crash) return;
+  const TimePoint limit = limit_without(lasts ? std::optional(fault->node) : std::nullopt);
   for (const auto& [name, incarnations] : actors_) {
     if (!is_relocatable(name) || incarnations.front().node != fault->node) continue;
-    if (incarnations.size() > 1 && incarnations[1].started <= limit)
+    if (incarnations.size() == 1 || incarnations[1].started > limit)
+      violate("failover",
+              name + " has not started again by " + std::to_string((limit - start_) / 1ms) + " ms");
+    else if (lasts)
       count(Situation::failover);
-    else
-      violate("failover", name + " has not started on another node by " +
-                              std::to_string((limit - start_) / 1ms) + " ms");
   }
 }
 
@@ -211,7 +215,9 @@ void Ledger::check_service(Id id) {
   while (incarnations[current].started > sent.time) --current;
   const Incarnation& actor = incarnations[current];
   const TimePoint limit = sent.time + kServiceTime;
-  if (flow.handle.value_or(current) != current ||
+  // The time until an actor starts again is a matter of check_failover().
+  if (actor.crashed.value_or(TimePoint::max()) <= limit ||
+      flow.handle.value_or(current) != current ||
       (current > 0 && sent.time < actor.started + kRerouteTime) ||
       faults_.disturb(flow.from, actor.node, sent.time, limit))
     return;

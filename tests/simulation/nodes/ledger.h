@@ -32,6 +32,7 @@ inline constexpr std::size_t kCapacity = 4;
 //   within
 //               kServiceTime, whatever happens to other mailboxes, links and nodes.
 //   failover    While a node is down or has lost the store, the others take over its actors.
+//               Those of a crashed node start again in the same time even if the node comes back.
 //   terminated  A watcher gets exactly one Terminated for an actor that has ended. Unless their
 //   nodes
 //               were separated, it comes after the end, and after the actor's earlier tells.
