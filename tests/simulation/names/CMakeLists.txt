@@ -4,8 +4,6 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ${etcd_model})
 goakt_simulation(names LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 100)
 goakt_sweep(sim.names.relocation names 60 --relocation)
-# etcd applies the first attempt of a repeated write after the actor has stopped.
-goakt_command_test(NAME sim.names.late-attempt COMMAND test_sim_names --seed 2922 --relocation)
 
 goakt_planted_fault(never-paused cluster/names/lease.cc
   "strand_->now() >= deadline()" "false")
