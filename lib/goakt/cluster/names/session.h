@@ -124,8 +124,8 @@ class GOAKT_API Session {
   coro::Task<> identify_store(NodeSession session);
   // Returns the identity of the store, which it writes if it is time.
   coro::Task<std::optional<std::string>> find_identity(NodeSession session);
-  // Returns true if all members have a session, and none of them has known another store.
   coro::Task<std::optional<std::string>> write_identity(NodeSession session);
+  // Returns true if all members have a session, and none of them has known another store.
   coro::Task<bool> is_new_cluster();
   void open_store(std::string identity);
   void register_names(bool is_disputed);
