@@ -144,7 +144,7 @@ void Node::spawn(const std::string& name) {
           [name] { throw Violation("spawn", name + " is refused because it exists"); });
   };
   ++open_spawns_;
-  spawns_->serve<void>(finish, [&] { return spawn_actor(*spawns_, environment, actor); });
+  spawns_->serve<void>(finish, [&] { return spawn_actor(environment, actor); });
 }
 
 void Node::spawn_here(const std::string& name) {

@@ -41,8 +41,7 @@ struct GoNode final : wire::Caller {
   // Returns the requests with which the actor has been started.
   std::string start(const std::string& record, bool may_run_elsewhere = true) {
     CHECK(coro::block_on([&] {
-      return spawn_on_go_node(coro::Strand::current(), *this, "go:1", record, may_run_elsewhere,
-                              std::chrono::seconds(1));
+      return spawn_on_go_node(*this, "go:1", record, may_run_elsewhere, std::chrono::seconds(1));
     }));
     return std::exchange(requests, {});
   }

@@ -11,8 +11,9 @@
 
 namespace goakt::cluster {
 
-coro::Task<Status> spawn_on_go_node(coro::Strand& strand, wire::Caller& peers, NodeAddress node,
-                                    std::string record, bool may_run_elsewhere, Duration timeout) {
+coro::Task<Status> spawn_on_go_node(wire::Caller& peers, NodeAddress node, std::string record,
+                                    bool may_run_elsewhere, Duration timeout) {
+  coro::Strand& strand = coro::Strand::current();
   internalpb::Actor actor;
   actor.ParseFromString(record);
   if (actor.has_singleton() && may_run_elsewhere) {
@@ -39,8 +40,9 @@ coro::Task<Status> spawn_on_go_node(coro::Strand& strand, wire::Caller& peers, N
   co_return co_await response;
 }
 
-coro::Task<Result<std::vector<Address>>> list_go_actors(coro::Strand& strand, wire::Caller& peers,
-                                                        NodeAddress node, Duration timeout) {
+coro::Task<Result<std::vector<Address>>> list_go_actors(wire::Caller& peers, NodeAddress node,
+                                                        Duration timeout) {
+  coro::Strand& strand = coro::Strand::current();
   const std::array<std::string_view, 2> parents{names::kSingletonManager, names::kUserGuardian};
   std::vector<Address> actors;
   for (const std::string_view parent : parents) {
@@ -55,8 +57,7 @@ coro::Task<Result<std::vector<Address>>> list_go_actors(coro::Strand& strand, wi
 
 Result<std::vector<Address>> await_go_actors(wire::Caller& peers, const NodeAddress& node,
                                              Duration timeout) {
-  return coro::block_on(
-      [&] { return list_go_actors(coro::Strand::current(), peers, node, timeout); });
+  return coro::block_on([&] { return list_go_actors(peers, node, timeout); });
 }
 
 }  // namespace goakt::cluster

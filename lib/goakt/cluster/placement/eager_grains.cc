@@ -48,14 +48,14 @@ std::vector<GrainBatch> share_grains(std::vector<StoreEntry> entries,
 }
 
 // Returns the failures of the last target.
-coro::Task<std::vector<wire::NotRelocated>> activate_batch(coro::Strand& strand,
-                                                           wire::Caller& peers, GrainBatch batch) {
+coro::Task<std::vector<wire::NotRelocated>> activate_batch(wire::Caller& peers, GrainBatch batch) {
   std::vector<wire::NotRelocated> failures;
   for (const NodeAddress& target : batch.targets) {
     if (batch.records.empty()) break;
     wire::Relocate request{batch.departed.text()};
     for (const auto& [id, record] : batch.records) request.grains.push_back(record);
-    auto response = peers.call(target, std::move(request), kRelocationStartTimeout).on(strand);
+    auto response =
+        peers.call(target, std::move(request), kRelocationStartTimeout).on(coro::Strand::current());
     auto answer = co_await response;
     failures.clear();
     if (answer)
@@ -73,8 +73,7 @@ coro::Task<std::vector<wire::NotRelocated>> activate_batch(coro::Strand& strand,
 
 }  // namespace
 
-coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(coro::Strand& strand,
-                                                                  wire::Caller& peers,
+coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(wire::Caller& peers,
                                                                   std::vector<StoreEntry> entries,
                                                                   std::vector<NodeAddress> go_nodes,
                                                                   std::size_t max_batch_bytes) {
@@ -82,7 +81,7 @@ coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(coro::Strand& 
   // One after another, so that no request times out while it waits for the others.
   auto batches = share_grains(std::move(entries), std::move(go_nodes), max_batch_bytes);
   for (GrainBatch& batch : batches) {
-    auto refused = co_await activate_batch(strand, peers, std::move(batch));
+    auto refused = co_await activate_batch(peers, std::move(batch));
     failures.insert(failures.end(), refused.begin(), refused.end());
   }
   co_return std::move(failures);

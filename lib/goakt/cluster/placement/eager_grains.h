@@ -17,8 +17,7 @@ namespace goakt::cluster {
 //
 // GoAkt replaces the record of each grain, or removes it if the activation fails. Therefore only
 // grains whose requests have not arrived remain released.
-coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(coro::Strand& strand,
-                                                                  wire::Caller& peers,
+coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(wire::Caller& peers,
                                                                   std::vector<StoreEntry> entries,
                                                                   std::vector<NodeAddress> go_nodes,
                                                                   std::size_t max_batch_bytes);

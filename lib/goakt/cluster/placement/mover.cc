@@ -239,7 +239,7 @@ coro::Task<Status> Mover::transfer(BatchPtr batch, const MovingName& moving,
   if (!batch->target.is_goaktd) {
     auto start =
         start_on_go_node(store_, name, moving.encoded,
-                         spawn_on_go_node(*strand_, peers_, batch->node(), moving.encoded,
+                         spawn_on_go_node(peers_, batch->node(), moving.encoded,
                                           /*may_run_elsewhere=*/false, batch->start_timeout));
     co_return co_await start;
   }

@@ -259,7 +259,7 @@ coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
                                         std::vector<NodeAddress> go_nodes) {
   is_activating_grains_ = true;
   const auto failures = co_await activate_eager_grains(
-      *strand_, peers_, std::move(grains), std::move(go_nodes), options_.max_batch_bytes);
+      peers_, std::move(grains), std::move(go_nodes), options_.max_batch_bytes);
   is_activating_grains_ = false;
   for (const auto& [id, reason] : failures)
     options_.log.warn("an eager grain of a node that has left could not be activated",
@@ -280,7 +280,7 @@ coro::Task<> Relocator::clear_grains() {
 coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {
   std::vector<coro::Pending<Result<std::vector<Address>>>> lists;
   for (const NodeAddress& node : present_go_nodes())
-    lists.push_back(strand_->spawn(list_go_actors(*strand_, peers_, node, kSurveyTimeout)));
+    lists.push_back(strand_->spawn(list_go_actors(peers_, node, kSurveyTimeout)));
   if (lists.empty()) co_return Status();
   // A node that does not respond is asked again with the next read.
   std::vector<Address> running;
@@ -299,7 +299,7 @@ coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& record
 coro::Task<> Relocator::start_missing() {
   std::vector<Host> targets;
   if (relocation_.is_due()) {
-    auto hosts = co_await survey_hosts(*strand_, peers_, view_.members, kRelocationSurveyTimeout);
+    auto hosts = co_await survey_hosts(peers_, view_.members, kRelocationSurveyTimeout);
     targets = *std::move(hosts);
   }
   // Without targets, the actors remain due.
@@ -335,7 +335,7 @@ coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_go_node(
   for (std::size_t i = 0; i < batch.names.size(); ++i)
     starts.push_back(strand_->spawn(relocate_to_go_node(
         store_, batch.names[i], batch.records[i],
-        spawn_on_go_node(*strand_, peers_, batch.target, batch.records[i],
+        spawn_on_go_node(peers_, batch.target, batch.records[i],
                          /*may_run_elsewhere=*/true, kRelocationStartTimeout))));
   std::vector<wire::NotRelocated> failures;
   for (std::size_t i = 0; i < starts.size(); ++i) {

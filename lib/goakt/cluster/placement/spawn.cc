@@ -193,9 +193,9 @@ class Spawn {
 
 }  // namespace
 
-coro::Task<Status> spawn_actor(coro::Strand& strand, SpawnEnvironment environment, NewActor actor) {
+coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor) {
   GOAKT_ASSERT(environment.store != nullptr || !actor.is_singleton);
-  Spawn spawn(strand, environment, actor);
+  Spawn spawn(coro::Strand::current(), environment, actor);
   co_return co_await spawn.run();
 }
 

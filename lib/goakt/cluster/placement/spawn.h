@@ -50,7 +50,7 @@ struct SpawnEnvironment {
 // Chooses the members that may run the actor, and tries one after the other while they certainly
 // have not started it. A singleton waits for the oldest member instead. Errors: peer_not_found,
 // no_eligible_node, and that of the last attempt.
-coro::Task<Status> spawn_actor(coro::Strand& strand, SpawnEnvironment environment, NewActor actor);
+coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor);
 
 // Returns those of `members` that the actor's options allow and that are in service. Errors:
 // peer_not_found, no_eligible_node.

@@ -8,8 +8,8 @@ namespace goakt::cluster {
 
 namespace {
 
-coro::Task<Result<Host>> survey_host(coro::Strand& strand, wire::Caller& peers, Host host,
-                                     Duration timeout) {
+coro::Task<Result<Host>> survey_host(wire::Caller& peers, Host host, Duration timeout) {
+  coro::Strand& strand = coro::Strand::current();
   const NodeAddress& node = host.status.remoting;
   auto load = peers.call(node, wire::GetLoad(), timeout).on(strand);
   auto kinds = peers.call(node, wire::GetKinds(), timeout).on(strand);
@@ -32,13 +32,13 @@ std::optional<Duration> duty_delay(const std::vector<KnownMember>& members) {
   return std::nullopt;
 }
 
-coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, wire::Caller& peers,
+coro::Task<Result<std::vector<Host>>> survey_hosts(wire::Caller& peers,
                                                    std::vector<KnownMember> members,
                                                    Duration timeout) {
   std::vector<coro::Pending<Result<Host>>> answers;
   for (const KnownMember& member : members)
     if (member.is_working() && member.host.is_active())
-      answers.push_back(strand.spawn(survey_host(strand, peers, member.host, timeout)));
+      answers.push_back(coro::Strand::current().spawn(survey_host(peers, member.host, timeout)));
   std::vector<Host> hosts;
   for (auto& answer : answers)
     if (auto host = co_await answer) hosts.push_back(*std::move(host));

@@ -36,7 +36,7 @@ GOAKT_API std::optional<Duration> duty_delay(const std::vector<KnownMember>& mem
 
 // Asks the active members that are working for their kinds and loads, and returns those that
 // respond in time, in the order of `members`. Does not fail.
-coro::Task<Result<std::vector<Host>>> survey_hosts(coro::Strand& strand, wire::Caller& peers,
+coro::Task<Result<std::vector<Host>>> survey_hosts(wire::Caller& peers,
                                                    std::vector<KnownMember> members,
                                                    Duration timeout);
 

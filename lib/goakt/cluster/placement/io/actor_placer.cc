@@ -151,9 +151,8 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .start = start,
       .use_existing = [&](const Address& address) { return keep(client.pid_of(address)); },
       .wait = [this](Duration delay, const wire::Callback<void>& done) { done(wait(delay)); }};
-  GOAKT_CHECK(run_spawn(client.runtime(), [&] {
-    return spawn_actor(coro::Strand::current(), environment, new_actor(name, kind, options));
-  }));
+  GOAKT_CHECK(run_spawn(client.runtime(),
+                        [&] { return spawn_actor(environment, new_actor(name, kind, options)); }));
   return result;
 }
 

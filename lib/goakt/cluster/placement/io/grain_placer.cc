@@ -226,7 +226,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
             },
         .use_existing = nullptr,
         .wait = nullptr};
-    Status placed = co_await spawn_actor(*strand, std::move(environment), std::move(grain));
+    Status placed = co_await spawn_actor(std::move(environment), std::move(grain));
     // Members that are out of service refuse in any case, but their errors tell whether the kind
     // exists.
     for (const KnownMember& member : members)

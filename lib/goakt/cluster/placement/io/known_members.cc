@@ -25,8 +25,7 @@ std::vector<KnownMember> known_members(const MemberList& membership, const Membe
 
 std::vector<Host> await_survey(wire::Caller& peers, std::vector<KnownMember> members,
                                Duration timeout) {
-  return *coro::block_on(
-      [&] { return survey_hosts(coro::Strand::current(), peers, std::move(members), timeout); });
+  return *coro::block_on([&] { return survey_hosts(peers, std::move(members), timeout); });
 }
 
 }  // namespace goakt::cluster

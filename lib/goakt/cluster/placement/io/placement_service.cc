@@ -82,8 +82,7 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
 
   const auto spawn_on = [&](const NodeMeta& node) {
     return coro::block_on([&] {
-      return spawn_on_go_node(coro::Strand::current(), cluster.client, node.remoting_address(),
-                              entries[0].value,
+      return spawn_on_go_node(cluster.client, node.remoting_address(), entries[0].value,
                               /*may_run_elsewhere=*/false, kDelegationTimeout);
     });
   };
