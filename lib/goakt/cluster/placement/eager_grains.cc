@@ -73,13 +73,11 @@ coro::Task<std::vector<wire::NotRelocated>> activate_batch(wire::Caller& peers, 
 
 }  // namespace
 
-coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(wire::Caller& peers,
-                                                                  std::vector<StoreEntry> entries,
-                                                                  std::vector<NodeAddress> go_nodes,
-                                                                  std::size_t max_batch_bytes) {
+coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(
+    wire::Caller& peers, std::vector<StoreEntry> entries, std::vector<NodeAddress> go_nodes) {
   std::vector<wire::NotRelocated> failures;
   // One after another, so that no request times out while it waits for the others.
-  auto batches = share_grains(std::move(entries), std::move(go_nodes), max_batch_bytes);
+  auto batches = share_grains(std::move(entries), std::move(go_nodes), peers.max_batch_bytes());
   for (GrainBatch& batch : batches) {
     auto refused = co_await activate_batch(peers, std::move(batch));
     failures.insert(failures.end(), refused.begin(), refused.end());

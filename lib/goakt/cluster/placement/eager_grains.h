@@ -5,21 +5,18 @@
 #include "goakt/cluster/store/store.h"
 #include "goakt/wire/member_requests.h"
 
-#include <cstddef>
 #include <vector>
 
 namespace goakt::cluster {
 
 // Lets `go_nodes`, which must not be empty, activate the grains in `entries` that DepartedGoNodes
-// has released. Each node gets an equal share, in requests of at most `max_batch_bytes`. A node
-// does not tell its kinds of grains, so a grain that fails is offered to each of the others.
+// has released. Each node gets an equal share, in requests that `peers` can send. A node does not
+// tell its kinds of grains, so a grain that fails is offered to each of the others.
 // Returns the grains that all have refused.
 //
 // GoAkt replaces the record of each grain, or removes it if the activation fails. Therefore only
 // grains whose requests have not arrived remain released.
-coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(wire::Caller& peers,
-                                                                  std::vector<StoreEntry> entries,
-                                                                  std::vector<NodeAddress> go_nodes,
-                                                                  std::size_t max_batch_bytes);
+coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(
+    wire::Caller& peers, std::vector<StoreEntry> entries, std::vector<NodeAddress> go_nodes);
 
 }  // namespace goakt::cluster

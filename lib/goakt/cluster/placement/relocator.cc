@@ -22,7 +22,7 @@ Relocator::Relocator(Clock& clock, Executor post, Store& store, wire::Caller& pe
       reporter_(*strand_, peers_, *options_.singletons, options_.log),
       recovery_(store_, options_.partitioning, *options_.singletons,
                 std::bind_front(&Relocator::report_loss, this)),
-      relocation_(options_.max_batch_bytes),
+      relocation_(peers.max_batch_bytes()),
       wakeup_(*strand_),
       looked_at_(clock.now()) {
   strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
@@ -258,8 +258,8 @@ coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) 
 coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
                                         std::vector<NodeAddress> go_nodes) {
   is_activating_grains_ = true;
-  const auto failures = co_await activate_eager_grains(
-      peers_, std::move(grains), std::move(go_nodes), options_.max_batch_bytes);
+  const auto failures =
+      co_await activate_eager_grains(peers_, std::move(grains), std::move(go_nodes));
   is_activating_grains_ = false;
   for (const auto& [id, reason] : failures)
     options_.log.warn("an eager grain of a node that has left could not be activated",

@@ -41,7 +41,6 @@ struct RelocatorOptions {
   // Ends the session of a node that gossip has declared dead, which requires the split-brain
   // resolver. Otherwise only its lease decides: even a refused connection may be a firewall.
   bool trusts_gossip = false;
-  std::size_t max_batch_bytes = Relocation::kMaxBatchBytes;
   // Has what GoAkt nodes have sent before they left.
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
   // These two are for a store that can lose partitions.

@@ -59,7 +59,6 @@ RelocatorOptions RelocationService::relocator_options() {
   };
   options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
   options.trusts_gossip = cluster_.resolver != nullptr;
-  options.max_batch_bytes = cluster_.client->max_batch_bytes();
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.partitioning = partitioning_;
   options.singletons = cluster_.singletons;
