@@ -28,4 +28,14 @@ class FirstResult {
   std::function<void(Result<T>)> done_;
 };
 
+// The same for an operation whose callbacks are dropped when the node stops. If it is destroyed
+// without a result, it reports system_shutting_down.
+template <class T>
+class CertainResult final : public FirstResult<T> {
+ public:
+  using FirstResult<T>::FirstResult;
+
+  ~CertainResult() { this->report(fail(ErrorCode::system_shutting_down)); }
+};
+
 }  // namespace goakt

@@ -89,13 +89,6 @@ coro::Task<Result<SearchResult>> ask_endpoints(std::shared_ptr<EndpointSearch> s
                                              search->last_problem);
 }
 
-// A system that stops drops its timers, and with them the strand of a search.
-struct SearchCallback : FirstResult<SearchResult> {
-  using FirstResult::FirstResult;
-
-  ~SearchCallback() { report(fail(ErrorCode::system_shutting_down)); }
-};
-
 }  // namespace
 
 void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
@@ -108,9 +101,11 @@ void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Reco
   const auto strand = std::make_shared<coro::Strand>(SystemClock::instance(), timers.inlined());
   const auto search = std::make_shared<EndpointSearch>(
       EndpointSearch{std::move(client), {std::move(actor), datacenter.id}, coro::Wakeup(*strand)});
-  strand->serve<SearchResult>(
-      std::bind_front(&SearchCallback::report, std::make_shared<SearchCallback>(std::move(done))),
-      [&] { return ask_endpoints(search, std::move(datacenter.endpoints), timeout); });
+  // A system that stops drops its timers, and with them the strand.
+  const auto outcome = std::make_shared<CertainResult<SearchResult>>(std::move(done));
+  strand->serve<SearchResult>(std::bind_front(&FirstResult<SearchResult>::report, outcome), [&] {
+    return ask_endpoints(search, std::move(datacenter.endpoints), timeout);
+  });
 }
 
 }  // namespace goakt::datacenter

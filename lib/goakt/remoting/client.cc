@@ -5,6 +5,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/first_result.h"
+#include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/internal/endpoints.h"
 #include "goakt/remoting/internal/remote_endpoint.h"
 #include "goakt/remoting/internal/response.h"
@@ -24,19 +25,13 @@ ClientOptions complete(ClientOptions options) {
   return options;
 }
 
-// The callback of a request. Only the first result counts. If it is destroyed without one, which
-// happens to all callbacks when the loops stop, it gets the error system_shutting_down.
-// Thread-safe.
-class CallbackCall : FirstResult<std::string> {
- public:
-  using FirstResult::FirstResult;
+using CallOutcome = CertainResult<std::string>;
 
-  ~CallbackCall() { set(fail(ErrorCode::system_shutting_down)); }
-
-  void set(Result<std::string_view> response) {
-    report(std::move(response).map([](std::string_view frame) { return std::string(frame); }));
-  }
-};
+ClientConnection::ResponseHandler report_to(std::shared_ptr<CallOutcome> outcome) {
+  return [outcome = std::move(outcome)](Result<std::string_view> response) {
+    outcome->report(std::move(response).map([](auto frame) { return std::string(frame); }));
+  };
+}
 
 Result<net::Bytes> request_frame(const google::protobuf::MessageLite& request,
                                  std::vector<wire::Header> headers, Duration timeout,
@@ -83,22 +78,19 @@ void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Du
   if (!messages) return call->finish(unexpected(std::move(messages).error()));
   auto frame = request_frame(*messages->request, std::move(messages->headers), timeout, options_);
   if (!frame) return call->finish(unexpected(std::move(frame).error()));
-  const auto pending = std::make_shared<CallbackCall>(
+  const auto pending = std::make_shared<CallOutcome>(
       [call = std::move(call), response = messages->response](const Result<std::string>& received) {
         call->finish(read_response(received, *response));
       });
-  auto on_response = [pending](Result<std::string_view> result) {
-    pending->set(std::move(result));
-  };
   const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
   const auto endpoint = endpoints_->find_or_add(node.host, node.port);
   if (!messages->follows_tells)
-    return endpoint->call(*std::move(frame), deadline, std::move(on_response));
+    return endpoint->call(*std::move(frame), deadline, report_to(pending));
   // A shorter deadline on that connection would close it.
   runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
-    if (const auto late = weak.lock()) late->set(fail(ErrorCode::request_timeout));
+    if (const auto late = weak.lock()) late->report(fail(ErrorCode::request_timeout));
   });
-  endpoint->call_with_tells(*std::move(frame), std::move(on_response));
+  endpoint->call_with_tells(*std::move(frame), report_to(pending));
 }
 
 bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) {
@@ -113,8 +105,7 @@ void Client::send(const std::string& host, std::uint16_t port,
   if (!frame) return done(unexpected(std::move(frame).error()));
   endpoints_->find_or_add(host, port)
       ->call(*std::move(frame), time_after(runtime_.clock().now(), timeout),
-             [pending = std::make_shared<CallbackCall>(std::move(done))](
-                 Result<std::string_view> result) { pending->set(std::move(result)); });
+             report_to(std::make_shared<CallOutcome>(std::move(done))));
 }
 
 std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t port) {
