@@ -6,10 +6,8 @@
 
 namespace goakt {
 
-class TaskThread::Queue final : public TaskQueue {};
-
 TaskThread::TaskThread(const char* name, ThreadRole role)
-    : queue_(std::make_shared<Queue>()), thread_([this, name, role] {
+    : queue_(std::make_shared<TaskQueue>()), thread_([this, name, role] {
         name_thread(name, role);
         while (const auto task = queue_->take()) task();
       }) {}
@@ -19,7 +17,7 @@ TaskThread::~TaskThread() {
 }
 
 Executor TaskThread::executor() const {
-  return std::bind_front(&Queue::add, queue_);
+  return std::bind_front(&TaskQueue::add, queue_);
 }
 
 void TaskThread::stop() {

@@ -8,6 +8,8 @@
 
 namespace goakt {
 
+class TaskQueue;
+
 // The thread of an executor, which several strands can share.
 class TaskThread {
  public:
@@ -25,9 +27,7 @@ class TaskThread {
   void stop();
 
  private:
-  class Queue;
-
-  const std::shared_ptr<Queue> queue_;
+  const std::shared_ptr<TaskQueue> queue_;
   std::thread thread_;
 };
 
