@@ -29,10 +29,10 @@ void append(BrokenLinks& links, const BrokenLinks& more) {
 
 }  // namespace
 
-LinkMonitor::LinkMonitor(Clock& clock, Executor post, Transport& transport,
+LinkMonitor::LinkMonitor(Clock& clock, Executor executor, Transport& transport,
                          LinkMonitorOptions options)
-    : post_(std::move(post)),
-      strand_(std::make_shared<coro::Strand>(clock, post_)),
+    : executor_(std::move(executor)),
+      strand_(std::make_shared<coro::Strand>(clock, executor_)),
       transport_(transport),
       options_(std::move(options)) {
   strand_->after(kLinkInterval, [this] { strand_->start(run()); });
@@ -279,7 +279,7 @@ void LinkMonitor::end_isolation() {
 // -- Joining
 
 void LinkMonitor::join(std::string address, Done done) {
-  post_(Duration::zero(), [this, strand = strand_, address = std::move(address), done] {
+  executor_(Duration::zero(), [this, strand = strand_, address = std::move(address), done] {
     strand->serve<void>(done, [&] { return check_and_join(address); });
   });
 }

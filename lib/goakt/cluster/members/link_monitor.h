@@ -84,7 +84,7 @@ class GOAKT_API LinkMonitor {
     virtual void on_status(const LinkStatus& status) = 0;
   };
 
-  LinkMonitor(Clock& clock, Executor post, Transport& transport, LinkMonitorOptions options);
+  LinkMonitor(Clock& clock, Executor executor, Transport& transport, LinkMonitorOptions options);
   ~LinkMonitor();
 
   // Checks the links to the node at the address and to its members, and joins it if they work. A
@@ -151,7 +151,7 @@ class GOAKT_API LinkMonitor {
   coro::Task<> rejoin(std::string address);
   void add_contact(const LinkNode& node);
 
-  const Executor post_;
+  const Executor executor_;
   const std::shared_ptr<coro::Strand> strand_;
   Transport& transport_;
   const LinkMonitorOptions options_;

@@ -8,10 +8,10 @@
 
 namespace goakt::cluster {
 
-RunClaimer::RunClaimer(Store& store, Clock& clock, Executor post, Logger log)
+RunClaimer::RunClaimer(Store& store, Clock& clock, Executor executor, Logger log)
     : clock_(clock),
       log_(std::move(log)),
-      strand_(std::make_shared<coro::Strand>(clock, std::move(post))),
+      strand_(std::make_shared<coro::Strand>(clock, std::move(executor))),
       store_(store) {}
 
 void RunClaimer::claim(RunClaim run, std::function<void(bool)> done) {

@@ -29,7 +29,7 @@ class GOAKT_API RunClaimer {
   static constexpr std::size_t kMaxWaiting = 65'536;
 
   // `store` must exist until close().
-  RunClaimer(Store& store, Clock& clock, Executor post, Logger log);
+  RunClaimer(Store& store, Clock& clock, Executor executor, Logger log);
 
   ~RunClaimer() { close(); }
 

@@ -72,9 +72,9 @@ struct Mover::Batch {
   coro::Wakeup all_decided;
 };
 
-Mover::Mover(Executor post, Store& store, wire::Caller& peers, Node node)
+Mover::Mover(Executor executor, Store& store, wire::Caller& peers, Node node)
     : node_(std::move(node)),
-      strand_(std::make_shared<coro::Strand>(node_.names->clock, std::move(post))),
+      strand_(std::make_shared<coro::Strand>(node_.names->clock, std::move(executor))),
       store_(store),
       peers_(peers) {}
 

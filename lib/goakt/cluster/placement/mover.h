@@ -65,7 +65,7 @@ class Mover {
   };
 
   // `store` and `peers` must exist until close().
-  Mover(Executor post, Store& store, wire::Caller& peers, Node node);
+  Mover(Executor executor, Store& store, wire::Caller& peers, Node node);
   // Calls close().
   ~Mover();
   Mover(const Mover&) = delete;

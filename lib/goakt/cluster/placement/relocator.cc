@@ -13,9 +13,9 @@
 
 namespace goakt::cluster {
 
-Relocator::Relocator(Clock& clock, Executor post, Store& store, wire::Caller& peers,
+Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::Caller& peers,
                      RelocatorOptions options)
-    : strand_(std::make_shared<coro::Strand>(clock, std::move(post))),
+    : strand_(std::make_shared<coro::Strand>(clock, std::move(executor))),
       store_(store),
       peers_(peers),
       options_(std::move(options)),

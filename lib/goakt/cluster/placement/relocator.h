@@ -85,7 +85,7 @@ struct RelocatorOptions {
 class Relocator {
  public:
   // `store` and `peers` must exist until close().
-  Relocator(Clock& clock, Executor post, Store& store, wire::Caller& peers,
+  Relocator(Clock& clock, Executor executor, Store& store, wire::Caller& peers,
             RelocatorOptions options);
   // Calls close().
   ~Relocator();
