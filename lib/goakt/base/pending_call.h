@@ -8,8 +8,7 @@
 
 namespace goakt {
 
-// Begins an asynchronous call: start(done). get() of the future waits
-// for its result.
+// Begins an asynchronous call: start(done). get() of the future waits for its result.
 template <class T, class Start>
 std::future<Result<T>> begin_call(const Start& start) {
   const auto outcome = std::make_shared<std::promise<Result<T>>>();

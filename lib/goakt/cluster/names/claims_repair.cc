@@ -17,7 +17,7 @@ namespace {
 // More reads at once would make the claims and lookups behind them time out.
 constexpr std::size_t kMaxAuditReads = 256;
 
-// Executor::spawn needs a task with a result.
+// Strand::spawn needs a task with a result.
 coro::Task<bool> until_finished(coro::Task<> task) {
   co_await std::move(task);
   co_return true;

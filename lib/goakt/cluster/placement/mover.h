@@ -49,8 +49,8 @@ class MovableActor {
 
 // Moves running actors of this node to other members, with their snapshots and without losing a
 // message (docs/design/010-live-moves.md). Each actor has a coroutine, move_actor(), which shows
-// the whole protocol. Call move() only in a task of `post`; the functions of Node are called there
-// too.
+// the whole protocol. Call move() only in a task of `executor`; the functions of Node are called
+// there too.
 class Mover {
  public:
   struct Node {

@@ -80,8 +80,8 @@ struct RelocatorOptions {
 // On every node, it also reports the singletons to the other members.
 //
 // One coroutine reads the store and lets Relocation plan. Each request has another one, so a slow
-// start delays no other. They run as tasks of `post`, which take long if there are many records.
-// The member functions are thread-safe.
+// start delays no other. They run as tasks of `executor`, which take long if there are many
+// records. The member functions are thread-safe.
 class Relocator {
  public:
   // `store` and `peers` must exist until close().

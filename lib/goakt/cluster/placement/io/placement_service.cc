@@ -88,7 +88,7 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   };
   Status started = spawn_on(to);
   if (started || spawn_on(from)) return started;
-  // With a session that has ended, the record lets the leader try again.
+  // With a session that has ended, the record lets the member on duty try again.
   if (record->relocatable)
     GOAKT_CHECK(coro::block_on([&] {
       return write_changes(cluster.store,

@@ -20,7 +20,7 @@ struct WaitingActor {
 };
 
 // Lets operators find and change such actors. No node owns their records, so any member can do
-// that in the store, where the leader finds the result. All calls block, and fail with
+// that in the store, where the relocator finds the result. All calls block, and fail with
 // cluster_quorum if the store does not respond. Thread-safe.
 class GOAKT_API WaitingActors {
  public:
