@@ -48,11 +48,10 @@ void Strand::dispatch(std::function<void()> input) {
 
 void Strand::close() {
   const auto self = shared_from_this();
-  if (!run([this] {
-        is_closed_ = true;
-        scope_.close();
-      }))
-    return;
+  run([this] {
+    is_closed_ = true;
+    scope_.close();
+  });
   MutexLock lock(outputs_mutex_);
   while (runner_ != std::thread::id() && runner_ != std::this_thread::get_id())
     outputs_done_.wait(lock);
