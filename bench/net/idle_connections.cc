@@ -20,15 +20,15 @@ namespace {
 
 constexpr std::size_t kConnections = 10'000;
 constexpr std::size_t kFew = 5'000;  // where the limit of open files is low
-constexpr rlim_t kOtherFiles = 500;
 constexpr auto kTooLong = std::chrono::minutes(1);
 
-// As many as the limit of open files allows, which is raised for them.
+// As many as the limit of open files allows, which is raised for them: a listener may use
+// only a part of it.
 std::size_t possible_connections() {
   for (const std::size_t count : {kConnections, kFew}) {
     rlimit files = {};
     ::getrlimit(RLIMIT_NOFILE, &files);
-    files.rlim_cur = std::max(files.rlim_cur, static_cast<rlim_t>(count) + kOtherFiles);
+    files.rlim_cur = std::max(files.rlim_cur, static_cast<rlim_t>(count) * 7 / 4);
     if (files.rlim_cur <= files.rlim_max && ::setrlimit(RLIMIT_NOFILE, &files) == 0) return count;
   }
   give_up(Error(ErrorCode::invalid_argument, "the limit of open files (ulimit -Hn) is too low"));

@@ -1,6 +1,11 @@
 """Tests what a node does when one of its tables is full (docs/operations/limits.md)."""
+import contextlib
+import resource
+import socket
+
 from support.admin import create_actor, metric, post
-from support.cluster import Cluster
+from support.certificates import make_loopback_certificate, tls_flags
+from support.cluster import Cluster, wait_for_members
 
 
 def test_a_full_map_refuses_new_names_until_actors_stop(folder):
@@ -17,3 +22,24 @@ def test_a_full_map_refuses_new_names_until_actors_stop(folder):
         for number in range(5):
             node.ctl("kill", f"actor-{number}", "-y")
         create_actor(node, {"name": "last", "kind": "demo.counter"})
+
+
+def test_connections_without_a_certificate_do_not_keep_members_out(folder):
+    files = 256
+    make_loopback_certificate(folder, "nodes")
+    cluster = Cluster(folder, 2, *tls_flags(folder, "nodes", authority="nodes"))
+    cluster.seeds = cluster.gossip[:1]
+    with contextlib.ExitStack() as stack:
+        node = stack.enter_context(
+            cluster.start(0, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))))
+        node.ready()
+        create_actor(node, {"name": "bystander", "kind": "demo.counter"})
+        for port in (cluster.remoting[0], cluster.gossip[0], cluster.peers[0]):
+            for _ in range(files):
+                stack.enter_context(socket.create_connection((cluster.host, port)))
+        newcomer = stack.enter_context(cluster.start(1))
+        wait_for_members(newcomer.ready(), [cluster.id(0), cluster.id(1)])
+        newcomer.ctl("ask", "bystander", "--int", "1")
+        # The flood ends by itself when the handshakes time out, which must not be what let the member in.
+        assert "Too many open files" not in node.log()
+        assert metric(node, 'goakt_limit_reached_total{limit="inbound_connections",effect="refused"}') >= files

@@ -13,7 +13,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sys/resource.h>
 #include <utility>
 
 namespace goakt::api {
@@ -24,18 +23,10 @@ using admin::Role;
 
 namespace {
 
-// Clients must not use up the descriptors that the cluster and the database need.
-std::size_t connection_limit(const config::Settings& settings) {
-  const auto configured = static_cast<rlim_t>(settings.number("api.max-connections"));
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return configured;
-  return std::min(configured, files.rlim_cur / 2);
-}
-
 httpd::ServerOptions server_options(const config::Settings& settings) {
   httpd::ServerOptions options{.name = "goakt-api",
                                .loops = static_cast<std::size_t>(settings.number("api.threads"))};
-  options.limits.connections = connection_limit(settings);
+  options.limits.connections = static_cast<std::size_t>(settings.number("api.max-connections"));
   options.limits.body = static_cast<std::size_t>(settings.number("api.max-body"));
   options.limits.unfinished =
       std::max(options.limits.unfinished, 2 * options.limits.body * options.loops);

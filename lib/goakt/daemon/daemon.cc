@@ -41,6 +41,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <sys/resource.h>
 #include <thread>
 #include <unistd.h>
 #include <vector>
@@ -315,9 +316,18 @@ void announce(const node::Node& node, const admin::Service& admin, const api::Se
   std::fprintf(stderr, "    goaktctl%s tree\n", with.c_str());
 }
 
+// The soft limit is often 1,024 for the sake of select(), which the node does not use.
+void raise_open_file_limit() {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
 int run_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
              const std::vector<node::SpawnRequest>& actors,
              std::shared_ptr<const node::MessageTypes> types, Clock::time_point begin) {
+  raise_open_file_limit();
   const Signals signals;
   const auto log = NodeLog::open(settings);
   if (!log) return report_error(kIo, log.error(), &settings);

@@ -75,6 +75,7 @@ Server::~Server() {
 Result<std::unique_ptr<Server>> Server::start(net::ServerSocket socket, ServerOptions options,
                                               Admit admit) {
   options.loops = std::max<std::size_t>(options.loops, 1);
+  options.limits.connections = net::connection_limit(options.limits.connections);
   std::unique_ptr<Server> server(
       new Server(std::make_unique<Impl>(std::move(socket), std::move(options), std::move(admit))));
   Impl& impl = *server->impl_;

@@ -1,7 +1,7 @@
 #include "goakt/net/listener.h"
 
-#include "goakt/base/limits.h"
 #include "goakt/net/internal/connection_core.h"
+#include "goakt/net/internal/inbound_slot.h"
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/readiness.h"
 #include "goakt/net/internal/socket.h"
@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
+#include <limits>
+#include <sys/resource.h>
 
 namespace goakt::net {
 
@@ -20,6 +22,12 @@ namespace {
 constexpr int kMaxAcceptedAtOnce = 64;
 constexpr Duration kMinBackoff = std::chrono::milliseconds(5);
 constexpr Duration kMaxBackoff = std::chrono::seconds(1);
+constexpr std::size_t kUnbounded = std::numeric_limits<std::size_t>::max();
+
+std::size_t open_file_limit() {
+  rlimit files{};
+  return ::getrlimit(RLIMIT_NOFILE, &files) == 0 ? files.rlim_cur : kUnbounded;
+}
 
 }  // namespace
 
@@ -36,7 +44,12 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
         failure_(std::move(failure)),
         descriptor_(std::move(descriptor)),
         socket_(*loop),
-        timer_(*loop) {}
+        timer_(*loop) {
+    port->max_own = options.accept_before_handshake ? options.max_connections
+                                                    : connection_limit(options.max_connections);
+    // An operator must get through to a unix socket, which has no port, when the others are full.
+    port->max_total = local.port() == 0 ? kUnbounded : open_file_limit() / 4 * 3;
+  }
 
   void begin() {
     if (loop->is_stopping || is_closed_) return;
@@ -67,18 +80,13 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
 
   const std::shared_ptr<LoopCore> loop;
   const Endpoint local;
-  std::atomic<std::size_t> count = 0;
+  const std::shared_ptr<InboundPort> port = std::make_shared<InboundPort>();
 
  private:
   void accept_all() {
     for (int i = 0; i < kMaxAcceptedAtOnce; ++i) {
       if (is_closed_) return;
-      if (at_limit(Limit::inbound_connections, count >= options_.max_connections)) {
-        is_full_ = true;  // on_connection_closed() continues
-        // A connection may have been closed before the flag was set.
-        if (count < options_.max_connections && is_full_.exchange(false)) continue;
-        return;
-      }
+      if (!InboundSlot::has_room(*port, [weak = weak_from_this()] { resume(weak); })) return;
       Descriptor accepted = accept_from(socket_.number());
       if (accepted.get() >= 0) {
         backoff_ = Duration::zero();
@@ -90,6 +98,10 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
       }
     }
     loop->defer([self = shared_from_this()] { self->accept_all(); });
+  }
+
+  static void resume(const std::weak_ptr<ListenerCore>& weak) {
+    if (const auto self = weak.lock()) self->loop->post([self] { self->accept_all(); });
   }
 
   void accept_backlog() {
@@ -116,35 +128,36 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   }
 
   void distribute(Descriptor accepted) {
-    ++count;
     Loop& target = loops_.next();
-    auto task = [self = shared_from_this(), &target, accepted = std::move(accepted)]() mutable {
-      self->open_connection(target, std::move(accepted));
-    };
-    if (!target.post(std::move(task))) --count;
+    auto slot = InboundSlot::take(port, target.core());
+    target.post([self = shared_from_this(), &target, slot = std::move(slot),
+                 accepted = std::move(accepted)]() mutable {
+      self->open_connection(target, std::move(accepted), std::move(slot));
+    });
   }
 
   // Runs on the loop of the new connection.
-  void open_connection(Loop& target, Descriptor accepted) {
+  void open_connection(Loop& target, Descriptor accepted, std::shared_ptr<InboundSlot> slot) {
     auto core =
         std::make_shared<ConnectionCore>(target.core(), std::move(accepted), options_.connection);
-    core->on_socket_closed([self = shared_from_this()] { self->on_connection_closed(); });
+    slot->connection = core;
+    core->on_socket_closed([held = slot]() mutable { held.reset(); });
+    core->on_peer_heard([weak = std::weak_ptr(slot)] {
+      if (const auto heard = weak.lock()) heard->end_silence();
+    });
     if (options_.accept_before_handshake) {
       core->open(options_.tls.get(), {});
       return accept_(Connection(core), target);
     }
-    core->open(options_.tls.get(), [self = shared_from_this(), core, &target](Status&& opened) {
-      Connection connection(core);
-      if (opened)
-        self->accept_(std::move(connection), target);
-      else if (!std::string_view(opened.error().message()).ends_with(kClosedInHandshake))
-        self->report(opened.error());
-    });
-  }
-
-  void on_connection_closed() {
-    --count;
-    if (is_full_.exchange(false)) loop->post([self = shared_from_this()] { self->accept_all(); });
+    core->open(options_.tls.get(),
+               [self = shared_from_this(), core, slot, &target](Status&& opened) {
+                 Connection connection(core);
+                 if (slot->is_displaced) return;
+                 if (opened)
+                   self->accept_(std::move(connection), target);
+                 else if (!std::string_view(opened.error().message()).ends_with(kClosedInHandshake))
+                   self->report(opened.error());
+               });
   }
 
   void report(const Error& error) {
@@ -160,10 +173,13 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   DeadlineTimer timer_;
   Duration backoff_ = Duration::zero();
   bool is_closed_ = false;
-  std::atomic<bool> is_full_ = false;
 };
 
 }  // namespace internal
+
+std::size_t connection_limit(std::size_t wanted) {
+  return std::min(wanted, internal::open_file_limit() / 5 * 3);
+}
 
 Listener::Listener(std::shared_ptr<internal::ListenerCore> core) : core_(std::move(core)) {}
 
@@ -205,7 +221,7 @@ const Endpoint& Listener::local() const noexcept {
 }
 
 std::size_t Listener::connections() const noexcept {
-  return core_->count;
+  return core_->port->count;
 }
 
 void Listener::close() {

@@ -23,8 +23,8 @@ struct ListenOptions {
   Endpoint endpoint = Endpoint::loopback();  // port 0: the kernel chooses
   bool reuse_port = false;
   int backlog = 1024;
-  // The maximum number of open connections, including those in a TLS handshake. Further clients
-  // wait in the kernel's backlog.
+  // The maximum number of open connections, including those in a TLS handshake. It is lowered to
+  // connection_limit(), unless accept_before_handshake leaves that to the server.
   std::size_t max_connections = 65536;
   std::shared_ptr<TlsContext> tls = nullptr;  // null: no encryption
   ConnectionOptions connection = {};
@@ -33,9 +33,16 @@ struct ListenOptions {
   bool accept_before_handshake = false;
 };
 
+// Returns how many of the wanted connections one listener may have: 60 % of the limit on open
+// files. All listeners together have 75 %, so that outbound connections and files have the rest.
+GOAKT_API std::size_t connection_limit(std::size_t wanted);
+
 // Accepts connections and distributes them over loops. If the process has no descriptors or memory
 // left, it retries after increasing delays of 5 ms to 1 s. Only close() and the end of the loop
 // stop it.
+//
+// At a limit of connections, a new one displaces the oldest that has not finished its TLS handshake
+// or, without TLS, has sent nothing. If there are only a few of those, clients wait in the backlog.
 //
 // A move-only handle. Thread-safe.
 class GOAKT_API Listener {

@@ -18,7 +18,7 @@ using namespace goakt::remoting;
 namespace {
 
 constexpr std::size_t kClients = 10'000;
-constexpr rlim_t kFiles = kClients + 500;
+constexpr rlim_t kFiles = kClients * 7 / 4;  // a listener may use only a part of them
 constexpr std::size_t kBatch =
     500;  // of requests before reading responses; below the listener's backlog
 

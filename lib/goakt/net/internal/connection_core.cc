@@ -159,6 +159,7 @@ void ConnectionCore::handshake() {
   }
   phase_ = Phase::open;
   phase_deadline_.reset();
+  if (!is_plain_) report_heard();
   peer_subject = stream_->peer_subject();
   is_guest = stream_->is_guest();
   loop->defer([opened = std::move(on_opened_)]() mutable {
@@ -207,6 +208,7 @@ void ConnectionCore::read_turn() {
       read_waits_for_ = wait_for_state(result.state);
       return;
     }
+    report_heard();
     read_deadline_.reset();  // set_deadlines() sets it again if the message is still incomplete
     // Input that decompresses to nothing also uses up the budget.
     budget -= std::min(budget, std::max<std::size_t>(result.bytes, 1024));

@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 namespace goakt::net::internal {
 
@@ -37,6 +38,9 @@ class ConnectionCore final : public LoopResource,
 
   // Called once when the socket has been closed.
   void on_socket_closed(Function<void()> closed) { on_socket_closed_ = std::move(closed); }
+
+  // Called once, after the TLS handshake or, without TLS, when the first bytes have been read.
+  void on_peer_heard(Function<void()> heard) { on_peer_heard_ = std::move(heard); }
 
   void start(std::shared_ptr<ConnectionHandler> handler);
   template <class Data>
@@ -104,6 +108,10 @@ class ConnectionCore final : public LoopResource,
   void finish(Status why);
   void report_end();
 
+  void report_heard() {
+    if (on_peer_heard_) std::exchange(on_peer_heard_, {})();
+  }
+
   bool is_reading() const noexcept { return phase_ == Phase::open && handler_ && !is_paused_; }
 
   static WaitFor wait_for_state(IoState state) noexcept {
@@ -119,6 +127,7 @@ class ConnectionCore final : public LoopResource,
   std::shared_ptr<ConnectionHandler> handler_;
   Function<void(Status&&)> on_opened_;
   Function<void()> on_socket_closed_;
+  Function<void()> on_peer_heard_;
 
   Phase phase_ = Phase::handshaking;
   WaitFor read_waits_for_ = WaitFor::none;
