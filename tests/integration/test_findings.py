@@ -45,7 +45,7 @@ def test_a_full_etcd_is_found_while_no_actor_is_spawned(folder):
         assert metric(node, 'goakt_store_request_seconds_count{operation="write"}') > 0
         assert metric(node, 'goakt_store_request_seconds_sum{operation="write"}') > 0
         assert not etcd.succeeds("put", "large", stdin="x" * 1_200_000)
-        check_says(node, {"store": "database space exceeded"}, only=True)
+        assert "quota-backend-bytes" in check_says(node, {"store": "database space exceeded"}, only=True)["store"]["detail"]
         wait_until_announced(node, "store", 1)
         assert metric(node, errors) > 0
         assert etcd.succeeds("alarm", "disarm")

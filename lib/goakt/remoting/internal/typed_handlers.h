@@ -74,9 +74,12 @@ void handle_change(Handlers& handlers, LocalNode& node, std::string_view action,
     };
     Quota& quota = kPool == ThreadPool::placement ? node.in_placement_pool : node.in_requests_pool;
     Quota::Share share = quota.take_request(request.body.size());
-    if (!share)
-      return finish(responder, reject(RemoteCode::resource_exhausted,
-                                      "too many requests wait for a thread of this node"));
+    if (!share) {
+      wire::RemoteError busy = wire::to_remote_whole(Error(
+          ErrorCode::remote_send_backpressure, "too many requests wait for a thread of this node"));
+      busy.code = RemoteCode::resource_exhausted;
+      return finish(responder, tl::unexpected<wire::RemoteError>(std::move(busy)));
+    }
     RequestResult<BlockingWork<Response>> work = function(query, request);
     if (!work) return finish(responder, tl::unexpected<wire::RemoteError>(work.error()));
     node.runtime.run_in(

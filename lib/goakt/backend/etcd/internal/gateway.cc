@@ -23,6 +23,10 @@ Error error_of(const Rejection& rejection) {
   if (rejection.is_not_found()) return Error(ErrorCode::address_not_found, text);
   if (rejection.is_unauthenticated() || rejection.code == 7)
     return Error(ErrorCode::permission_denied, text);
+  // To callers, etcd is unavailable. The wrapped code says that a prompt retry is useless.
+  if (rejection.message.ends_with("database space exceeded"))
+    return Error(ErrorCode::write_quorum, "etcd has reached its quota-backend-bytes")
+        .and_also(Error(ErrorCode::invalid_argument, text));
   return Error(rejection.is_temporary() ? ErrorCode::connection_lost : ErrorCode::invalid_argument,
                text);
 }

@@ -36,6 +36,7 @@ Error grains_not_joined() {
 // any error, so only the outermost counts.
 bool is_transient(const Error& error) {
   using enum ErrorCode;
+  if (error.code() == write_quorum && error.is(invalid_argument)) return false;  // a full store
   constexpr std::array kCodes = {actor_already_exists,
                                  relocation_in_progress,
                                  no_eligible_node,

@@ -31,6 +31,11 @@ tl::unexpected<wire::RemoteError> spawn_failure(const Error& error) {
     return reject(RemoteCode::failed_precondition, Error(ErrorCode::type_not_registered));
   if (error.is(ErrorCode::actor_already_exists)) return reject(RemoteCode::already_exists, error);
   if (error.is(ErrorCode::cluster_quorum)) return reject(RemoteCode::unavailable, error);
+  if (error.is(ErrorCode::write_quorum)) {
+    wire::RemoteError whole = wire::to_remote_whole(error);
+    whole.code = RemoteCode::unavailable;
+    return tl::unexpected(std::move(whole));
+  }
   return reject(RemoteCode::internal_error, error);
 }
 
