@@ -82,3 +82,17 @@ def test_a_shutdown_says_how_many_tells_its_timeout_has_left(folder):
         second.stop(81)
         [line] = second.lines("the node stops before all tells were delivered; they may be lost")
         assert TELLS // 2 < line["tells"] <= TELLS
+        assert {one["reason"] for one in second.lines("dead letter")} == {"remote send failed: actor system is shutting down"}
+
+
+def test_nodes_that_stop_together_say_how_many_tells_they_have_given_up(folder):
+    with congested(folder, NO_DRAIN) as (first, second, _):
+        first.ctl("kill", "source", "-y")
+        first.send(signal.SIGTERM)
+        first.said("node state changed")
+        second.send(signal.SIGTERM)
+        for node in first, second:
+            node.ends(0)
+        totals = [line["messages"] for node in (first, second) for line in node.lines("messages have become dead letters during the stop")]
+        assert sum(totals) > TELLS // 2
+        assert "remoting is not enabled" not in first.log()

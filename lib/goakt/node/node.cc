@@ -37,6 +37,7 @@
 #include "goakt/state/client.h"
 
 #include <algorithm>
+#include <cstdint>
 
 namespace goakt::node {
 
@@ -356,6 +357,7 @@ Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
 
 Status Node::stop() {
   shutdown_->requested = true;
+  const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();
   services_->hand_over();
@@ -368,6 +370,8 @@ Status Node::stop() {
   if (control_) control_->stop();
   if (store_ && store_->map) store_->map->stop();
   if (remoting_) remoting_->close(kRemotingCloseTimeout);
+  if (const std::uint64_t lost = system_->dead_letters_count() - earlier_dead_letters; lost != 0)
+    log().warn("messages have become dead letters during the stop", {{"messages", lost}});
   add_error(stopped, application_->stop(HookTime::after_actors, *system_));
   if (trace_exporter_) trace_exporter_->close();
   return stopped;

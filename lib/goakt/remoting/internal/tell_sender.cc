@@ -390,7 +390,13 @@ void TellSender::dead_letter_queued(const Error& why) {
 
 void TellSender::dead_letter(const TellFrame& frame, const Error& why) {
   failed_tells_ += frame.messages;
-  const std::string reason = errors::remote_send_failure(why.clone()).message();
+  Error cause = why.clone();
+  // A node that listens has remoting enabled, but gives this response while it does not run.
+  if (why.is(ErrorCode::remoting_disabled))
+    cause = Error(ErrorCode::system_shutting_down,
+                  "the node of the receiver is shutting down, or has not started");
+  if (MutexLock lock(mutex_); is_draining_) cause = Error(ErrorCode::system_shutting_down);
+  const std::string reason = errors::remote_send_failure(std::move(cause)).message();
   const wire::Batch batch = messages_of(frame);
   for (const wire::RemoteMessage& message : batch.messages)
     if (const auto named = wire::read_named(message.payload))  // skips messages of the runtime
