@@ -94,11 +94,13 @@ coro::Task<Result<SearchResult>> ask_endpoints(std::shared_ptr<EndpointSearch> s
 void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
                       std::string actor, Duration timeout,
                       std::function<void(Result<SearchResult>)> done) {
+  const auto sender = client.lock();
+  if (!sender) return done(fail(ErrorCode::system_shutting_down));
   const Executor timers = [client](Duration delay, std::function<void()> task) {
     if (const auto open = client.lock())
       open->runtime().at(open->runtime().clock().now() + delay, std::move(task));
   };
-  const auto strand = std::make_shared<coro::Strand>(SystemClock::instance(), timers.inlined());
+  const auto strand = std::make_shared<coro::Strand>(sender->runtime().clock(), timers.inlined());
   const auto search = std::make_shared<EndpointSearch>(
       EndpointSearch{std::move(client), {std::move(actor), datacenter.id}, coro::Wakeup(*strand)});
   // A system that stops drops its timers, and with them the strand.
