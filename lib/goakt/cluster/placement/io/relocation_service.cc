@@ -161,7 +161,7 @@ void RelocationService::hand_over(const Pid& actor, const Host& target) {
                       {{"actor", name}, {"node", target.id()}});
     return cluster_.on_event("actor.relocated", name, "to " + target.id());
   }
-  cluster_.log.warn("a singleton could not be handed over; the leader will start it",
+  cluster_.log.warn("a singleton could not be handed over; the member on duty will start it",
                     {{"actor", name},
                      {"node", target.id()},
                      {"reason", failures ? failures->front().reason : failures.error().message()}});
