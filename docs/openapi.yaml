@@ -623,7 +623,7 @@ components:
       type: object
       required: [check, subject, detail, remedy]
       properties:
-        check: {type: string, description: the kind of the finding, examples: [responds, port, store, paused, waiting, singleton, duplicate]}
+        check: {type: string, description: the kind of the finding, examples: [responds, port, store, paused, limit, waiting, singleton, duplicate]}
         subject: {type: string, description: "the member, port, actor, provider or datacenter that is affected; empty for the whole cluster"}
         detail: {type: string}
         remedy: {type: string}

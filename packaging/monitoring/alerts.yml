@@ -74,7 +74,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing work at the limit {{ $labels.limit }}."
           description: docs/operations/limits.md says which queue or table is full, and what is refused.
-          runbook_url: docs/operations/troubleshooting.md#a-limit-is-reached
+          runbook_url: docs/operations/troubleshooting.md#limit
 
   # One alert for each kind of finding that nodes check periodically. Where a finding has a metric of its own, the rule
   # uses it, because nodes without a cluster export no goakt_findings.

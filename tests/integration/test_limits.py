@@ -3,25 +3,35 @@ import contextlib
 import resource
 import socket
 
+from support import build
 from support.admin import create_actor, metric, post
 from support.certificates import make_loopback_certificate, tls_flags
-from support.cluster import Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.findings import check_says, check_says_healthy
 
 
 def test_a_full_map_refuses_new_names_until_actors_stop(folder):
-    cluster = Cluster(folder, 1, "--cluster.partition-count=1", "--cluster.max-map-size=16KiB")
-    with cluster.start(0) as node:
-        node.ready()
-        create_actor(node, {"name": "first", "kind": "demo.counter"})
+    cluster = Cluster(folder, 2, "--cluster.partition-count=1", "--cluster.max-map-size=16KiB",
+                      f"--plugin={build.plugin('grain_plugin')}", *PATIENT_MAP)
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0).ready() as node, cluster.start(1).ready() as other:
+        wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        for name in "first", *(f"spare-{number}" for number in range(5)):
+            create_actor(node, {"name": name, "kind": "demo.counter"})
         spawns = (post(node, "/v1/actors", {"name": f"actor-{number}", "kind": "demo.counter"}) for number in range(500))
-        refusal = next((document for status, document in spawns if status != 201), None)
-        assert "cluster.max-map-size" in str(refusal)
-        assert metric(node, 'goakt_limit_reached_total{limit="map_size",effect="refused"}') >= 1
+        refusal = next(document for status, document in spawns if status != 201 and "cluster.max-map-size" in str(document))
+        assert (refusal["status"], refusal["retryable"]) == (503, True)
+        for _ in range(2):  # once on each node
+            assert "cluster.max-map-size" in node.ctl("spawn", "late", "--kind", "demo.counter", "--placement", "rr", code=6)
+        assert "cluster.max-map-size" in node.ctl("grain", "ask", "grains.counter/a", "--type", "grains.Add", "--json", "{}", code=6)
+        assert check_says(other, {"limit": "map_size"})["limit"]["subject"] == "map_size"
+        assert any(metric(one, 'goakt_limit_reached_total{limit="map_size",effect="refused"}') for one in (node, other))
         node.ctl("ask", "first", "--int", "1")
         node.ctl("health")
         for number in range(5):
-            node.ctl("kill", f"actor-{number}", "-y")
+            node.ctl("kill", f"spare-{number}", "-y")
         create_actor(node, {"name": "last", "kind": "demo.counter"})
+        check_says_healthy(node)
 
 
 def test_connections_without_a_certificate_do_not_keep_members_out(folder):

@@ -153,7 +153,8 @@ template <class Step>
 void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
   if (call->exchange.request.body.size() <= kMaxSmallBody) return step(std::move(call));
   large_bodies_.post([this, call = std::move(call), step]() mutable {
-    if (runtime_.clock().now() < call->deadline) return step(std::move(call));
+    if (!at_limit(Limit::api_large_bodies, runtime_.clock().now() >= call->deadline))
+      return step(std::move(call));
     call->finish(
         problem(Problem::rate_limited, "the call has waited too long behind other large bodies"));
   });

@@ -73,6 +73,7 @@
   X(http_incomplete_requests, refused) \
   X(http_stream_backlog, refused) \
   X(api_calls, refused) \
+  X(api_large_bodies, refused) \
   X(feed_requests, refused) \
   X(remote_kinds, evicted) \
   X(admin_requests, refused) \
@@ -101,7 +102,7 @@ enum class Limit : std::uint8_t {
 };
 
 // Adds one to goakt_limit_reached_total. The counters belong to the process, so that protocol cores
-// need no reference to them; nothing but metrics and tests may read them. Thread-safe.
+// need no reference to them; only metrics, findings and tests may read them. Thread-safe.
 [[gnu::cold]] GOAKT_API void count_limit(Limit limit) noexcept;
 
 // Returns `is_reached`, and counts it if it is true.

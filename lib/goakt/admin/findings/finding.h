@@ -39,6 +39,7 @@ namespace goakt::admin {
   X(messages_delayed, "messages-delayed",                                                          \
     "goaktctl state messages shows the receivers; spawn those that do not run")                    \
   X(congested, "congested", "make that actor faster, or its senders slower")                       \
+  X(limit, "limit", "look up that limit in docs/operations/limits.md")                             \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \
   X(rule_conflict, "rule-conflict", "set or remove the rule again with goaktctl placement")        \
   X(waiting, "waiting",                                                                            \

@@ -1,12 +1,14 @@
 #include "goakt/admin/findings/monitor.h"
 
 #include "goakt/admin/findings/checks.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/exposition.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <set>
 #include <span>
 #include <string>
@@ -70,6 +72,7 @@ Findings FindingMonitor::check() {
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);
+  add_refusals(found);
   // A check whose probes have timed out can end after a later one.
   if (begin < checked_at_) return found;
   for (const Finding& one : findings_without(findings_, found)) announce_finding(node_, one, false);
@@ -77,6 +80,19 @@ Findings FindingMonitor::check() {
   checked_at_ = begin;
   findings_ = found;
   return found;
+}
+
+void FindingMonitor::add_refusals(Findings& found) {
+  const TimePoint now = SystemClock::instance().now();
+  for (const LimitInfo& info : all_limits()) {
+    const std::uint64_t count = times_reached(info.limit);
+    if (info.effect != "refused" || count == 0) continue;
+    Refusals& seen = refusals_[info.name];
+    if (count != seen.count) seen = {count, now};
+    if (now - seen.noticed_at >= cluster::kCheckInterval) continue;
+    const std::string name(info.name);
+    found.push_back({FindingKind::limit, name, "work was refused at the limit " + name});
+  }
 }
 
 void FindingMonitor::add_metrics(observe::Exposition& out) const {

@@ -4,6 +4,9 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
+#include <cstdint>
+#include <map>
+#include <string_view>
 #include <thread>
 
 namespace goakt::node {
@@ -33,7 +36,15 @@ class FindingMonitor {
   void add_metrics(observe::Exposition& out) const;
 
  private:
+  // The counter of a limit, and when a check has last seen it rise.
+  struct Refusals {
+    std::uint64_t count = 0;
+    TimePoint noticed_at{};
+  };
+
   void run();
+  // Adds a finding for each limit at which this process has refused work recently.
+  void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
 
   node::Node& node_;
   mutable Mutex mutex_;
@@ -42,6 +53,8 @@ class FindingMonitor {
   Findings findings_ GOAKT_GUARDED_BY(mutex_);
   // When the check of `findings_` began.
   TimePoint checked_at_ GOAKT_GUARDED_BY(mutex_){};
+  // By the name of the limit.
+  std::map<std::string_view, Refusals> refusals_ GOAKT_GUARDED_BY(mutex_);
   std::thread thread_;
 };
 
