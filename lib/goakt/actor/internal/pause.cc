@@ -2,13 +2,18 @@
 
 #include "goakt/actor/internal/control.h"
 
+#include <chrono>
+#include <cstdint>
 #include <utility>
 
 namespace goakt::internal {
 
 void Pause::begin_at(TimePoint time) {
+  std::int64_t begin = time.time_since_epoch() / std::chrono::milliseconds(1);
+  if (begin < 0) begin = kImmediately;
+  if (time == TimePoint::max()) begin = kNever;
   MutexLock lock(mutex_);
-  begin_ms_.store(time.time_since_epoch() / kUnit, std::memory_order_release);
+  begin_ms_.store(begin, std::memory_order_release);
   if (has_begun()) return;
   const std::vector<Pid> held = std::exchange(held_, {});
   lock.unlock();

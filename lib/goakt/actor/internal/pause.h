@@ -6,7 +6,6 @@
 #include "goakt/base/mutex.h"
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <vector>
 
@@ -38,9 +37,9 @@ class Pause {
   void hold(Cell& cell);
 
  private:
-  static constexpr std::chrono::milliseconds kUnit{1};
-  static constexpr std::int64_t kImmediately = TimePoint::min().time_since_epoch() / kUnit;
-  static constexpr std::int64_t kNever = TimePoint::max().time_since_epoch() / kUnit;
+  // Times are not negative. Each turn compares these, and small constants need no register.
+  static constexpr std::int64_t kNever = -1;
+  static constexpr std::int64_t kImmediately = -2;
 
   // Is changed while the mutex is held. All turns read it, so it has a cache line of its own.
   alignas(64) std::atomic<std::int64_t> begin_ms_{kNever};

@@ -439,9 +439,8 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
     if (GOAKT_UNLIKELY(cell.control.load(std::memory_order_acquire) != nullptr)) {
       if (budget != allowance) stamp(system.now_ms());  // the passivator may read it
       if (!run_control(cell)) break;
+      if (system.pause.is_immediate()) system.pause.hold(cell);
     }
-    // A turn of slow handlers could otherwise outlast the lease.
-    if (GOAKT_UNLIKELY(system.pause.is_immediate())) system.pause.hold(cell);
     if (GOAKT_LIKELY(cell.masked == 0)) {
       if (handle_next<kPlain>(cell)) {
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);
@@ -455,6 +454,8 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
           end = TurnEnd::yielded;
           break;
         }
+        // A turn of slow handlers could otherwise outlast the lease.
+        if (GOAKT_UNLIKELY(system.pause.is_immediate())) system.pause.hold(cell);
         continue;
       }
     } else {
