@@ -191,25 +191,21 @@ void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
                                              connection.is_goaktd() ? &returned : nullptr);
   if (!accepted) dead_letter(*frame, accepted.error());
   if (!returned.empty()) take_back(*frame, returned);
-  finish_tells(frame->messages);
-  std::vector<std::string> resends;
-  {
-    MutexLock lock(mutex_);
-    outbox_.recycle(std::move(frame));
-    --frames_in_flight_;
-    resends.swap(resends_);
+  // Senders compete for the mutex, so it is usually taken only once.
+  MutexLock lock(mutex_);
+  if (Requests due = take_due_requests(frame->messages); !due.empty()) {
+    lock.unlock();
+    for (TellOrder::Request& request : due) request.resume();
+    lock.lock();
   }
-  for (const std::string& receiver : resends) resend(connection, receiver);
-  continue_sending(connection);
-}
-
-void TellSender::continue_sending(ClientConnection& connection) {
+  outbox_.recycle(std::move(frame));
+  --frames_in_flight_;
+  const std::vector<std::string> resends = std::exchange(resends_, {});
+  const bool is_flush_due = claim_flush();
+  lock.unlock();
   frames_done_.notify_all();
-  {
-    MutexLock lock(mutex_);
-    if (!claim_flush()) return;
-  }
-  flush(connection);
+  for (const std::string& receiver : resends) resend(connection, receiver);
+  if (is_flush_due) flush(connection);
 }
 
 // -- backlogs
@@ -290,6 +286,7 @@ void TellSender::on_resent(ClientConnection& connection, const std::string& rece
   // While the backlog exists, drain() waits, so these requests are sent before the links close.
   for (TellOrder::Request& request : due) request.resume();
   bool is_next_due = false;
+  bool is_flush_due = false;
   {
     MutexLock lock(mutex_);
     if (backlogs_.at(receiver).pending() == 0)
@@ -300,9 +297,11 @@ void TellSender::on_resent(ClientConnection& connection, const std::string& rece
       // The next frame then includes the tells that are about to be returned. If it finds room, the
       // peer has nothing left to wait for, and stops returning tells.
       resends_.push_back(receiver);
+    is_flush_due = claim_flush();
   }
+  frames_done_.notify_all();
   if (is_next_due) resend(connection, receiver);
-  continue_sending(connection);
+  if (is_flush_due) flush(connection);
 }
 
 bool TellSender::hold_behind_backlog(TellOrder::Request& request) {
@@ -349,14 +348,11 @@ void TellSender::after_tells(const Address& receiver, TellOrder::Request request
   request.resume();
 }
 
-void TellSender::finish_tells(std::size_t count) {
+TellSender::Requests TellSender::take_due_requests(std::size_t finished_tells) {
   Requests due;
-  {
-    MutexLock lock(mutex_);
-    for (TellOrder::Request& request : order_.finish(count))
-      if (!hold_behind_backlog(request)) due.push_back(std::move(request));
-  }
-  for (TellOrder::Request& request : due) request.resume();
+  for (TellOrder::Request& request : order_.finish(finished_tells))
+    if (!hold_behind_backlog(request)) due.push_back(std::move(request));
+  return due;
 }
 
 void TellSender::schedule_expiry() {
@@ -383,7 +379,10 @@ void TellSender::dead_letter_queued(const Error& why) {
   }
   for (const FramePtr& frame : lost) {
     dead_letter(*frame, why);
-    finish_tells(frame->messages);
+    MutexLock lock(mutex_);
+    Requests due = take_due_requests(frame->messages);
+    lock.unlock();
+    for (TellOrder::Request& request : due) request.resume();
   }
   frames_done_.notify_all();
 }

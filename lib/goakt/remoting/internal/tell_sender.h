@@ -80,7 +80,6 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   void flush(ClientConnection& connection);
   void on_acknowledged(ClientConnection& connection, FramePtr frame,
                        Result<std::string_view> response);
-  void continue_sending(ClientConnection& connection);
   void take_back(const TellFrame& frame, const std::vector<std::uint32_t>& returned);
   void resend(ClientConnection& connection, const std::string& receiver);
   void on_resent(ClientConnection& connection, const std::string& receiver, const TellFrame& frame,
@@ -91,8 +90,8 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   // Takes the request and returns true if the backlog of its receiver has tells that precede it.
   bool hold_behind_backlog(TellOrder::Request& request) GOAKT_REQUIRES(mutex_);
 
-  // Notes that tells of the outbox have ended, and resumes the requests that have waited for them.
-  void finish_tells(std::size_t count);
+  // Notes that tells of the outbox have ended, and returns the requests that may follow them now.
+  Requests take_due_requests(std::size_t finished_tells) GOAKT_REQUIRES(mutex_);
   void schedule_expiry() GOAKT_REQUIRES(mutex_);
   void dead_letter_queued(const Error& why);
   void dead_letter(const TellFrame& frame, const Error& why);
