@@ -169,9 +169,11 @@ bool Channel::tick() {
   return true;
 }
 
-wire::Buffer Channel::take_output(std::size_t budget) {
-  queue_.write(output_, output_.size() + budget);
-  return std::exchange(output_, {});
+wire::Buffer Channel::take_output(std::size_t budget, wire::Buffer reused) {
+  reused.clear();
+  reused.append(std::exchange(output_, {}).view());
+  queue_.write(reused, reused.size() + budget);
+  return reused;
 }
 
 }  // namespace goakt::duplex

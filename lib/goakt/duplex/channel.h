@@ -81,7 +81,8 @@ class GOAKT_API Channel {
 
   // Returns the next bytes to write: all frames that need no credit, and about `budget` bytes of
   // messages. It is empty if there are none, or if they wait for credit.
-  wire::Buffer take_output(std::size_t budget);
+  // The result has the memory of `reused`.
+  wire::Buffer take_output(std::size_t budget, wire::Buffer reused = {});
 
   // The memory of the messages that take_output() has not returned completely.
   std::size_t queued_bytes() const noexcept { return queue_.bytes(); }

@@ -4,7 +4,10 @@
 #include "goakt/duplex/hello.h"
 #include "goakt/remoting/transport.h"
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <utility>
 
 // What both sides of a duplex connection do with their transport, on its thread.
@@ -26,13 +29,38 @@ inline Status send_hello(Transport& transport, duplex::FrameType type, const dup
   return transport.send(net::Bytes::own(std::move(frame)));
 }
 
+// Bytes that a connection is sending; see net::Bytes::own. Each thread keeps a few of these
+// buffers. If they were freed, malloc would return their pages to the kernel after each burst of
+// tells.
+struct OutputBuffer {
+  // Only the unchunked messages for some GoAkt (Go) nodes need more.
+  static constexpr std::size_t kMaxKept = 1024 * 1024;
+
+  static OutputBuffer unused() {
+    static thread_local std::array<std::shared_ptr<wire::Buffer>, 4> kept;
+    for (auto& buffer : kept) {
+      if (!buffer || buffer->capacity() > kMaxKept) buffer = std::make_shared<wire::Buffer>();
+      if (buffer.use_count() == 1) return {buffer};
+    }
+    return {std::make_shared<wire::Buffer>()};
+  }
+
+  const char* data() const { return bytes->data(); }
+
+  std::size_t size() const { return bytes->size(); }
+
+  std::shared_ptr<wire::Buffer> bytes;
+};
+
 // Writes the output of the channel. Messages stay in its queue while the transport is congested, so
 // that small ones can still pass large ones.
 inline Status write_output(duplex::Channel& channel, Transport& transport) {
   constexpr std::size_t kBudget = 256 * 1024;
   for (;;) {
-    wire::Buffer output = channel.take_output(transport.is_congested() ? 0 : kBudget);
-    if (output.empty()) return {};
+    OutputBuffer output = OutputBuffer::unused();
+    wire::Buffer& bytes = *output.bytes;
+    bytes = channel.take_output(transport.is_congested() ? 0 : kBudget, std::move(bytes));
+    if (bytes.empty()) return {};
     GOAKT_CHECK(transport.send(net::Bytes::own(std::move(output))));
   }
 }
