@@ -91,8 +91,8 @@
 
 namespace goakt {
 
-// The route of a name holds so many messages while it is resolved. Their senders no longer wait, so
-// a mailbox takes as many beyond its capacity.
+// The maximum number of messages that wait while a name is resolved. Their senders no longer wait,
+// so a mailbox accepts the same number beyond its capacity.
 inline constexpr std::size_t kMaxHeldMessages = 10'000;
 
 enum class Limit : std::uint8_t {

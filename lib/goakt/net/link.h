@@ -27,7 +27,7 @@ struct LinkOptions {
   static constexpr std::size_t kOnePerCall = std::numeric_limits<std::size_t>::max();
 
   std::size_t max_connections = 1;
-  // Another connection is opened if all have so many unanswered calls.
+  // Another connection is opened if each has at least this number of unanswered calls.
   std::size_t preferred_calls = 1;
   // Further connections are closed as soon as they have no call.
   std::size_t max_idle_connections = std::numeric_limits<std::size_t>::max();

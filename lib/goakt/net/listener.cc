@@ -47,7 +47,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
         timer_(*loop) {
     port->max_own = options.accept_before_handshake ? options.max_connections
                                                     : connection_limit(options.max_connections);
-    // An operator must get through to a unix socket, which has no port, when the others are full.
+    // Unix sockets (port 0) are exempt, so that an operator can connect during an overload.
     port->max_total = local.port() == 0 ? kUnbounded : open_file_limit() / 4 * 3;
   }
 

@@ -51,7 +51,7 @@ class GOAKT_API Rebalancer {
  private:
   bool is_own(const cluster::RebalanceClaim& claim) const;
   cluster::MemberHealth health_of_owner(const cluster::RebalanceClaim& claim) const;
-  // Returns true if the owner of the claim has not been working for so long that this node is next.
+  // Returns true if the owner of the claim has been out of service for this node's duty delay.
   bool is_turn_to_resume(const cluster::RebalanceClaim& claim) GOAKT_REQUIRES(mutex_);
   // Returns the id of a member that is being drained.
   std::optional<std::string> find_draining() const;

@@ -23,19 +23,16 @@ inline constexpr std::size_t kCapacity = 4;
 //
 //   once        A message is handled at most once.
 //   order       The tells of one sender to one name are handled in their order, and before its
-//   later
-//               asks, unless they were reported as dead letters first.
+//               later asks, unless they were reported as dead letters first.
 //   accounted   A tell is handled or is reported as a dead letter, unless its node or that of its
 //               receiver crashes. An ask ends, with its own reply or with an error.
 //   one-actor   An actor handles nothing after a successor with its name has started.
 //   served      While no fault affects their two nodes, a message to an idle actor is handled
-//   within
-//               kServiceTime, whatever happens to other mailboxes, links and nodes.
+//               within kServiceTime, whatever happens to other mailboxes, links and nodes.
 //   failover    While a node is down or has lost the store, the others take over its actors.
 //               Those of a crashed node start again in the same time even if the node comes back.
 //   terminated  A watcher gets exactly one Terminated for an actor that has ended. Unless their
-//   nodes
-//               were separated, it comes after the end, and after the actor's earlier tells.
+//               nodes were separated, it comes after the end, and after the actor's earlier tells.
 //   no-pause    A node that reaches the store does not pause its actors.
 class Ledger {
  public:

@@ -11,7 +11,7 @@ namespace goakt::cluster {
 
 // Lets `go_nodes`, which must not be empty, activate the grains in `entries` that DepartedGoNodes
 // has released. Each node gets an equal share, in requests that `peers` can send. A node does not
-// tell its kinds of grains, so a grain that fails is offered to each of the others.
+// report its kinds of grains, so a grain that fails is offered to each of the others.
 // Returns the grains that all have refused.
 //
 // GoAkt replaces the record of each grain, or removes it if the activation fails. Therefore only

@@ -36,7 +36,7 @@ class ConnectionFaults {
  public:
   struct Write {
     Duration stall = {};  // delays these bytes and all that follow them
-    // Only so many of the bytes arrive, and then the connection is reset. A stall delays the reset
+    // The number of bytes that arrive before the connection is reset. A stall delays the reset
     // for the receiver, but not for the sender.
     std::optional<std::size_t> reset_after = {};
   };
