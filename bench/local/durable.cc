@@ -3,7 +3,7 @@
 #include "goakt/actor/durable.h"
 
 #include "bench/local/support.h"
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/state/client.h"
 #include "goakt/state/postgres/postgres.h"
 #include "goakt/state/sqlite/sqlite.h"

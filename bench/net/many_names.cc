@@ -6,7 +6,7 @@
 #include "bench/net/free_port.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/base/cpu_time.h"
-#include "goakt/base/memory.h"
+#include "goakt/base/resources.h"
 
 #include <fstream>
 #include <string>

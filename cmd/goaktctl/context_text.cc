@@ -1,6 +1,6 @@
 #include "context_text.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 
 #include <toml++/toml.h>

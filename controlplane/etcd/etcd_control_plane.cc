@@ -1,7 +1,7 @@
 #include "controlplane/etcd/etcd_control_plane.h"
 
 #include "goakt/backend/etcd/client.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 
 #include <algorithm>
 #include <optional>

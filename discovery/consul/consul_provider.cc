@@ -2,7 +2,7 @@
 
 #include "discovery/common/http_calls.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/discovery/cancellation.h"
 
 #include <algorithm>

@@ -23,7 +23,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
-#include "goakt/base/log_output.h"
+#include "goakt/base/logging/log_output.h"
 #include "goakt/base/result.h"
 #include "goakt/node/plugin.h"
 #include "goakt/observe/metrics.h"

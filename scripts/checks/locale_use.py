@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Functions whose result depends on the locale of the process, which a plugin may set: goakt/base/text.h and
-goakt/base/timestamp.h have replacements."""
+goakt/base/formats/timestamp.h have replacements."""
 
 import re
 

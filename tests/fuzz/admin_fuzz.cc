@@ -7,7 +7,7 @@
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/router.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
 #include "tests/fuzz/driver.h"

@@ -1,7 +1,7 @@
 // Whatever parses must fire at ascending times, in either zone, and mean the same when its
 // normalised text is parsed again.
 
-#include "goakt/base/cron.h"
+#include "goakt/base/formats/cron.h"
 #include "tests/fuzz/driver.h"
 
 #include <cstdint>

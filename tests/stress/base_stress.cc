@@ -2,7 +2,7 @@
 // only concurrency can break.
 
 #include "goakt/base/circuit_breaker.h"
-#include "goakt/base/log_output.h"
+#include "goakt/base/logging/log_output.h"
 #include "goakt/base/random.h"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <chrono>
 #include <cstdint>

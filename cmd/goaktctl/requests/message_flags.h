@@ -1,7 +1,7 @@
 #pragma once
 
 #include "command.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <optional>
 #include <string>

@@ -1,7 +1,7 @@
 #include "requests/watch.h"
 
 #include "exit_codes.h"
-#include "goakt/base/volatile_members.h"
+#include "goakt/base/formats/volatile_members.h"
 #include "interrupt.h"
 #include "output/terminal.h"
 #include "output/text.h"

@@ -7,7 +7,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/internal/worker_pool.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 

@@ -12,7 +12,7 @@
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/topic.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/cron.h"
+#include "goakt/base/formats/cron.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
@@ -397,7 +397,7 @@ class GOAKT_API ReceiveContext {
     set_timer(reference, internal::to_message(std::forward<M>(message)), interval, true);
   }
 
-  // As schedule(), at the times of a cron expression (base/cron.h). Errors: invalid_cron,
+  // As schedule(), at the times of a cron expression (base/formats/cron.h). Errors: invalid_cron,
   // trigger_expired, invalid_message.
   template <class M>
   Status schedule_cron(M&& message, std::string_view expression, std::string_view reference,

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/base/cron.h"
+#include "goakt/base/formats/cron.h"
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "goakt/api/body.h"
 
 #include "goakt/admin/router.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/api/calls.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/messages.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/ask_problem.h"

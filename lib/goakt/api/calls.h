@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/api/body.h"
 #include "goakt/api/exchange.h"
 #include "goakt/api/remote_kinds.h"

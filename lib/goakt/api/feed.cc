@@ -1,6 +1,6 @@
 #include "goakt/api/feed.h"
 
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/base/limits.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/auth/role.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/node/kinds.h"
 #include "goakt/node/message_types.h"
 

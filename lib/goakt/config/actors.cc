@@ -1,6 +1,6 @@
 #include "goakt/config/actors.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/config/values.h"

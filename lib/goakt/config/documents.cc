@@ -1,6 +1,6 @@
 #include "goakt/config/documents.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/config/actors.h"
 
 #include <utility>

@@ -1,6 +1,6 @@
 #include "goakt/config/file.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <toml++/toml.h>
 

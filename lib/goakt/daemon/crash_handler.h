@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/log.h"
-#include "goakt/base/log_format.h"
+#include "goakt/base/logging/log_format.h"
 
 #include <string>
 #include <thread>

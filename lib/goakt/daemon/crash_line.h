@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/log_format.h"
+#include "goakt/base/logging/log_format.h"
 
 #include <array>
 #include <cstddef>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/log.h"
-#include "goakt/base/log_output.h"
+#include "goakt/base/logging/log_output.h"
 #include "goakt/config/settings.h"
 #include "goakt/observe/log_ring.h"
 

@@ -1,9 +1,9 @@
 #include "goakt/datacenter/endpoint_search.h"
 
-#include "goakt/actor/remote.h"
-#include "goakt/base/first_result.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/async/first_result.h"
 #include "goakt/base/random.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/gossip/messages.h"
 
-#include "goakt/base/msgpack.h"
+#include "goakt/base/formats/msgpack.h"
 #include "goakt/gossip/internal/struct_codec.h"
 
 #include <array>

@@ -2,7 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
-#include "goakt/base/log_output.h"
+#include "goakt/base/logging/log_output.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 

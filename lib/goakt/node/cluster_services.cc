@@ -1,9 +1,9 @@
 #include "goakt/node/cluster_services.h"
 
-#include "goakt/actor/remote.h"
-#include "goakt/base/block_on.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/hash.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/actor/cluster_ports.h"
+#include "goakt/actor/cluster/cluster_ports.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/executor.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"

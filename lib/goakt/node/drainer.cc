@@ -1,9 +1,9 @@
 #include "goakt/node/drainer.h"
 
-#include "goakt/actor/grain_access.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/grain_placer.h"

@@ -1,9 +1,9 @@
 #include "goakt/node/hosting.h"
 
-#include "goakt/actor/grain_access.h"
-#include "goakt/actor/move.h"
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/cluster/move.h"
 #include "goakt/actor/publish.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/io/membership.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/prepared_spawn.h"
+#include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"

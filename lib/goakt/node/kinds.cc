@@ -1,6 +1,6 @@
 #include "goakt/node/kinds.h"
 
-#include "goakt/actor/make_dependency.h"
+#include "goakt/actor/remote/make_dependency.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/wire/serializers.h"

@@ -1,7 +1,7 @@
 #include "goakt/node/message_json.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 #include "goakt/message/type.h"
 #include "goakt/node/internal/json_mapping.h"

@@ -1,4 +1,4 @@
-#include "goakt/actor/prepared_spawn.h"
+#include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"

@@ -1,7 +1,7 @@
 #include "goakt/observe/log_ring.h"
 
 #include "goakt/base/limits.h"
-#include "goakt/base/log_format.h"
+#include "goakt/base/logging/log_format.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/actor/handle_table.h"
+#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"

@@ -1,6 +1,6 @@
 #include "goakt/state/message_body.h"
 
-#include "goakt/base/msgpack.h"
+#include "goakt/base/formats/msgpack.h"
 
 #include <utility>
 

@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/base/result.h"
 #include "goakt/wire/exchange.h"
 #include "goakt/wire/frame.h"

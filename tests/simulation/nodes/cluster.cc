@@ -1,7 +1,7 @@
 #include "tests/simulation/nodes/cluster.h"
 
-#include "goakt/actor/remote.h"
-#include "goakt/base/log_format.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/logging/log_format.h"
 #include "tests/simulation/nodes/situations.h"
 
 #include <algorithm>

@@ -53,7 +53,7 @@ goakt_planted_fault(messages-not-polled ${memory}
 goakt_planted_fault(load-misses-keys-of-running-save ${memory}
   "it->second.expires <= now()" "it->second.expires > now() + std::chrono::milliseconds(3600000 - 50)")
 
-set(durability actor/internal/durability.cc)
+set(durability actor/durability/durability.cc)
 goakt_planted_fault(no-rollback ${durability}
   "refusal != nullptr && has_changes" "false")
 goakt_planted_fault(gate-always-open ${durability}

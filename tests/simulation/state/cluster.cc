@@ -1,6 +1,6 @@
 #include "tests/simulation/state/cluster.h"
 
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,5 +1,5 @@
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <optional>

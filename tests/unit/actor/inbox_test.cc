@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/inbox.h"
+#include "goakt/actor/internal/cell/inbox.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/lane.h"
+#include "goakt/actor/internal/dispatch/lane.h"
 
 #include <doctest/doctest.h>
 

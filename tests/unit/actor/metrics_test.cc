@@ -1,4 +1,4 @@
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
 #include "goakt/base/sanitizers.h"
 #include "seeded_system.h"

@@ -1,6 +1,6 @@
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 
-#include "goakt/actor/handle_table.h"
+#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/messages.h"
 #include "tests/unit/actor/seeded_system.h"
 

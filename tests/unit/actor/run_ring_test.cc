@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/run_ring.h"
+#include "goakt/actor/internal/dispatch/run_ring.h"
 
 #include <doctest/doctest.h>
 

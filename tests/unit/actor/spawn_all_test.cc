@@ -1,7 +1,7 @@
 #include "goakt/actor/spawn_all.h"
 
-#include "goakt/actor/directory.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/mutex.h"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-#include "goakt/actor/tap.h"
+#include "goakt/actor/inspection/tap.h"
 
 #include "goakt/actor/system.h"
 #include "seeded_system.h"

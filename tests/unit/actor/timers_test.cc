@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/timers.h"
+#include "goakt/actor/internal/dispatch/timers.h"
 
 #include "goakt/base/random.h"
 

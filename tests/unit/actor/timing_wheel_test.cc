@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/timing_wheel.h"
+#include "goakt/actor/internal/dispatch/timing_wheel.h"
 
 #include "goakt/base/random.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/recent_keys.h"
+#include "goakt/actor/topics/recent_keys.h"
 #include "goakt/actor/messages.h"
 #include "tests/unit/actor/scripted.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "tests/unit/admin/running_node.h"
 
 #include <map>

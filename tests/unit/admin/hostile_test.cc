@@ -1,6 +1,6 @@
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "tests/unit/admin/running_node.h"
 
 #include <array>

@@ -1,4 +1,4 @@
-#include "goakt/base/cron.h"
+#include "goakt/base/formats/cron.h"
 
 #include "goakt/base/random.h"
 #include "tests/unit/base/cron_oracle.h"

@@ -1,4 +1,4 @@
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <doctest/doctest.h>
 

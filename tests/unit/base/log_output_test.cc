@@ -1,4 +1,4 @@
-#include "goakt/base/log_output.h"
+#include "goakt/base/logging/log_output.h"
 
 #include <doctest/doctest.h>
 

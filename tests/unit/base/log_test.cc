@@ -1,6 +1,6 @@
 #include "goakt/base/log.h"
 
-#include "goakt/base/log_format.h"
+#include "goakt/base/logging/log_format.h"
 
 #include <doctest/doctest.h>
 

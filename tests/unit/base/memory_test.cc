@@ -1,4 +1,4 @@
-#include "goakt/base/memory.h"
+#include "goakt/base/resources.h"
 
 #include "goakt/base/sanitizers.h"
 

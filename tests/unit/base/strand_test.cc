@@ -1,7 +1,7 @@
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 
-#include "goakt/base/block_on.h"
-#include "goakt/base/task_thread.h"
+#include "goakt/base/async/block_on.h"
+#include "goakt/base/async/task_thread.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/base/timestamp.h"
+#include "goakt/base/formats/timestamp.h"
 
 #include <doctest/doctest.h>
 

@@ -4,7 +4,7 @@
 
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/net/loop.h"
 #include "goakt/remoting/server.h"
 

@@ -1,9 +1,9 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/remoting/client.h"

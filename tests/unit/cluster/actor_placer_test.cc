@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 
-#include "goakt/actor/prepared_spawn.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/prepared_spawn.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/remoting/client.h"

@@ -1,6 +1,6 @@
 #include "goakt/cluster/go/go_records.h"
 
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/orphaned_grains.h"

@@ -1,6 +1,6 @@
 #include "goakt/cluster/topics/remote_topics.h"
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
 #include "goakt/remoting/client.h"

@@ -1,6 +1,6 @@
 #include "goakt/cluster/names/actor_locator.h"
 
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/manual_executor.h"
 

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstdint>

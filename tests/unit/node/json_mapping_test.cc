@@ -1,5 +1,5 @@
 #include "goakt/actor/messages.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/message_types.h"
 

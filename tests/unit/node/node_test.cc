@@ -1,7 +1,7 @@
 #include "goakt/node/node.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/base/log_format.h"
+#include "goakt/base/logging/log_format.h"
 #include "goakt/node/plugin.h"
 
 #include <doctest/doctest.h>

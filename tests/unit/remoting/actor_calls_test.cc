@@ -1,7 +1,7 @@
 #include "goakt/remoting/actor_calls.h"
 
 #include "goakt/actor/extension.h"
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/base/names.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"

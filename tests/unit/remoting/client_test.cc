@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/remoting/server.h"
 #include "goakt/remoting/socket_dialer.h"
 #include "goakt/wire/batch.h"

@@ -1,6 +1,6 @@
 // The duplex protocol between nodes, over sockets.
 
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/remoting/internal/tell_order.h"
 #include "goakt/wire/member_requests.h"

@@ -1,6 +1,6 @@
 // What a node does with the links to its peers over time.
 
-#include "goakt/actor/internal/remote_watches.h"
+#include "goakt/actor/remote/remote_watches.h"
 #include "goakt/wire/member_requests.h"
 #include "tests/unit/remoting/sockets.h"
 

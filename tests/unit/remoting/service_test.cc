@@ -1,8 +1,8 @@
 #include "goakt/remoting/service.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/placement_handler.h"
 #include "goakt/wire/batch.h"

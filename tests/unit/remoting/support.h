@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/system.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/service.h"
 #include "goakt/remoting/session.h"

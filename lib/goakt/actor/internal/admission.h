@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/internal/cell.h"
-#include "goakt/actor/internal/spin.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/mailbox.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"

@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/durability.h"
+#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
-#include "goakt/actor/internal/timers.h"
+#include "goakt/actor/internal/dispatch/timers.h"
 
 #include <coroutine>
 #include <functional>

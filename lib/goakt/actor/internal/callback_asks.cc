@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"

@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/completion.h"
 
-#include "goakt/actor/internal/output_gate.h"
+#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/assert.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/internal/remote.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/internal/system.h"
 
 namespace goakt::internal {

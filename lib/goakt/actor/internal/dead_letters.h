@@ -2,8 +2,8 @@
 
 #include "goakt/actor/dead_letter.h"
 #include "goakt/actor/event_stream.h"
-#include "goakt/actor/inspect.h"
-#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/mutex.h"
 
 #include <array>

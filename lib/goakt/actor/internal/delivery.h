@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"

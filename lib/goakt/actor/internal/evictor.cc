@@ -3,7 +3,7 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/thread_pool.h"
-#include "goakt/base/memory.h"
+#include "goakt/base/resources.h"
 
 #include <algorithm>
 #include <tuple>

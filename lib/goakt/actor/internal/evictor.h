@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/eviction.h"
-#include "goakt/actor/internal/timers.h"
+#include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/mutex.h"
 

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/internal/admission.h"
-#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/completion.h"
-#include "goakt/actor/internal/envelope_list.h"
-#include "goakt/actor/internal/own_timers.h"
+#include "goakt/actor/internal/cell/envelope_list.h"
+#include "goakt/actor/timers/own_timers.h"
 #include "goakt/actor/internal/pid_set.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/mailbox.h"

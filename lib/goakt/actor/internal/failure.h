@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/error.h"
 #include "goakt/message/envelope.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/internal/envelope_list.h"
+#include "goakt/actor/internal/cell/envelope_list.h"
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/pid.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/internal/cell.h"
-#include "goakt/actor/internal/timers.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/internal/cell.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"

@@ -2,7 +2,7 @@
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/failure.h"
-#include "goakt/actor/internal/grain_lifecycle.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/start.h"

@@ -1,6 +1,6 @@
 #include "goakt/admin/api/actor_filter.h"
 
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/query_values.h"

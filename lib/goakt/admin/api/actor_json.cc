@@ -1,12 +1,12 @@
 #include "goakt/admin/api/actor_json.h"
 
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/actor/system.h"
 #include "goakt/admin/api/rates.h"
-#include "goakt/base/timestamp.h"
+#include "goakt/base/formats/timestamp.h"
 #include "goakt/node/node.h"
 
 #include <ctime>

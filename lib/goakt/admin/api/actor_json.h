@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <string>
 #include <string_view>

@@ -1,6 +1,6 @@
 #include "goakt/admin/api/commit.h"
 
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/ask_problem.h"

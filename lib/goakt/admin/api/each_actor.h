@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/system.h"
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 #include "goakt/admin/api/grain_json.h"
 
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/node/node.h"

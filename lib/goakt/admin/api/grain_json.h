@@ -2,7 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <optional>
 

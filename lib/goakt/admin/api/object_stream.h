@@ -2,7 +2,7 @@
 
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/router.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <chrono>
 #include <memory>

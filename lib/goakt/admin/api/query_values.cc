@@ -2,7 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
-#include "goakt/base/timestamp.h"
+#include "goakt/base/formats/timestamp.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "goakt/admin/api/readiness.h"
 
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/node/application.h"

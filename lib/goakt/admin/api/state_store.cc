@@ -1,6 +1,6 @@
 #include "goakt/admin/api/state_store.h"
 
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"

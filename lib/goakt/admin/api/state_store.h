@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/router.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/state/engine.h"
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 #include "goakt/admin/client/problem.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/problem/problem.h"
 
 namespace goakt::admin {

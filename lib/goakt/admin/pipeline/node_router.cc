@@ -9,7 +9,7 @@
 #include "goakt/admin/routes/peer_routes.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/maintenance.h"

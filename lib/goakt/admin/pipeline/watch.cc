@@ -2,7 +2,7 @@
 
 #include "goakt/admin/api/object_stream.h"
 #include "goakt/admin/api/query_values.h"
-#include "goakt/base/volatile_members.h"
+#include "goakt/base/formats/volatile_members.h"
 
 #include <map>
 #include <thread>

@@ -1,4 +1,4 @@
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
 #include "goakt/admin/api/actor_filter.h"
 #include "goakt/admin/api/actor_json.h"

@@ -1,4 +1,4 @@
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/api/move_requests.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"

@@ -1,7 +1,7 @@
 #include "goakt/admin/routes/grains.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/cursor.h"
 #include "goakt/admin/api/grain_json.h"
@@ -9,7 +9,7 @@
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/state_store.h"
 #include "goakt/admin/api/tell_and_ask.h"
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/metered_store.h"

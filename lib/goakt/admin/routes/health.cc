@@ -1,4 +1,4 @@
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/admin/api/query_values.h"
 #include "goakt/admin/api/readiness.h"
 #include "goakt/admin/routes/routes.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/admin/problem_details.h"
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 
 #include <optional>

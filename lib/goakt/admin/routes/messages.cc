@@ -1,6 +1,6 @@
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/inspect.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/commit.h"
 #include "goakt/admin/api/message_body.h"

@@ -2,7 +2,7 @@
 #include "goakt/admin/api/actor_selector.h"
 #include "goakt/admin/api/message_body.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/base/cron.h"
+#include "goakt/base/formats/cron.h"
 #include "goakt/node/node.h"
 
 namespace goakt::admin {

@@ -1,4 +1,4 @@
-#include "goakt/actor/state_access.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/operation_json.h"
 #include "goakt/admin/api/query_values.h"

@@ -1,5 +1,5 @@
-#include "goakt/actor/grain_access.h"
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/api/actor_filter.h"
 #include "goakt/admin/api/actor_json.h"

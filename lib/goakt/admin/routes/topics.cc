@@ -1,4 +1,4 @@
-#include "goakt/actor/topic_tail.h"
+#include "goakt/actor/topics/topic_tail.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/message_body.h"
 #include "goakt/admin/api/object_stream.h"

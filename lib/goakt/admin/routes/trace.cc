@@ -1,4 +1,4 @@
-#include "goakt/actor/tap.h"
+#include "goakt/actor/inspection/tap.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/object_stream.h"
 #include "goakt/admin/routes/members.h"

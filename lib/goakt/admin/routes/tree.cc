@@ -1,4 +1,4 @@
-#include "goakt/actor/inspect.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/admin/api/actor_json.h"
 #include "goakt/admin/api/grain_json.h"
 #include "goakt/admin/api/query_values.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/result.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/wire/call.h"

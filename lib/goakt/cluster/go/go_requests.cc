@@ -1,6 +1,6 @@
 #include "goakt/cluster/go/go_requests.h"
 
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/names.h"
 #include "goakt/wire/member_requests.h"
 

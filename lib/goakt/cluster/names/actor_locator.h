@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/registry.h"
 
 #include <cstdint>

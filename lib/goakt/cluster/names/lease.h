@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"

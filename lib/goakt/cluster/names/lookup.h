@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/quota.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/name_cache.h"
 #include "goakt/cluster/names/session.h"

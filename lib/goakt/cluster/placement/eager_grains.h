@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/wire/member_requests.h"

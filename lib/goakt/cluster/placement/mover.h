@@ -3,7 +3,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/store/store.h"
@@ -27,7 +27,7 @@ struct MoveOptions {
   std::function<bool()> is_cancelled = [] { return false; };
 };
 
-// A top-level actor of this node, for the duration of one move. actor/move.h describes the steps.
+// A top-level actor of this node, for the duration of one move. actor/cluster/move.h describes the steps.
 // No function blocks, and callbacks may come on any thread.
 class MovableActor {
  public:

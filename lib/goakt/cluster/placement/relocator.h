@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/partition_recovery.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/host.h"
 #include "goakt/wire/member_requests.h"

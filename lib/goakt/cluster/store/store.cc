@@ -1,6 +1,6 @@
 #include "goakt/cluster/store/store.h"
 
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 
 namespace goakt::cluster {
 

@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/scope.h"
+#include "goakt/base/async/scope.h"
 
 #include <cstdint>
 #include <functional>

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/receive_context.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/names.h"

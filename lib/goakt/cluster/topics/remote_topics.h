@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/topic_relay.h"
+#include "goakt/actor/topics/topic_relay.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

@@ -1,6 +1,6 @@
 #include "goakt/dmap/internal/member_stats.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 
 #include <chrono>
 #include <vector>

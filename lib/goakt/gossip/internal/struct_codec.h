@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/msgpack.h"
+#include "goakt/base/formats/msgpack.h"
 #include "goakt/gossip/messages.h"
 
 #include <algorithm>

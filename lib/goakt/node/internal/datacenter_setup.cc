@@ -1,6 +1,6 @@
 #include "goakt/node/internal/datacenter_setup.h"
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"

@@ -1,7 +1,7 @@
 #include "goakt/node/internal/waiting_tells.h"
 
-#include "goakt/actor/move.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"

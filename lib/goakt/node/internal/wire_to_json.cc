@@ -1,4 +1,4 @@
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 #include "goakt/node/internal/json_mapping.h"
 #include "goakt/node/internal/well_known_types.h"

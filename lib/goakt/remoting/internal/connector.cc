@@ -1,6 +1,6 @@
 #include "goakt/remoting/internal/connector.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/remoting/internal/legacy_connection.h"

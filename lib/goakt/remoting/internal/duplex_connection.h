@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/net/alarm.h"
 #include "goakt/remoting/internal/client_connection.h"

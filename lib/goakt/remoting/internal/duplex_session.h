@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/mutex.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/net/connection.h"

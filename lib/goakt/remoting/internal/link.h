@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/net/function.h"
 #include "goakt/net/link.h"
 #include "goakt/remoting/client.h"

@@ -1,6 +1,6 @@
 #include "goakt/remoting/internal/local_node.h"
 
-#include "goakt/actor/grain_directory.h"
+#include "goakt/actor/grains/grain_directory.h"
 #include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"

@@ -1,6 +1,6 @@
 #include "goakt/remoting/internal/remote_endpoint.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"

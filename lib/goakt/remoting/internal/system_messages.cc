@@ -1,6 +1,6 @@
 #include "goakt/remoting/internal/system_messages.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/random.h"

@@ -1,6 +1,6 @@
 #include "goakt/remoting/internal/tell_sender.h"
 
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
 #include "goakt/remoting/internal/response.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remoting/client.h"

@@ -1,8 +1,8 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/actor/remote.h"
-#include "goakt/actor/state_access.h"
-#include "goakt/base/executor.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/durability/state_access.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"

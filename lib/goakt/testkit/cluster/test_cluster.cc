@@ -1,6 +1,6 @@
 #include "goakt/testkit/cluster/test_cluster.h"
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/test_run.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/backend/etcd/internal/messages.h"
 
-#include "goakt/base/json.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>

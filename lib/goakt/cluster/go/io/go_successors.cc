@@ -1,6 +1,6 @@
 #include "goakt/cluster/go/io/go_successors.h"
 
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/store/actor_record.h"

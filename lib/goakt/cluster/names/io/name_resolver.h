@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
-#include "goakt/base/executor.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/base/result.h"
-#include "goakt/base/task.h"
+#include "goakt/base/async/task.h"
 #include "goakt/cluster/names/io/other_clusters.h"
 #include "goakt/cluster/names/registry.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/handle_table.h"
+#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

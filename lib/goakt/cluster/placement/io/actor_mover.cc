@@ -1,10 +1,10 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
-#include "goakt/actor/move.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/base/pending_call.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/actor/virtual_time.h"
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"

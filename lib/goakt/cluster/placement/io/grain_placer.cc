@@ -1,9 +1,9 @@
 #include "goakt/cluster/placement/io/grain_placer.h"
 
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/member_states.h"

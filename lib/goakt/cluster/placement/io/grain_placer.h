@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/grain_directory.h"
+#include "goakt/actor/grains/grain_directory.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"

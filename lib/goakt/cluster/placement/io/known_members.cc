@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/known_members.h"
 
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 

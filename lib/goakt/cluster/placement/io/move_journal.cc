@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/move_journal.h"
 
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/timing.h"
 

@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 
-#include "goakt/actor/directory.h"
-#include "goakt/base/block_on.h"
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 
-#include "goakt/base/block_on.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"

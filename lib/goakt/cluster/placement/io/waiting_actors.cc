@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/io/waiting_actors.h"
 
-#include "goakt/base/pending_call.h"
-#include "goakt/base/strand.h"
+#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/io/name_resolver.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"

@@ -1,6 +1,6 @@
 #include "goakt/cluster/store/io/map_store.h"
 
-#include "goakt/base/strand.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/dmap/entry.h"
 #include "goakt/dmap/hash.h"

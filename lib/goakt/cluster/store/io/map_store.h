@@ -5,7 +5,7 @@
 #include "goakt/base/goakt_version.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/base/task.h"
+#include "goakt/base/async/task.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/dmap/resp.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/actor/directory.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/metric.h"
 #include "goakt/base/address.h"

@@ -1,7 +1,7 @@
 #include "goakt/remoting/internal/handlers/async_request.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/remoting/internal/local_node.h"
 

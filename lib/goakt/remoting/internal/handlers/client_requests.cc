@@ -1,5 +1,5 @@
-#include "goakt/actor/directory.h"
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"

@@ -1,7 +1,7 @@
 #include "goakt/wire/member_requests.h"
 
-#include "goakt/actor/directory.h"
-#include "goakt/actor/grain_access.h"
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/remoting/internal/local_node.h"
 #include "goakt/remoting/request.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/actor/extension.h"
-#include "goakt/actor/move.h"
-#include "goakt/actor/prepared_spawn.h"
+#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"

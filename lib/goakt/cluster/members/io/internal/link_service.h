@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/executor.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/cluster/members/link_monitor.h"
 #include "goakt/gossip/io/memberlist_service.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/executor.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/gossip/io/memberlist_service.h"

@@ -1,0 +1,215 @@
+#include "goakt/actor/cluster/move.h"
+
+#include "goakt/actor/internal/async.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/cluster/departure.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/checked_time.h"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+void poll_at_intervals(Cell& cell, std::function<bool(Cell&)> step, Duration interval) {
+  constexpr Duration kMaxInterval = std::chrono::milliseconds(20);
+  if (step(cell)) return;
+  const Duration next = std::min(interval * 5 / 4, kMaxInterval);
+  cell.system->timers.after(interval, [pid = pid_of(cell), step = std::move(step), next] {
+    post(pid, [step, next](Cell& again) { poll_at_intervals(again, step, next); });
+  });
+}
+
+Result<ActorSnapshot> call_save_snapshot(const Cell& cell) {
+  try {
+    return cell.actor->save_snapshot();
+  } catch (...) {
+    return unexpected(current_exception_error().while_doing("save_snapshot"));
+  }
+}
+
+// Ends a move before the actor has been stopped for it.
+void stay(Cell& cell, Error why) {
+  cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+  cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
+  std::exchange(extension_of(cell).departure, nullptr)->report(unexpected(std::move(why)));
+}
+
+// Returns true if the actor has no work left that cannot move. From `hurry_at` on, the rest of a
+// long mailbox is left to the new node.
+Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint hurry_at) {
+  const CellExtension& x = extension_of(cell);
+  if (x.departure->is_reported()) return fail(ErrorCode::request_timeout);
+  if (cell.has(kStopping)) return fail(ErrorCode::dead);
+  if (cell.has(kSuspended)) return fail(ErrorCode::suspended);
+  if (mark.is_reached(cell) || cell.system->clock.now() >= hurry_at) cell.masked |= kMaskDeparting;
+  return cell.masked == kMaskDeparting && x.async == nullptr && x.requests == nullptr;
+}
+
+// Each descendant holds `token` until it has had a turn.
+void probe_descendants(Cell& cell, const std::shared_ptr<void>& token) {
+  for (const Pid& child : pid_of(cell).children())
+    post(child, [token](Cell& next) { probe_descendants(next, token); });
+}
+
+// Finds out whether the descendants of an actor can stop. A stop cannot be undone, so one that is
+// stuck in a message would leave the actor without its other children and unable to continue.
+class DescendantProbe {
+ public:
+  bool have_all_responded(Cell& cell) {
+    if (!std::exchange(has_begun_, true)) {
+      const auto token = std::make_shared<char>();
+      token_ = token;
+      probe_descendants(cell, token);
+    }
+    return token_.expired();
+  }
+
+ private:
+  bool has_begun_ = false;
+  std::weak_ptr<void> token_;
+};
+
+void stop_for_move(Cell& cell) {
+  auto snapshot = call_save_snapshot(cell);
+  if (!snapshot) return stay(cell, std::move(snapshot).error());
+  extension_of(cell).departure->snapshot = *std::move(snapshot);
+  // The new object subscribes again. Both at once would get a published message twice.
+  cell.system->topics.forget(cell);
+  begin_stop(cell, StopMode::move, nullptr);
+}
+
+// An actor that has not started since its last move has failed is stopped already.
+void move_unstarted(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  x.departure->snapshot = x.start->after_move->snapshot;
+  x.start.reset();
+  cancel_async(cell);
+  finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
+  x.stop_mode = StopMode::move;
+  cell.masked |= kMaskDeparting;
+  cell.system->topics.forget(cell);
+  end_life(cell);
+  on_stopped_for_move(cell);
+}
+
+void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint hurry_at) {
+  if (cell.has(kDeparting)) {
+    departure->report(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
+    return;
+  }
+  cell.flags.fetch_or(kDeparting, std::memory_order_release);
+  CellExtension& x = extension_of(cell);
+  x.departure = departure;
+  if (x.start && x.start->after_move) return move_unstarted(cell);
+  poll_in_turn(
+      cell, [mark = MailboxMark(cell), hurry_at, probe = DescendantProbe()](Cell& actor) mutable {
+        auto is_ready = finish_work(actor, mark, hurry_at);
+        if (is_ready && !(*is_ready && probe.have_all_responded(actor))) return false;
+        if (is_ready)
+          stop_for_move(actor);
+        else
+          stay(actor, std::move(is_ready).error());
+        return true;
+      });
+}
+
+// Ends a move after the actor has been stopped for it.
+void continue_here(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  const auto departure = std::exchange(x.departure, nullptr);
+  if (departure->must_stop) return end_stopped(cell);
+  cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+  cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
+  x.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(departure->snapshot)});
+  x.stop_mode = StopMode::restart;
+  begin_start(cell);
+}
+
+}  // namespace
+
+void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step) {
+  poll_at_intervals(cell, std::move(step), std::chrono::milliseconds(1));
+}
+
+void on_stopped_for_move(Cell& cell) {
+  Departure& departure = *extension_of(cell).departure;
+  departure.has_stopped = true;
+  if (departure.must_stop) return end_stopped(cell);
+  if (!departure.report(departure.snapshot)) continue_here(cell);
+}
+
+}  // namespace goakt::internal
+
+namespace goakt {
+
+using internal::Cell;
+
+const Arrival* arrival_of(const Pid& actor) {
+  const auto* x = internal::extension_or_null(*internal::PidAccess::cell(actor));
+  return x == nullptr ? nullptr : x->arrival.get();
+}
+
+std::function<void()> begin_move(const Pid& actor, Duration grace,
+                                 std::function<void(Result<ActorSnapshot>)> done) {
+  internal::System& system = actor.system()->internals();
+  const auto departure = std::make_shared<internal::Departure>(std::move(done));
+  const TimePoint now = system.clock.now();
+  system.timers.at(time_after(now, grace), [departure] {
+    departure->report(fail(ErrorCode::request_timeout,
+                           "the actor has not finished its work within the grace period"));
+  });
+  system.dispatcher.normal().drain_lanes();
+  // An actor that has ended, or ends first, destroys the task without running it.
+  std::shared_ptr<void> finally(nullptr, [departure](void*) {
+    if (!departure->has_begun) departure->report(fail(ErrorCode::dead));
+  });
+  internal::post(actor, [departure, finally = std::move(finally),
+                         hurry_at = time_after(now, grace / 2)](Cell& cell) {
+    departure->has_begun = true;
+    internal::depart(cell, departure, hurry_at);
+  });
+  return [departure] { departure->report(fail(ErrorCode::request_canceled)); };
+}
+
+void finish_move(const Pid& actor, std::string address, std::shared_ptr<RemoteRoute> route,
+                 std::function<void()> done) {
+  // Calls `done` when the task is destroyed, also if the actor has stopped with the system.
+  const std::shared_ptr<void> finally(nullptr, [done = std::move(done)](void*) { done(); });
+  internal::post(actor, [address = std::move(address), route = std::move(route), finally](
+                            Cell& cell) { cell.system->forwarders.add(cell, address, route); });
+}
+
+void cancel_move(const Pid& actor) {
+  internal::post(actor, [](Cell& cell) { internal::continue_here(cell); });
+}
+
+bool is_moving(const Pid& actor) {
+  return internal::PidAccess::cell(actor)->has(internal::kDeparting);
+}
+
+void stop_on_this_node(const Pid& actor) {
+  internal::post(actor, [](Cell& cell) {
+    if (cell.has(internal::kMoved)) return;
+    if (cell.has(internal::kStoppedForMove) && extension_of(cell).departure)
+      extension_of(cell).departure->must_stop = true;
+    else
+      begin_stop(cell, internal::StopMode::stop, nullptr);
+  });
+}
+
+std::uint64_t messages_to_forward(ActorSystem& system) {
+  return system.internals().forwarders.waiting_messages();
+}
+
+bool is_forwarding(ActorSystem& system, Duration period) {
+  return system.internals().forwarders.is_busy(period);
+}
+
+}  // namespace goakt

@@ -1,0 +1,555 @@
+#include "goakt/actor/durability/durability.h"
+
+#include "goakt/actor/internal/async.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/cluster/departure.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/durability/stored_reply.h"
+#include "goakt/actor/internal/supervision.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/handler_error.h"
+#include "goakt/base/limits.h"
+#include "goakt/state/message_body.h"
+
+#include <chrono>
+#include <utility>
+#include <variant>
+
+namespace goakt::internal {
+
+namespace {
+
+using state::Effect;
+
+// An actor takes no messages while it has so many steps unconfirmed, or tells set aside.
+constexpr std::size_t kMaxUnconfirmed = 1'024;
+// Two owners of a name fence each other until the registry stops one. The delay lets each work.
+constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
+constexpr auto kAbortWindow = std::chrono::seconds(10);
+
+Error state_error(ErrorCode code, const std::string& reason) {
+  return Error(code, std::string(error_text(code)) + ": " + reason);
+}
+
+Effect failure_of(std::int64_t message, const Error& error) {
+  constexpr std::size_t kMaxText = 1'024;
+  return {Effect::Op::fail, error.message().substr(0, kMaxText), message};
+}
+
+// Returns true for the stored errors that are no rejections. A tell has no use for them.
+bool is_result_of_applied(const Error& error) {
+  return error.code() == ErrorCode::no_reply || error.code() == ErrorCode::invalid_response;
+}
+
+Result<Message> decode(const state::DueMessage& due) {
+  GOAKT_TRY(state::MessageBody body, state::decode_message_body(due.body));
+  GOAKT_TRY(Message message, Message::parse(body.message.type, body.message.bytes));
+  if (body.context.empty()) return message;
+  return std::move(message).with_context(make_context(std::move(body.context)));
+}
+
+// The row of an actor, for a coroutine that loads it.
+class PendingLoad : public PendingReply {
+ public:
+  PendingLoad(ReceiveContext& ctx, state::Client& client, const std::string& id) {
+    const std::uint64_t origin = open(ctx, "load");
+    if (origin == 0) return;
+    call_ = client.submit(state::Load{id}, [origin](Result<state::Response> response) {
+      if (response)
+        complete(origin, Message::of(std::move(response->row)).release());
+      else
+        complete_with_error(origin, std::move(response).error());
+    });
+  }
+
+  // A late load would fence the next activation.
+  ~PendingLoad() {
+    if (call_) call_->is_abandoned = true;
+  }
+
+  bool await_ready() const noexcept { return ready(); }
+
+  void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
+
+  Result<state::Loaded> await_resume() { return reply_as<state::Loaded>(take()); }
+
+ private:
+  state::CallPtr call_;
+};
+
+}  // namespace
+
+Status Durability::check_spawn(const Cell& parent, const DurableKind& kind,
+                               const SpawnOptions& options) {
+  const auto refuse = [&](const char* why) {
+    return fail(ErrorCode::invalid_argument,
+                "the durable actor of kind \"" + std::string(kind.name) + "\" " + why);
+  };
+  if (!parent.system->state_client) return refuse("needs an engine in SystemOptions::state");
+  if (!GrainId(kind.name, "0").validate())
+    return refuse("needs a kind of letters, digits, '.', '-' and '_'");
+  if (&parent != parent.system->user) return refuse("must be a top-level actor");
+  if (parent.system->grains.find_kind(kind.name) != nullptr)
+    return refuse("is a grain, and cannot be spawned");
+  if (options.stashing || options.keep_on_restart ||
+      (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
+    return refuse("cannot have a stash, reentrancy or keep_on_restart");
+  return {};
+}
+
+Durability::Durability(Cell& cell, const DurableKind& kind)
+    : cell_(cell),
+      client_(cell.system->state_client),
+      kind_(kind),
+      id_(std::string(kind.name).append("/").append(cell.has(kGrain) ? grain_id_of(cell).name()
+                                                                     : std::string(cell.name()))),
+      gate_(cell) {}
+
+Durability::~Durability() {
+  if (!activation_) return;
+  auto release = activation_->release();
+  end_activation(Error(ErrorCode::state_outcome_unknown));
+  if (release) client_->submit(std::move(*release), [](Result<state::Response>) {});
+}
+
+// -- Start and stop
+
+Duration Durability::delay_of_load() {
+  if (recent_aborts_ <= 1 || cell_.system->clock.now() - last_abort_ > kAbortWindow) return {};
+  return kLoadBackoff.after(recent_aborts_, Rng::local());
+}
+
+Task<Status> Durability::load(ReceiveContext& ctx) {
+  if (activation_) end_activation(Error(ErrorCode::state_unavailable));
+  gate_.drop_staged();
+  client_->start_polling();
+  if (const Duration delay = delay_of_load(); delay.count() > 0) {
+    Status woken = co_await ctx.sleep(delay);
+    if (!woken) co_return woken;
+  }
+  // The node may have lost the name, and a load would fence the actor that has it now.
+  if ((cell_.masked & kMaskPaused) != 0)
+    co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
+  // The callers of a grain should learn of an outage at once, as those of a running actor do.
+  if (cell_.has(kGrain))
+    if (Status health = client_->health(); !health) co_return health;
+  PendingLoad pending(ctx, *client_, id_);
+  Result<state::Loaded> row = co_await pending;
+  if (!row) co_return unexpected(std::move(row).error());
+
+  if (Status restored = restore(row->state); !restored)
+    co_return unexpected(
+        state_error(ErrorCode::state_unreadable,
+                    id_ + " is stored as " + row->state.type + ": " + restored.error().message()));
+  object().durability_ = this;
+  activation_.emplace(id_, *row, kind_.reads == Reads::verified);
+  keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
+  if (std::exchange(is_woken_early_, false)) activation_->wake();
+  advance();
+  co_return Status();
+}
+
+Status Durability::restore(state::Value stored) {
+  const WireCodec& codec = *kind_.state->codec;
+  if (stored.type.empty() || stored.type == kind_.state->name) {
+    encoded_ = std::move(stored.bytes);
+    if (codec.parse(object().state_value(), encoded_)) return {};
+    return fail(ErrorCode::state_unreadable, "its bytes are corrupt");
+  }
+  GOAKT_CHECK(object().convert_state(stored.type, stored.bytes));
+  if (codec.serialize(object().state_value(), encoded_)) return {};
+  return fail(ErrorCode::state_unreadable, "the result of upgrade() cannot be encoded");
+}
+
+bool Durability::drain() {
+  // A handler that was destroyed while it waited has made no changes.
+  handling_.reset();
+  gate_.drop_staged();
+  if (!activation_ || activation_->unconfirmed() == 0) return true;
+  watch_drain();
+  return false;
+}
+
+void Durability::watch_drain() {
+  drain_deadline_ = time_after(cell_.system->clock.now(), client_->options().timeout);
+  call_at(*drain_deadline_, &Durability::check_drain);
+}
+
+void Durability::check_drain() {
+  if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
+  // An actor that starts again, here or elsewhere, could not load before the database is back. So
+  // it loses nothing by waiting.
+  const CellExtension& x = extension_of(cell_);
+  if (x.stop_mode == StopMode::restart ||
+      (x.stop_mode == StopMode::move && !x.departure->must_stop))
+    return watch_drain();
+  abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
+}
+
+void Durability::call_at(TimePoint time, void (Durability::*function)()) {
+  cell_.system->timers.at(time, [pid = pid_of(cell_), function] {
+    post(pid, [function](Cell& cell) {
+      if (Durability* const self = durability_of(cell)) (self->*function)();
+    });
+  });
+}
+
+void Durability::end_activation(const Error& cause) {
+  if (call_) std::exchange(call_, nullptr)->is_abandoned = true;
+  ++calls_;
+  gate_.discard([&](std::uint64_t step) {
+    const ErrorCode code = activation_->error_of(step, cause.code());
+    return code == cause.code() ? cause.clone() : Error(code);
+  });
+  activation_.reset();
+  looked_up_.reset();
+  client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0) +
+                                                          std::exchange(unsent_bytes_, 0)));
+  cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::abort(const Error& cause) {
+  if (!activation_) return;
+  System& system = *cell_.system;
+  if (activation_->unconfirmed() != 0)
+    system.options.logger.log(LogLevel::warn, "a durable actor has discarded its unconfirmed work",
+                              cause, {{"actor", id_}});
+  const TimePoint now = system.clock.now();
+  if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
+  ++recent_aborts_;
+  end_activation(cause);
+  if (std::exchange(drain_deadline_, std::nullopt)) return finish_stop(cell_);
+  if (extension_of(cell_).start) return start_again(cell_);
+  begin_stop(cell_, StopMode::restart, nullptr);
+}
+
+// -- Requests
+
+void Durability::wake() {
+  is_woken_early_ = !activation_;
+  if (!activation_) return;
+  activation_->wake();
+  advance();
+}
+
+// Sends what is confirmed, and the next request.
+void Durability::advance() {
+  gate_.release(activation_->confirmed());
+  if (auto request = activation_->next_request()) {
+    if (std::holds_alternative<state::Save>(*request))
+      sent_bytes_ = std::exchange(unsent_bytes_, 0);
+    const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
+      post(pid, [id, response = std::move(response)](Cell& cell) mutable {
+        Durability* const self = durability_of(cell);
+        if (self != nullptr && self->calls_ == id) self->on_response(std::move(response));
+      });
+    };
+    call_ =
+        std::visit([&](auto& next) { return client_->submit(std::move(next), done); }, *request);
+  }
+  const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
+  // Later messages must not overtake one that waits for a lookup. During an outage they are taken,
+  // because asks then fail at once.
+  if (at_limit(Limit::unconfirmed_steps, waiting >= kMaxUnconfirmed) ||
+      (waiting != 0 && client_->is_congested()) || (is_looking_up() && client_->is_available()))
+    cell_.masked |= kMaskUnconfirmed;
+  else
+    cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::on_response(Result<state::Response> response) {
+  if (!response) return abort(response.error());
+  if (const auto* lookup = std::get_if<state::Lookup>(&call_->request)) {
+    looked_up_ = LookedUp{lookup->key, std::move(response->reply)};
+    return_stash(cell_);
+  }
+  call_ = nullptr;
+  client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0)));
+  activation_->on_success(std::move(response->messages));
+  advance();
+  if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
+    finish_stop(cell_);
+}
+
+// -- Messages
+
+bool Durability::is_busy() const {
+  return has_due_message() || (activation_ && activation_->unconfirmed() != 0) ||
+         !extension_of(cell_).stash.empty();
+}
+
+Envelope* Durability::begin_due_message() {
+  const state::DueMessage due = activation_->take_message();
+  Result<Message> message = decode(due);
+  if (!message) {
+    end_step({.effects = {failure_of(due.number, message.error())}});
+    return nullptr;
+  }
+  handling_ = Handling{.due_message = due.number};
+  return message->release();
+}
+
+Envelope* Durability::begin_message(Envelope* envelope) {
+  GOAKT_ASSERT(activation_);
+  Message message(envelope);
+  if (origin_kind(envelope->origin) == OriginKind::slot) {
+    if (Status health = client_->health(); !health) {
+      fail_ask(*envelope, std::move(health).error());
+      return nullptr;
+    }
+  }
+  // While the database is down, tells are set aside, so that the asks behind them can fail at once.
+  // Later messages must not overtake them.
+  const EnvelopeList& aside = extension_of(cell_).stash;
+  if (!aside.empty() || (!client_->is_available() && !envelope->as<PostStart>())) {
+    set_aside(std::move(message));
+    return nullptr;
+  }
+  if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
+  if (!message.idempotency_key().empty()) return begin_keyed(std::move(message));
+  handling_ = Handling{.origin = envelope->origin};
+  return message.release();
+}
+
+void Durability::set_aside(Message message) {
+  extension_of(cell_).stash.push_back(message.release());
+  await_database();
+  advance();
+}
+
+void Durability::await_database() {
+  if (std::exchange(awaits_database_, true)) return;
+  call_at(cell_.system->clock.now() + state::Client::kPollInterval, &Durability::check_database);
+}
+
+void Durability::check_database() {
+  awaits_database_ = false;
+  if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
+  if (client_->is_available() && !is_looking_up())
+    return_stash(cell_);
+  else
+    await_database();
+  advance();
+}
+
+void Durability::on_immediate_effect() const {
+  if (handling_) note_effect(handling_->origin);
+}
+
+// For a step after which the message has no result yet. If it is discarded, nothing has left.
+void Durability::note_effect_on_release(std::uint64_t origin) {
+  gate_.hold([origin] { note_effect(origin); });
+}
+
+void Durability::before_wait() {
+  if (!handling_) return;
+  if (handling_->has_changes())
+    throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
+  state::Transaction changes;
+  if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
+    handling_->has_replied = true;
+    if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
+  }
+  if (!gate_.has_staged()) return;
+  note_effect_on_release(handling_->origin);
+  end_step(std::move(changes));
+}
+
+Result<state::Transaction> Durability::commit(Handling& handling) {
+  state::Transaction changes{.effects = std::move(handling.effects)};
+  if (handling.write != Write::none) {
+    const WireCodec& codec = *kind_.state->codec;
+    auto& [type, bytes] = changes.state.emplace();
+    if (!codec.serialize(object().state_value(), bytes))
+      return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
+    // Protobuf writes some values that it refuses to read. The actor could never start again.
+    if (!codec.parse(object().state_value(), bytes))
+      return unexpected(mark_handler_error(
+          Error(ErrorCode::invalid_argument,
+                "the state has a string that is not UTF-8, or is nested too deeply")));
+    // A handler can write after erase() through an earlier reference.
+    if (handling.write == Write::changed || !bytes.empty()) type = kind_.state->name;
+  }
+  if (const std::size_t limit = client_->options().max_size; changes.size() > limit)
+    return unexpected(state_error(ErrorCode::state_too_large,
+                                  "the changes have " + std::to_string(changes.size()) +
+                                      " bytes, and the limit is " + std::to_string(limit)));
+  if (changes.state) encoded_ = changes.state->bytes;
+  return changes;
+}
+
+void Durability::roll_back() {
+  gate_.drop_staged();
+  static_cast<void>(kind_.state->codec->parse(object().state_value(), encoded_));
+}
+
+void Durability::end_message(ReceiveContext& ctx) {
+  using Access = ReceiveAccess;
+  const GateScope open(nullptr);
+  Handling handling = *std::exchange(handling_, std::nullopt);
+  Message message(std::exchange(Access::envelope(ctx), nullptr));
+  const std::unique_ptr<Error> failure = std::move(Access::error(ctx));
+  std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
+  const bool has_changes = handling.has_changes();
+
+  const bool forwards = (Access::outcome(ctx) & Access::kForward) != 0;
+  // A handler that only forwards its message leaves the key to the next actor.
+  bool is_final = !failure && (rejection ? uses_up_key(*rejection) : has_changes || !forwards);
+
+  state::Transaction changes;
+  if (!failure && !rejection) {
+    if (auto committed = commit(handling)) {
+      changes = std::move(*committed);
+    } else {
+      rejection = std::make_unique<Error>(std::move(committed).error());
+      is_final = false;
+    }
+  }
+  const Error* const refusal = failure ? failure.get() : rejection.get();
+  const bool is_rolled_back = refusal != nullptr && has_changes;
+  if (is_rolled_back) roll_back();
+  if (failure) actor_failed(cell_, failure->clone(), message.get());
+
+  if (handling.key && is_final) {
+    if (const Result<Message>* reply = gate_.staged_reply(handling.origin))
+      store_key(handling, *reply, changes);
+    else
+      store_key(handling, unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)),
+                changes);
+  }
+  if (handling.due_message)
+    changes.effects.push_back(refusal != nullptr
+                                  ? failure_of(*handling.due_message, *refusal)
+                                  : Effect{Effect::Op::done, {}, *handling.due_message});
+  // The next receiver may refuse the message, which does not undo this step.
+  if (forwards && !is_rolled_back && (has_changes || gate_.has_staged()))
+    note_effect_on_release(handling.origin);
+  if (handling.context && (changes.state || !changes.effects.empty()))
+    if (Span span(ctx.system(), handling.context.get(), "commit " + std::string(kind_.name),
+                  SpanKind::client);
+        span.is_recording())
+      gate_.hold(std::move(span));
+  const std::uint64_t origin = message.get()->origin;
+  const bool is_ask = origin_kind(origin) == OriginKind::slot;
+  if (forwards && !is_rolled_back) {
+    // The reply leaves first, and the next receiver would take the message for an expired ask.
+    if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
+    gate_.hold(Access::forward_to(ctx), message.release(), !is_ask && !handling.due_message);
+  } else if (is_ask) {
+    if (failure)
+      gate_.hold(OutputGate::Reply{origin, unexpected(mark_handler_error(failure->clone()))});
+    else if (rejection)
+      gate_.hold(OutputGate::Reply{origin, unexpected(rejection->clone())});
+    else if ((Access::outcome(ctx) & Access::kAnswered) == 0)
+      gate_.hold(OutputGate::Reply{origin, fail(ErrorCode::no_reply)});
+  } else if (!handling.due_message) {
+    gate_.hold(OutputGate::Handled{std::move(message),
+                                   rejection ? std::optional(rejection->message()) : std::nullopt});
+  }
+  end_step(std::move(changes));
+}
+
+void Durability::end_step(state::Transaction changes) {
+  if (!activation_) {  // It has ended while the handler was waiting.
+    gate_.seal(0);
+    return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
+  }
+  unsent_bytes_ += changes.size();
+  client_->add_pending_bytes(static_cast<std::ptrdiff_t>(changes.size()));
+  gate_.seal(activation_->add_step(std::move(changes)));
+  advance();
+}
+
+// -- Idempotency keys
+
+Duration Durability::key_retention() const {
+  return kind_.key_retention.count() > 0 ? kind_.key_retention : client_->options().key_retention;
+}
+
+// Like begin_message(). A message whose key may be stored comes here again after the lookup.
+Envelope* Durability::begin_keyed(Message message) {
+  Result<std::uint64_t> digest = digest_of_keyed(message);
+  if (!digest) {
+    replay(std::move(message), unexpected(std::move(digest).error()));
+    return nullptr;
+  }
+  std::string key(message.idempotency_key());
+  if (looked_up_ && looked_up_->key == key) {
+    if (const state::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
+      replay(std::move(message), decode_reply(*digest, *stored));
+      return nullptr;
+    }
+  } else if (keys_.may_contain(key)) {
+    activation_->look_up(std::move(key));
+    set_aside(std::move(message));
+    return nullptr;
+  }
+  handling_ = Handling{.origin = message.get()->origin, .key = Key{std::move(key), *digest}};
+  return message.release();
+}
+
+// Gives a message its result without a handler, in the order of all output.
+void Durability::replay(Message message, Result<Message> result) {
+  if (const std::uint64_t origin = message.get()->origin; origin_kind(origin) == OriginKind::slot)
+    gate_.hold(OutputGate::Reply{origin, std::move(result)});
+  else if (!result && !is_result_of_applied(result.error()))
+    gate_.hold(OutputGate::Handled{std::move(message), result.error().message()});
+  else
+    return;
+  end_step({});
+}
+
+void Durability::store_key(Handling& handling, const Result<Message>& result,
+                           state::Transaction& changes) {
+  std::optional<Key> key = std::exchange(handling.key, std::nullopt);
+  if (!key) return;
+  keys_.add(key->text, cell_.system->clock.now());
+  changes.effects.push_back({Effect::Op::reply, std::move(key->text),
+                             std::chrono::ceil<std::chrono::milliseconds>(key_retention()).count(),
+                             encode_reply(key->digest, result, client_->options().max_size)});
+}
+
+// -- Changes
+
+Durability& Durability::of_handler(DurableActor& actor) {
+  Durability* const self = actor.durability_;
+  if (self == nullptr || this_thread.gate != &self->gate_ || !self->handling_)
+    throw Error(ErrorCode::invalid_argument, "durable state can be changed only in a handler");
+  // The reply may have left, and would acknowledge a change that is not committed.
+  if (self->handling_->has_replied)
+    throw Error(ErrorCode::invalid_argument,
+                "a durable actor must not make a change after a reply and a co_await");
+  return *self;
+}
+
+void Durability::write_state(bool is_erased) {
+  handling_->write = is_erased ? Write::erased : Write::changed;
+}
+
+void Durability::add_effect(Effect effect) {
+  handling_->effects.push_back(std::move(effect));
+}
+
+std::string Durability::body_of(const Message& message) const {
+  state::MessageBody body{value_of(message), id_};
+  if (handling_->context) body.context = handling_->context->values;
+  return state::encode(body);
+}
+
+state::Value value_of(const Message& message) {
+  auto bytes = message.serialize();
+  if (!bytes) throw std::move(bytes).error();
+  if (auto parsed = Message::parse(message.type_name(), *bytes); !parsed)
+    throw std::move(parsed).error();
+  return {std::string(message.type_name()), std::move(*bytes)};
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,188 @@
+#pragma once
+
+#include "goakt/actor/durable.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/durability/output_gate.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/actor/task.h"
+#include "goakt/state/activation.h"
+#include "goakt/state/client.h"
+#include "goakt/state/known_keys.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace goakt::internal {
+
+// Connects a durable actor to the store: runs the requests of its state::Activation, turns each
+// message into a transaction, and opens its OutputGate. It lasts from the spawn to the end of the
+// actor, and has a new activation after each restart. For the thread that runs the actor's turn.
+class Durability {
+ public:
+  // Error: invalid_argument if the system has no engine or a durable actor cannot be spawned so.
+  static Status check_spawn(const Cell& parent, const DurableKind& kind,
+                            const SpawnOptions& options);
+
+  Durability(Cell& cell, const DurableKind& kind);
+  Durability(const Durability&) = delete;
+  Durability& operator=(const Durability&) = delete;
+  ~Durability();
+
+  // -- Start and stop
+
+  // Begins an activation and sets the state of the object. Errors: state_unavailable,
+  // state_unreadable, request_canceled.
+  Task<Status> load(ReceiveContext& ctx);
+  // Returns true if all steps are confirmed. Otherwise calls finish_stop() later.
+  bool drain();
+  // Ends the activation and restarts the actor. `cause` is what is known of its last request.
+  void abort(const Error& cause);
+
+  // Returns the gate for the actor's code. It is null in hooks whose state is committed.
+  OutputGate* gate() { return handling_ || !activation_ ? &gate_ : nullptr; }
+
+  // -- Messages
+
+  void wake();
+
+  bool has_due_message() const { return activation_ && activation_->has_message(); }
+
+  // Returns true if messages or their output wait outside the mailbox.
+  bool is_busy() const;
+
+  // Both return the message for the handler, or null if there is nothing to handle.
+  Envelope* begin_due_message();
+  Envelope* begin_message(Envelope* message);
+
+  // Sets what the durable messages of the handler inherit. It may be null.
+  void set_context(const MessageContext* context) {
+    handling_->context = ContextRef::share(context);
+  }
+
+  bool is_handling() const { return handling_.has_value(); }
+
+  // Returns true while a message waits for the reply that may be stored under its key.
+  bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
+
+  // KIND/NAME.
+  const std::string& id() const { return id_; }
+
+  // Returns the number of the message that is being handled, if it is a durable one.
+  std::optional<std::int64_t> due_message() const {
+    return handling_ ? handling_->due_message : std::nullopt;
+  }
+
+  // Records that the running handler has had an effect that the gate does not hold.
+  void on_immediate_effect() const;
+  // Ends a step because the handler is going to wait. Throws if it has made a change.
+  void before_wait();
+  // Takes the place of conclude() (runner.h).
+  void end_message(ReceiveContext& ctx);
+
+  // -- Changes. They throw outside a handler.
+
+  static Durability& of_handler(DurableActor& actor);
+  void write_state(bool is_erased);
+  void add_effect(state::Effect effect);
+  // Returns the stored form of a message that the running handler sends.
+  std::string body_of(const Message& message) const;
+
+ private:
+  enum class Write : std::uint8_t { none, changed, erased };
+
+  // The idempotency key of a message.
+  struct Key {
+    std::string text;
+    std::uint64_t digest;  // of the message
+  };
+
+  // The result of a lookup, until a message with that key takes it.
+  struct LookedUp {
+    std::string key;
+    state::Found reply;
+  };
+
+  // What a handler has done so far.
+  struct Handling {
+    ContextRef context = {};
+    std::optional<std::int64_t> due_message = {};  // its number, if the message is a durable one
+    std::uint64_t origin = 0;                      // of the message
+    std::optional<Key> key = {};                   // until it is stored
+    bool has_replied = false;                      // before a wait
+    Write write = Write::none;
+    std::vector<state::Effect> effects = {};
+
+    bool has_changes() const { return write != Write::none || !effects.empty(); }
+  };
+
+  DurableActor& object() const { return static_cast<DurableActor&>(*cell_.actor); }
+
+  Status restore(state::Value stored);
+  Envelope* begin_keyed(Message message);
+  void set_aside(Message message);
+  void replay(Message message, Result<Message> result);
+  void store_key(Handling& handling, const Result<Message>& result, state::Transaction& changes);
+  Duration key_retention() const;
+  Result<state::Transaction> commit(Handling& handling);
+  void roll_back();
+  void note_effect_on_release(std::uint64_t origin);
+  void end_step(state::Transaction changes);
+  void advance();
+  void on_response(Result<state::Response> response);
+  void end_activation(const Error& cause);
+  void watch_drain();
+  void check_drain();
+  void await_database();
+  void check_database();
+  void call_at(TimePoint time, void (Durability::*function)());
+  Duration delay_of_load();
+
+  Cell& cell_;
+  const std::shared_ptr<state::Client> client_;
+  const DurableKind kind_;
+  const std::string id_;
+  OutputGate gate_;
+
+  std::optional<state::Activation> activation_;
+  std::string encoded_;  // the state after the last message that was accepted
+  std::optional<Handling> handling_;
+  state::KnownKeys keys_;
+  std::optional<LookedUp> looked_up_;
+  bool awaits_database_ = false;             // check_database() will be called
+  state::CallPtr call_;                      // the request in flight
+  std::uint64_t calls_ = 0;                  // identifies it
+  std::size_t unsent_bytes_ = 0;             // of the changes after `call_`
+  std::size_t sent_bytes_ = 0;               // of those in it
+  std::optional<TimePoint> drain_deadline_;  // set while a stop waits
+  bool is_woken_early_ = false;              // before the state was loaded
+  unsigned recent_aborts_ = 0;
+  TimePoint last_abort_{};
+};
+
+// Throws if the message cannot be encoded.
+state::Value value_of(const Message& message);
+
+// Returns null unless the actor is durable and still on this node.
+inline Durability* durability_of(const Cell& cell) {
+  return GOAKT_UNLIKELY(cell.has(kDurable)) ? extension_or_null(cell)->durability.get() : nullptr;
+}
+
+// Returns the gate for code of the actor, or null.
+inline OutputGate* gate_of(const Cell& cell) {
+  Durability* const durability = durability_of(cell);
+  return durability == nullptr ? nullptr : durability->gate();
+}
+
+// Call it before an effect that does not wait for a commit, such as a spawn. If the handler of a
+// durable actor causes it, its caller can no longer be told that the message was not applied.
+inline void note_immediate_effect() {
+  if (this_thread.gate == nullptr || this_thread.running == nullptr) return;
+  if (const Durability* const durability = durability_of(*this_thread.running))
+    durability->on_immediate_effect();
+}
+
+}  // namespace goakt::internal

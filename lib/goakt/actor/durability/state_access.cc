@@ -1,0 +1,37 @@
+#include "goakt/actor/durability/state_access.h"
+
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
+#include "goakt/actor/internal/system.h"
+
+namespace goakt {
+
+state::Client* state_client(const ActorSystem& system) {
+  return system.internals().state_client.get();
+}
+
+void wake_durable(ActorSystem& system, std::string_view id) {
+  if (!system.internals().running()) return;
+  const internal::NonBlockingScope non_blocking;
+  const std::size_t slash = id.find('/');
+  if (internal::Grains& grains = system.internals().grains; grains.find_kind(id.substr(0, slash)))
+    static_cast<void>(grains.send(GrainId(id), Message::make<WakeUp>()));
+  else
+    internal::deliver_by_name(system, id.substr(slash + 1), Message::make<WakeUp>());
+}
+
+bool is_durable(const Pid& actor) {
+  const internal::Cell* const cell = internal::PidAccess::cell(actor);
+  return cell != nullptr && cell->has(internal::kDurable);
+}
+
+bool discard_activation(const Pid& actor) {
+  return is_durable(actor) && internal::post(actor, [](internal::Cell& in_turn) {
+           if (internal::Durability* const durability = durability_of(in_turn))
+             durability->abort(Error(ErrorCode::state_outcome_unknown));
+         });
+}
+
+}  // namespace goakt

@@ -1,0 +1,150 @@
+#include "goakt/actor/durability/stored_reply.h"
+
+#include "goakt/actor/messages.h"
+#include "goakt/base/hash.h"
+#include "goakt/base/formats/msgpack.h"
+#include "goakt/message/idempotency_key.h"
+#include "goakt/problem/problem.h"
+
+#include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/message.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+// The stored form is a MessagePack array: the digest, the type and the bytes of a reply, and an
+// array with the code, type, message and hint of an error and of each of its causes. The reply Ack
+// has an empty type.
+
+namespace goakt::internal {
+
+namespace {
+
+// Errors are copied and destroyed recursively.
+constexpr std::uint64_t kMaxStoredErrors = 32;
+
+// The ordinary encoding has the entries of a map in an order that differs between equal messages.
+Result<std::string> deterministic_bytes(const Message& message) {
+  const WireCodec* const codec = message.type().codec;
+  if (codec == nullptr) return message.serialize();
+  std::string bytes;
+  {
+    google::protobuf::io::StringOutputStream stream(&bytes);
+    google::protobuf::io::CodedOutputStream coded(&stream);
+    coded.SetSerializationDeterministic(true);
+    static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()))
+        ->SerializePartialToCodedStream(&coded);
+  }
+  return bytes;
+}
+
+std::string encode_fields(std::uint64_t digest, std::string_view type, std::string_view bytes,
+                          const Error* error) {
+  std::vector<const Error*> chain;
+  for (; error != nullptr && chain.size() < kMaxStoredErrors; error = error->cause())
+    chain.push_back(error);
+  std::string stored;
+  msgpack::Writer writer(stored);
+  writer.array(4);
+  writer.number(digest);
+  writer.raw(type);
+  writer.raw(bytes);
+  writer.array(static_cast<std::uint32_t>(4 * chain.size()));
+  for (const Error* link : chain) {
+    std::string text = link->message();  // ends with a line break and the message of its cause
+    if (link != chain.back()) text.resize(text.size() - link->cause()->message().size() - 1);
+    writer.raw(error_name(link->code()));
+    writer.raw(link->type_name());
+    writer.raw(text);
+    writer.raw(link->hint());
+  }
+  return stored;
+}
+
+Result<std::string> encode_result(std::uint64_t digest, const Result<Message>& result) {
+  if (!result) return encode_fields(digest, {}, {}, &result.error());
+  if (result->is<Ack>()) return encode_fields(digest, {}, {}, nullptr);
+  GOAKT_TRY(const std::string bytes, result->serialize());
+  return encode_fields(digest, result->type_name(), bytes, nullptr);
+}
+
+Error lost_result(std::string_view reason) {
+  return Error(ErrorCode::invalid_response,
+               "the message was handled before, but its result " + std::string(reason));
+}
+
+Result<msgpack::Token> next_field(msgpack::Reader& reader, msgpack::Type type) {
+  const auto token = reader.next();
+  if (token && token->type == type) return *token;
+  return unexpected(lost_result("is corrupt"));
+}
+
+Result<std::string> next_text(msgpack::Reader& reader) {
+  GOAKT_TRY(const msgpack::Token token, next_field(reader, msgpack::Type::bytes));
+  return std::string(token.bytes);
+}
+
+// A code of a later release becomes a user error.
+Error next_error(msgpack::Reader& reader) {
+  std::string fields[4];
+  for (std::string& field : fields) {
+    auto text = next_text(reader);
+    if (!text) return std::move(text).error();
+    field = std::move(*text);
+  }
+  auto& [name, type, text, hint] = fields;
+  for (std::size_t i = 0; i < kErrorCodes; ++i)
+    if (const auto code = static_cast<ErrorCode>(i);
+        code != ErrorCode::user && error_name(code) == name)
+      return Error(code, std::move(text)).with_hint(std::move(hint));
+  return Error::user(std::move(type), std::move(text)).with_hint(std::move(hint));
+}
+
+}  // namespace
+
+Result<std::uint64_t> digest_of_keyed(const Message& request) {
+  GOAKT_CHECK(check_idempotency_key(request.idempotency_key()));
+  const Result<std::string> bytes = deterministic_bytes(request);
+  if (!bytes)
+    return fail(ErrorCode::invalid_message,
+                "invalid message: only protobuf messages have idempotency keys");
+  return stable_hash(std::string(request.type_name()).append(" ").append(*bytes));
+}
+
+// Whoever gets a status of 429, or of 500 and above, is advised to try again.
+bool uses_up_key(const Error& rejection) {
+  const int status = http_status(problem_of(rejection.code()));
+  return status < 500 && status != 429 && rejection.code() != ErrorCode::unhandled;
+}
+
+std::string encode_reply(std::uint64_t digest, const Result<Message>& result,
+                         std::size_t max_size) {
+  Result<std::string> stored = encode_result(digest, result);
+  if (stored && stored->size() <= max_size) return std::move(*stored);
+  const Error lost = lost_result(stored ? "was too large to be stored" : "is no protobuf message");
+  return encode_fields(digest, {}, {}, &lost);
+}
+
+Result<Message> decode_reply(std::uint64_t digest, std::string_view stored) {
+  msgpack::Reader reader(stored);
+  GOAKT_CHECK(next_field(reader, msgpack::Type::array));
+  GOAKT_TRY(const msgpack::Token first, next_field(reader, msgpack::Type::positive));
+  if (first.number != digest) return fail(ErrorCode::idempotency_mismatch);
+  GOAKT_TRY(const std::string type, next_text(reader));
+  GOAKT_TRY(const std::string bytes, next_text(reader));
+  GOAKT_TRY(const msgpack::Token errors, next_field(reader, msgpack::Type::array));
+  if (errors.number == 0) {
+    if (type.empty()) return Message::make<Ack>();
+    Result<Message> reply = Message::parse(type, bytes);
+    if (reply) return reply;
+    return unexpected(lost_result("is corrupt"));
+  }
+  Error error = next_error(reader);
+  for (std::uint64_t i = 1; i < std::min(errors.number / 4, kMaxStoredErrors); ++i)
+    error = std::move(error).and_also(next_error(reader));
+  return unexpected(std::move(error));
+}
+
+}  // namespace goakt::internal

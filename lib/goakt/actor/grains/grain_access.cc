@@ -1,0 +1,93 @@
+#include "goakt/actor/grains/grain_access.h"
+
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/system.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt {
+
+using internal::Cell;
+using internal::GrainKind;
+
+GrainAccess::GrainAccess(const ActorSystem& system) : grains_(system.internals().grains) {}
+
+const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
+  const GrainKind* const found = grains_.find_kind(kind);
+  return found == nullptr ? nullptr : &found->recipe.options;
+}
+
+bool GrainAccess::is_durable(std::string_view kind) const {
+  const GrainKind* const found = grains_.find_kind(kind);
+  return found != nullptr && found->recipe.make().durable;
+}
+
+Pid GrainAccess::find(const GrainId& id) const {
+  return grains_.find(id);
+}
+
+GrainAccess::Page GrainAccess::scan(std::uint64_t cursor, std::size_t limit) const {
+  Page page;
+  if (count() == 0) return page;  // The table may have a million other actors.
+  page.next = grains_.system().names.scan(cursor, limit, [&](Cell& cell) {
+    if (!cell.has(internal::kGrain)) return false;
+    page.grains.push_back(internal::pid_of(cell));
+    return true;
+  });
+  return page;
+}
+
+std::vector<GrainKindMetric> GrainAccess::metrics() const {
+  std::vector<GrainKindMetric> metrics;
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    metrics.push_back({kind->recipe.kind, kind->active, kind->activations, kind->failures});
+  std::ranges::sort(metrics, {}, &GrainKindMetric::kind);
+  return metrics;
+}
+
+std::size_t GrainAccess::count() const {
+  std::size_t count = 0;
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    count += kind->active;
+  return count;
+}
+
+void GrainAccess::post(const GrainId& id, std::function<void()> task) const {
+  internal::post(grains_.worker_of(id), [task = std::move(task)](Cell&) { task(); });
+}
+
+Result<Pid> GrainAccess::activate(const GrainId& id) const {
+  return grains_.activate(id);
+}
+
+Status GrainAccess::tell_in_order(const GrainId& id, Message message) const {
+  GOAKT_CHECK(grains_.send(id, std::move(message)));
+  grains_.system().dispatcher.normal().flush_lane();
+  return {};
+}
+
+void GrainAccess::deactivate(const GrainId& id, Duration grace) const {
+  if (const Pid grain = find(id)) internal::request_deactivation(grain, grace);
+}
+
+void GrainAccess::give_up(const GrainId& id) const {
+  deactivate(id, Duration::zero());
+}
+
+void GrainAccess::give_up_all() const {
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    for (const Pid& grain : kind->parent.children())
+      internal::request_deactivation(grain, Duration::zero());
+}
+
+void GrainAccess::evacuate_some(Duration grace) const {
+  // Each deactivation is a write to the store of names, so they are spread over the calls.
+  constexpr std::size_t kAtOnce = 256;
+  for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
+    for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
+      internal::request_deactivation(grain, grace, kind->recipe.options.eager);
+}
+
+}  // namespace goakt

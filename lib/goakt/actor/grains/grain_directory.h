@@ -1,0 +1,45 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/result.h"
+
+#include <functional>
+#include <optional>
+
+namespace goakt {
+
+// Knows which node of a cluster has a grain, and chooses one for a grain that is not active.
+// Implemented by cluster/.
+//
+// No call blocks. Each calls its `done` exactly once, on any thread, possibly before it returns.
+// Thread-safe.
+class GrainDirectory {
+ public:
+  // The grain on another node; nothing if this node has it.
+  using Owner = std::optional<RemoteActor>;
+
+  GrainDirectory() = default;
+  GrainDirectory(const GrainDirectory&) = delete;
+  GrainDirectory& operator=(const GrainDirectory&) = delete;
+  virtual ~GrainDirectory() = default;
+
+  // Returns the grain if it is known to be on another node without asking the store.
+  virtual std::optional<RemoteActor> cached(const GrainId& id) = 0;
+  virtual void forget(const GrainId& id) = 0;
+
+  // Finds the grain, and has it activated if no node has it. Errors: grain_not_registered,
+  // no_eligible_node, grain_activation_barrier_timeout, cluster_quorum, and those of the
+  // activation.
+  virtual void locate(const GrainId& id, std::function<void(Result<Owner>)> done) = 0;
+  // Claims the name of the grain and begins its activation, unless it is active here already.
+  // Errors: actor_already_exists (another node has it), type_not_registered and no_eligible_node
+  // (this node cannot run it), relocation_in_progress (it is being deactivated here), and those of
+  // the store.
+  virtual void activate_here(const GrainId& id, std::function<void(Result<Pid>)> done) = 0;
+  // Releases the name of a grain that has been deactivated.
+  virtual void release(const GrainId& id) = 0;
+};
+
+}  // namespace goakt

@@ -1,0 +1,194 @@
+#include "goakt/actor/grains/grain_lifecycle.h"
+
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/spawn.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/limits.h"
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+constexpr auto kHandlerPollInterval = std::chrono::milliseconds(5);
+constexpr auto kTrimInterval = std::chrono::milliseconds(20);
+
+// Deactivations take a moment, so a kind may exceed its limit by this much.
+std::size_t tolerated_excess(std::size_t limit) {
+  return limit / 8 + 4'096;
+}
+
+bool has_running_handlers(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x != nullptr && (x->async != nullptr || x->requests != nullptr);
+}
+
+void stop_after_handlers(Cell& cell, TimePoint limit) {
+  if (cell.has(kStopping)) return;
+  System& system = *cell.system;
+  if (!has_running_handlers(cell) || system.clock.now() >= limit) {
+    // Only a plain stop ends a start that is in progress.
+    const bool is_starting = (cell.masked & kMaskStopping) != 0;
+    return begin_stop(cell, is_starting ? StopMode::stop : StopMode::passivate, nullptr);
+  }
+  system.timers.after(kHandlerPollInterval, [grain = pid_of(cell), limit] {
+    post(grain, [limit](Cell& in_turn) { stop_after_handlers(in_turn, limit); });
+  });
+}
+
+// Calls `visit` for the grains of the kind, the latest first, while it returns true.
+template <class Visit>
+void visit_grains(const GrainKind& kind, Visit visit) {
+  Cell& parent = *PidAccess::cell(kind.parent);
+  SpinLockGuard lock(parent.system->children_lock(parent));
+  for (Cell* cell = parent.first_child; cell != nullptr && visit(*cell);) cell = cell->next_sibling;
+}
+
+// Takes a sixteenth more than necessary, so that a flood of new ids does not read all grains for
+// each of them.
+void deactivate_least_recent(const GrainKind& kind) {
+  struct Candidate {
+    std::int32_t activity;  // relative to now
+    std::uint64_t sequence;
+    Pid grain;
+  };
+
+  const std::uint32_t now = PidAccess::cell(kind.parent)->system->now_ms();
+  std::vector<Candidate> idle;
+  idle.reserve(kind.active);
+  std::size_t staying = 0;
+  visit_grains(kind, [&](Cell& cell) {
+    if (cell.has(kStopping | kPassivating)) return true;
+    ++staying;
+    if (cell.inbox.seems_idle() && cell.depth() == 0 && !cell.has(kStarting | kRestarting))
+      idle.push_back(
+          {static_cast<std::int32_t>(cell.last_activity_ms.load(std::memory_order_relaxed) - now),
+           cell.spawn_sequence, pid_of(cell)});
+    return true;
+  });
+  const std::size_t limit = kind.recipe.options.max_active;
+  if (!at_limit(Limit::active_grains, staying > limit)) return;
+  const auto count =
+      static_cast<std::ptrdiff_t>(std::min(staying - limit + limit / 16, idle.size()));
+  std::ranges::nth_element(idle, idle.begin() + count, {},
+                           [](const Candidate& c) { return std::tuple(c.activity, c.sequence); });
+  idle.erase(idle.begin() + count, idle.end());
+  for (const Candidate& oldest : idle)
+    post(oldest.grain, [](Cell& cell) {
+      if (!has_running_handlers(cell))
+        return request_deactivation(pid_of(cell), cell.system->options.ask_timeout);
+      // It only looked idle. The next round chooses another one.
+      cell.last_activity_ms.store(cell.system->now_ms(), std::memory_order_relaxed);
+    });
+}
+
+}  // namespace
+
+const GrainKind& grain_kind_of(const Cell& cell) {
+  return *cell.kind->grain;
+}
+
+GrainId grain_id_of(const Cell& cell) {
+  return GrainId::from_escaped(std::string(cell.kind->name).append("/").append(cell.name()));
+}
+
+std::optional<GrainId> grain_of(const Pid& actor) {
+  const Cell* const cell = PidAccess::cell(actor);
+  if (cell == nullptr || !cell->has(kGrain)) return std::nullopt;
+  std::optional<GrainId> id;
+  cell->system->cells.unless_reused(actor, [&] {
+    if (cell->has(kGrain)) id = grain_id_of(*cell);
+  });
+  return id;
+}
+
+Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
+  Cell& parent = *PidAccess::cell(kind.parent);
+  const std::size_t limit = kind.recipe.options.max_active;
+  if (!parent.system->running()) return fail(ErrorCode::system_shutting_down);
+  if (kind.active > limit && kind.active - limit >= tolerated_excess(limit))
+    return unexpected(
+        Error(ErrorCode::mailbox_full)
+            .with_hint("too many grains of the kind " + kind.recipe.kind + " are busy"));
+  // Lanes keep the order for each cell only, and the next activation has another one.
+  SpawnRequest request{&parent, id.escaped_name(), kind.recipe.make(), kind.spawn_options,
+                       kGrain | kDirectTell};
+  request.recipe.kind = kind.recipe.kind;
+  GOAKT_TRY(const Pid grain, create_unstarted(*parent.system, std::move(request)));
+  ++kind.active;
+  ++kind.activations;
+  return grain;
+}
+
+void request_deactivation(const Pid& grain, Duration grace, bool activates_again) {
+  post(grain, [grace, activates_again](Cell& cell) {
+    if (cell.has(kStopping)) return;
+    cell.masked |= kMaskDeparting;
+    const bool is_first = (cell.flags.fetch_or(kPassivating) & kPassivating) == 0;
+    if (is_first && activates_again) add_to_mailbox(cell, Message::make<ActivateGrain>().release());
+    stop_after_handlers(cell, time_after(cell.system->clock.now(), grace));
+  });
+}
+
+void keep_within_limit(const GrainKind& kind) {
+  if (kind.active <= kind.recipe.options.max_active || kind.is_trimming.exchange(true)) return;
+  post(kind.parent, [&kind](Cell& parent) {
+    deactivate_least_recent(kind);
+    parent.system->timers.after(kTrimInterval, [&kind] {
+      kind.is_trimming = false;
+      keep_within_limit(kind);
+    });
+  });
+}
+
+std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {
+  std::vector<Pid> grains;
+  visit_grains(kind, [&](Cell& cell) {
+    if (!cell.has(kStopping | kPassivating)) grains.push_back(pid_of(cell));
+    return grains.size() < limit;
+  });
+  return grains;
+}
+
+void leave_mailbox(Cell& cell, Envelope* closed_inbox) {
+  CellExtension* const x = extension_or_null(cell);
+  // The next activation would end in the same way, again and again.
+  const bool is_futile =
+      cell.processed.load(std::memory_order_relaxed) == 0 && !cell.has(kPassivating);
+  const Error why = x != nullptr && x->stop_error ? x->stop_error->clone() : Error(ErrorCode::dead);
+  // A handler has seen what it has stashed. The stash of a durable actor is part of its mailbox.
+  if (x != nullptr && !cell.has(kDurable))
+    while (Envelope* const message = x->stash.pop_front())
+      dead_letter(cell, message, why.message());
+  std::vector<Message> mailbox;
+  drain_mailbox(cell, closed_inbox, [&](Envelope* message) {
+    if (!is_futile && !is_exempt(*message->type)) {
+      message->next = nullptr;
+      return static_cast<void>(mailbox.emplace_back(message));
+    }
+    fail_ask(*message, why.clone());
+    dead_letter(cell, message, why.message());
+  });
+  if (!mailbox.empty()) cell.system->grains.take_back(grain_id_of(cell), std::move(mailbox));
+}
+
+void release_grain(Cell& cell) {
+  System& system = *cell.system;
+  const GrainId id = grain_id_of(cell);
+  // In this order, because the name is claimed again only when the table no longer has the cell.
+  if (system.ports.grains) system.ports.grains->release(id);
+  system.names.erase(cell);
+  --grain_kind_of(cell).active;
+  system.grains.resume(id);
+}
+
+}  // namespace goakt::internal

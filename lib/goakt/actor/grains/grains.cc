@@ -1,0 +1,339 @@
+#include "goakt/actor/grains/grains.h"
+
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/internal/expired_ask.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/spawn.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/text.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// The parent of the grains of one kind. Its turns begin their activations.
+struct GrainParent final : Actor {
+  void receive(ReceiveContext& ctx) override { ctx.unhandled(); }
+};
+
+// A grain that a thread has sent a message to.
+struct RecentGrain {
+  std::uint64_t pool = 0;  // unlike the address of a system, it is not used again
+  GrainId id;
+  Pid actor;
+};
+
+bool accepts_messages(const Pid& actor) {
+  return actor && PidAccess::cell(actor)->accepts(PidAccess::generation(actor));
+}
+
+bool has_expired(const Message& message) {
+  return is_expired_ask(*message.get());
+}
+
+Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
+                          const SpawnOptions& options) {
+  const auto invalid = [&](const char* why) {
+    return fail(ErrorCode::invalid_argument, "the kind of grain \"" + recipe.kind + "\" " + why);
+  };
+  if (!GrainId(recipe.kind, "0").validate())
+    return invalid("must have letters, digits, '.', '-' and '_' only");
+  if (recipe.options.max_active == 0) return invalid("needs a max_active above zero");
+  if (recipe.options.deactivate_after.count() < 0 || recipe.options.activation_timeout.count() <= 0)
+    return fail(ErrorCode::invalid_timeout);
+  GOAKT_CHECK(check_spawn_options(options));
+  const auto durable = recipe.make().durable;
+  if (!durable) return {};
+  if (!equal_ignoring_case(durable->name, recipe.kind))
+    return invalid("must be the `kind` of its durable class");
+  return Durability::check_spawn(*system.user, *durable, options);
+}
+
+}  // namespace
+
+// -- Kinds
+
+Status Grains::add_kind(GrainRecipe recipe) {
+  if (!system_.running()) return fail(ErrorCode::actor_system_not_started);
+  MutexLock lock(kinds_mutex_);
+  GrainOptions& options = recipe.options;
+  SpawnOptions of_cells{.long_lived = options.deactivate_after.count() == 0,
+                        .mailbox = options.mailbox,
+                        .stashing = options.stashing,
+                        .reentrancy = options.reentrancy,
+                        .dependencies = options.dependencies,
+                        .dispatcher = options.dispatcher};
+  if (find_kind(recipe.kind) != nullptr)
+    return fail(ErrorCode::grain_kind_conflict,
+                "the kind of grain \"" + recipe.kind + "\" is registered already");
+  GOAKT_CHECK(check_grain_recipe(system_, recipe, of_cells));
+  recipe.kind = GrainId(recipe.kind, "0").kind();
+  if (!options.supervisor) {
+    auto restarts = std::make_shared<Supervisor>();
+    // Without a limit, a grain that fails at each start would restart for ever.
+    restarts->any_error(Directive::restart).retry(3, std::chrono::seconds(1));
+    options.supervisor = std::move(restarts);
+  }
+
+  const std::string name = std::string(GrainId::kPathPrefix) + recipe.kind;
+  SpawnRequest request{system_.user, name, recipe_of<GrainParent>({}), {}, kSystemActor};
+  request.recipe.kind = "goakt.system";
+  GOAKT_TRY(const Pid parent, spawn_actor(system_, std::move(request)));
+  owned_kinds_.reset(
+      new GrainKind{std::move(recipe), std::move(of_cells), parent, std::move(owned_kinds_)});
+  const ActorRecipe example = owned_kinds_->recipe.make();
+  system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind).grain =
+      owned_kinds_.get();
+  first_kind_.store(owned_kinds_.get(), std::memory_order_release);
+  return {};
+}
+
+const GrainKind* Grains::find_kind(std::string_view name) const {
+  const GrainKind* kind = kinds();
+  while (kind != nullptr && !equal_ignoring_case(kind->recipe.kind, name)) kind = kind->next.get();
+  return kind;
+}
+
+// -- Messages
+
+Pid Grains::find(const GrainId& id) const {
+  const GrainKind* const kind = find_kind(id.kind());
+  if (kind == nullptr || !id.validate()) return {};
+  const auto found = system_.names.find_child(*PidAccess::cell(kind->parent), id.escaped_name());
+  return PidAccess::make(found.cell, found.generation);
+}
+
+Pid Grains::find_active(const GrainId& id) const {
+  // Spares the senders of one grain a common lock.
+  constexpr std::size_t kRecent = 1'024;
+  thread_local std::vector<RecentGrain> recent(kRecent);
+  RecentGrain& last = recent[id.hash() % kRecent];
+  const std::uint64_t pool = system_.dispatcher.normal().id();
+  if (GOAKT_LIKELY(last.pool == pool && last.id == id && accepts_messages(last.actor)))
+    return last.actor;
+  const Pid actor = find(id);
+  if (!accepts_messages(actor)) return {};
+  last.pool = pool;
+  last.id = id;
+  return last.actor = actor;
+}
+
+Status Grains::send(const GrainId& id, Message message) {
+  if (GOAKT_UNLIKELY(this_thread.gate != nullptr)) {
+    through_gate([this, id, held = std::make_shared<Message>(std::move(message))] {
+      static_cast<void>(send(id, std::move(*held)));
+    });
+    return {};
+  }
+  if (const Pid actor = find_active(id)) return deliver_or_report(actor, message.release());
+  return route(id, std::move(message));
+}
+
+Status Grains::route(const GrainId& id, Message message) {
+  GrainDirectory* const directory = system_.ports.grains.get();
+  if (Status valid = id.validate(); !valid)
+    return reject(id, std::move(message), std::move(valid).error());
+  if (directory == nullptr && find_kind(id.kind()) == nullptr)
+    return reject(id, std::move(message), Error(ErrorCode::grain_not_registered));
+  const NonBlockingScope non_blocking;
+  Shard& shard = shard_of(id);
+  for (bool may_be_cached = directory != nullptr;;) {
+    if (!system_.running())
+      return reject(id, std::move(message), Error(ErrorCode::system_shutting_down));
+    MutexLock lock(shard.mutex);
+    const Pid actor = find(id);
+    if (accepts_messages(actor)) {
+      lock.unlock();
+      Status sent = deliver_early(actor, message);
+      if (sent || !message) return sent;
+      if (sent.error().code() != ErrorCode::dead)
+        return reject(id, std::move(message), std::move(sent).error());
+    } else if (std::exchange(may_be_cached, false) && !actor && !shard.queues.contains(id)) {
+      lock.unlock();
+      if (const auto owner = directory->cached(id))
+        return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
+                                    false);
+    } else if (at_limit(Limit::grain_messages, waiting_ >= kMaxWaiting)) {
+      lock.unlock();
+      return reject(id, std::move(message),
+                    Error(ErrorCode::mailbox_full).with_hint("too many messages wait for grains"));
+    } else {
+      ++waiting_;
+      shard.queues[id].messages.push_back(std::move(message));
+      lock.unlock();
+      resume(id);
+      return {};
+    }
+  }
+}
+
+Status Grains::reject(const GrainId& id, Message message, Error error) {
+  fail_ask(*message.get(), error.clone());
+  dead_letter(system_, system_.address_prefix() + id.path(), message.release(), error.message());
+  return unexpected(std::move(error));
+}
+
+std::vector<Message> Grains::take_waiting(Shard& shard, const GrainId& id) {
+  const auto queue = shard.queues.find(id);
+  if (queue == shard.queues.end()) return {};
+  std::vector<Message> messages = std::exchange(queue->second.messages, {});
+  waiting_ -= messages.size();
+  if (const std::size_t expired = std::erase_if(messages, has_expired))
+    system_.expired_asks.fetch_add(expired, std::memory_order_relaxed);
+  return messages;
+}
+
+void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
+  if (mailbox.empty()) return;
+  waiting_ += mailbox.size();
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  std::vector<Message>& queue = shard.queues[id].messages;
+  std::ranges::move(queue, std::back_inserter(mailbox));
+  queue = std::move(mailbox);
+}
+
+void Grains::stop() {
+  for (Shard& shard : shards_) {
+    MutexLock lock(shard.mutex);
+    auto queues = std::exchange(shard.queues, {});
+    lock.unlock();
+    for (auto& [id, queue] : queues)
+      for (Message& message : queue.messages)
+        static_cast<void>(reject(id, std::move(message), Error(ErrorCode::system_shutting_down)));
+  }
+}
+
+// -- Finding the receiver of a queue
+
+void Grains::resume(const GrainId& id) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const auto queue = shard.queues.find(id);
+  if (queue == shard.queues.end() || queue->second.is_locating) return;
+  if (queue->second.messages.empty()) return static_cast<void>(shard.queues.erase(queue));
+  // An actor that is starting takes the messages, and one that is stopping calls this again.
+  if (find(id)) return;
+  queue->second.is_locating = true;
+  lock.unlock();
+  {
+    MutexLock of_backlog(backlog_mutex_);
+    backlog_.push_back(id);
+  }
+  locate_more();
+}
+
+Pid Grains::worker_of(const GrainId& id) const {
+  const GrainKind* const kind = find_kind(id.kind());
+  return kind != nullptr ? kind->parent : pid_of(*system_.system_guardian);
+}
+
+void Grains::locate_more() {
+  for (;;) {
+    MutexLock lock(backlog_mutex_);
+    if (backlog_.empty() || at_limit(Limit::grain_lookups, locating_ == kMaxLocating)) return;
+    ++locating_;
+    const GrainId id = std::move(backlog_.front());
+    backlog_.pop_front();
+    lock.unlock();
+    post(worker_of(id), [this, id](Cell&) { locate(id); });
+  }
+}
+
+void Grains::locate(const GrainId& id) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  const auto queue = shard.queues.find(id);
+  const bool is_needed =
+      queue != shard.queues.end() && !std::ranges::all_of(queue->second.messages, has_expired);
+  if (!is_needed) take_waiting(shard, id);
+  lock.unlock();
+  if (!is_needed) return on_located(id, GrainDirectory::Owner());
+  const auto& directory = system_.ports.grains;
+  if (!directory)
+    return on_located(id, activate(id).map([](const Pid&) { return GrainDirectory::Owner(); }));
+  directory->locate(id, [this, id](Result<GrainDirectory::Owner> owner) {
+    post(worker_of(id), [this, id, owner = std::move(owner)](Cell&) { on_located(id, owner); });
+  });
+}
+
+void Grains::pass_on(const RemoteActor& owner, Message message) {
+  // A node that stops waits for these as for the messages of actors that have moved, unless their
+  // sender stops with it.
+  const Pid sender = sender_of(message.get()->origin);
+  if (!sender.is_local() || sender.is_system())
+    system_.forwarders.note_message(message.get()->origin);
+  static_cast<void>(
+      route_or_dead_letter(system_, *owner.route, owner.address, message.release(), true));
+}
+
+void Grains::on_located(const GrainId& id, const Result<GrainDirectory::Owner>& owner) {
+  // Messages that arrive meanwhile join the queue, because they must not overtake these. A sender
+  // that is faster than this loop must not keep it for ever, so the rest is located again.
+  constexpr int kRounds = 8;
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
+    std::vector<Message> messages = take_waiting(shard, id);
+    if (messages.empty()) break;
+    lock.unlock();
+    for (Message& message : messages) {
+      if (owner)
+        pass_on(**owner, std::move(message));
+      else
+        static_cast<void>(reject(id, std::move(message), owner.error().clone()));
+    }
+    lock.lock();
+  }
+  if (const auto queue = shard.queues.find(id); queue != shard.queues.end())
+    queue->second.is_locating = false;
+  lock.unlock();
+  {
+    MutexLock of_backlog(backlog_mutex_);
+    --locating_;
+  }
+  resume(id);
+  locate_more();
+}
+
+// -- Activations
+
+Result<Pid> Grains::activate(const GrainId& id) {
+  const GrainKind& kind = *find_kind(id.kind());
+  GOAKT_TRY(const Pid actor, create_grain(kind, id));
+  Cell& cell = *PidAccess::cell(actor);
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  for (std::vector<Message> messages; !(messages = take_waiting(shard, id)).empty();) {
+    lock.unlock();
+    // They have been accepted, so they may exceed the capacity of the mailbox.
+    for (Message& message : messages) {
+      if (message.type().is_control)
+        post_control(cell, PidAccess::generation(actor), message.release(), nullptr);
+      else
+        add_to_mailbox(cell, message.release());
+    }
+    lock.lock();
+  }
+  cell.flags.fetch_xor(kStarting | kRunning, std::memory_order_release);
+  lock.unlock();
+  release_turn(cell);
+  resume(id);
+  keep_within_limit(kind);
+  return actor;
+}
+
+}  // namespace goakt::internal

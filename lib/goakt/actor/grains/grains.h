@@ -1,0 +1,111 @@
+#pragma once
+
+#include "goakt/actor/grains/grain_directory.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/grains/grain_kind.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+namespace goakt::internal {
+
+// Brings messages to grains (docs/design/024-grains.md).
+//
+// An active grain is an ordinary actor, and senders deliver to it as to any other. A message for a
+// grain that is not active here waits in a queue of its id until the GrainDirectory has found the
+// grain or activated it. So do the messages that a grain leaves behind. Invariant: the queue of a
+// grain that accepts messages is empty, so that none is overtaken. Thread-safe.
+class Grains {
+ public:
+  explicit Grains(System& system) : system_(system) {}
+
+  System& system() const { return system_; }
+
+  // -- Kinds
+
+  // Errors: those of ActorSystem::register_grain.
+  Status add_kind(GrainRecipe recipe);
+
+  // Returns the first of a list, or null.
+  const GrainKind* kinds() const { return first_kind_.load(std::memory_order_acquire); }
+
+  const GrainKind* find_kind(std::string_view kind) const;
+
+  // -- Messages
+
+  // Returns the actor of a grain of this node in any state, or an empty handle.
+  Pid find(const GrainId& id) const;
+  // The same for senders: faster, and only if the grain accepts messages.
+  Pid find_active(const GrainId& id) const;
+
+  // Sends a message whose origin is set. After an error, it has become a dead letter.
+  Status send(const GrainId& id, Message message);
+  // As send(), for a grain that was not found to be active. Never blocks.
+  Status route(const GrainId& id, Message message);
+
+  bool has_waiting_messages() const { return waiting_ != 0; }
+
+  // -- Activations
+
+  // See GrainAccess::activate.
+  Result<Pid> activate(const GrainId& id);
+  // The end of an activation calls these before and after its cell leaves the table of names.
+  void take_back(const GrainId& id, std::vector<Message> mailbox);
+  void resume(const GrainId& id);
+
+  // Returns the system actor in whose turns a queue is served. The callers of this class may be
+  // handlers or the threads of the cluster's protocols, which must not be held up.
+  Pid worker_of(const GrainId& id) const;
+
+  // Makes dead letters of the messages that wait.
+  void stop();
+
+ private:
+  // Further messages are refused with mailbox_full.
+  static constexpr std::size_t kMaxWaiting = 1'000'000;
+  // More requests at once would only make those of the store time out.
+  static constexpr std::size_t kMaxLocating = 1'024;
+
+  struct Queue {
+    std::vector<Message> messages;
+    bool is_locating = false;  // or waits for its turn to be
+  };
+
+  struct alignas(64) Shard {
+    Mutex mutex;
+    std::unordered_map<GrainId, Queue> queues GOAKT_GUARDED_BY(mutex);
+  };
+
+  Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
+
+  // Returns the waiting messages of the grain, without the asks that are over.
+  std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
+  // Begins to locate as many of the backlog as may be.
+  void locate_more();
+  void locate(const GrainId& id);
+  void on_located(const GrainId& id, const Result<GrainDirectory::Owner>& owner);
+  void pass_on(const RemoteActor& owner, Message message);
+  Status reject(const GrainId& id, Message message, Error error);
+
+  System& system_;
+  Mutex kinds_mutex_;
+  std::unique_ptr<GrainKind> owned_kinds_ GOAKT_GUARDED_BY(kinds_mutex_);
+  std::atomic<const GrainKind*> first_kind_{nullptr};
+
+  std::array<Shard, 64> shards_;
+  std::atomic<std::size_t> waiting_{0};
+  Mutex backlog_mutex_;
+  std::deque<GrainId> backlog_ GOAKT_GUARDED_BY(backlog_mutex_);
+  std::size_t locating_ GOAKT_GUARDED_BY(backlog_mutex_) = 0;
+};
+
+}  // namespace goakt::internal

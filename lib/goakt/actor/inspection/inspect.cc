@@ -1,0 +1,158 @@
+#include "goakt/actor/inspection/inspect.h"
+
+#include "goakt/actor/extension.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/inspection/replay.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/system.h"
+#include "goakt/actor/thread_pool.h"
+
+namespace goakt {
+
+namespace {
+
+using internal::Cell;
+using internal::PidAccess;
+
+Cell* cell_of(const Pid& pid) {
+  Cell* cell = PidAccess::cell(pid);
+  return cell != nullptr && cell->is(PidAccess::generation(pid)) ? cell : nullptr;
+}
+
+void read(const Cell& cell, ActorInfo& info) {
+  info.state_since = cell.system->clock.wall() -
+                     std::chrono::milliseconds(cell.system->now_ms() -
+                                               cell.started_ms.load(std::memory_order_relaxed));
+  const auto timeout = cell.system->options.passivation_timeout;
+  info.passivation = cell.has(internal::kLongLived) || timeout.count() == 0
+                         ? Passivation::long_lived()
+                         : Passivation::time_based(timeout);
+  info.passivation_paused = cell.has(internal::kPassivationPaused | internal::kPassivationParked);
+  info.singleton = cell.has(internal::kSingleton);
+  internal::CellExtension* x = internal::extension_or_null(cell);
+  if (x == nullptr) return;
+  {
+    MutexLock lock(x->shared_mutex);
+    if (x->state_since != WallTime{}) info.state_since = x->state_since;
+    info.state_reason = x->state_reason;
+  }
+  if (x->passivation) info.passivation = *x->passivation;
+  info.stashing = x->stashing;
+  info.stash_size = x->stash_size.load(std::memory_order_relaxed);
+  info.supervisor = x->supervisor;
+  info.role = x->role;
+  if (x->mailbox) info.mailbox = x->mailbox->name();
+  info.reentrancy = x->reentrancy;
+  for (const auto& dependency : x->dependencies) info.dependencies.push_back(dependency->id());
+}
+
+}  // namespace
+
+Result<ActorInfo> inspect(const Pid& pid) {
+  Cell* const cell = cell_of(pid);
+  if (cell == nullptr) return fail(ErrorCode::dead);
+  ActorInfo info;
+  bool found = false;
+  // Under the lock of the name table, because an actor leaves the table before it is destroyed.
+  cell->system->names.visit(pid.name(), [&](const Cell& named) {
+    if (&named != cell || !cell->is(PidAccess::generation(pid))) return;
+    read(named, info);
+    found = true;
+  });
+  if (!found) return fail(ErrorCode::dead);
+  return info;
+}
+
+std::uint32_t last_activity_ms(const Pid& pid) {
+  const Cell* cell = cell_of(pid);
+  return cell == nullptr ? 0 : cell->last_activity_ms.load(std::memory_order_relaxed);
+}
+
+std::uint32_t activity_clock_ms(const ActorSystem& system) {
+  return system.internals().now_ms();
+}
+
+std::vector<Pid> some_children(const Pid& parent, std::size_t limit, std::size_t& total) {
+  std::vector<Pid> children;
+  total = 0;
+  Cell* const cell = cell_of(parent);
+  if (cell == nullptr) return children;
+  internal::SpinLockGuard lock(cell->system->children_lock(*cell));
+  for (Cell* child = cell->first_child; child != nullptr; child = child->next_sibling) {
+    if (child->has(internal::kStopping)) continue;
+    if (total++ < limit) children.push_back(internal::pid_of(*child));
+  }
+  return children;
+}
+
+Status tell_in_order(const Pid& pid, Message message) {
+  GOAKT_CHECK(pid.tell(std::move(message)));
+  if (Cell* const cell = cell_of(pid); cell != nullptr && internal::this_thread.worker == nullptr)
+    cell->system->dispatcher.normal().flush_lane();
+  return {};
+}
+
+Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
+  Cell* const cell = cell_of(pid);
+  if (cell == nullptr) return fail(ErrorCode::dead);
+  if (cell->has(internal::kSystemActor)) return fail(ErrorCode::shutdown_forbidden);
+  if (internal::this_thread.worker == nullptr) cell->system->dispatcher.normal().flush_lane();
+  auto completion = std::make_shared<internal::Completion>();
+  internal::request_stop(pid, internal::StopMode::passivate, completion);
+  return internal::await_completion(*cell->system, *completion, timeout);
+}
+
+void replay_dead_letters_if(ActorSystem& system,
+                            const std::function<bool(const Deadletter&)>& chosen,
+                            const std::function<bool(const Deadletter&)>& replay) {
+  for (Deadletter& letter : system.internals().dead_letters.take_if(chosen))
+    if (!replay(letter)) system.internals().dead_letters.put_back(std::move(letter));
+}
+
+Status tell_again(const ActorSystem& system, const Deadletter& letter) {
+  return internal::send_again(system, letter);
+}
+
+Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseconds timeout) {
+  auto completion = std::make_shared<internal::Completion>();
+  const auto begin = std::chrono::steady_clock::now();
+  auto answer = [waiter = internal::Waiter(completion, ErrorCode::dead)](Cell&) mutable {
+    if (const auto waiting = waiter.release()) waiting->finish({});
+  };
+  const Pid guardian = system.user_guardian();
+  if (!guardian || !internal::post(guardian, std::move(answer))) return fail(ErrorCode::dead);
+  GOAKT_CHECK(internal::await_completion(system.internals(), *completion, timeout));
+  return std::chrono::steady_clock::now() - begin;
+}
+
+DispatcherStats inspect_dispatcher(const ActorSystem& system) {
+  const internal::WorkerPool& pool = system.internals().dispatcher.normal();
+  DispatcherStats stats;
+  stats.workers = pool.size();
+  for (std::size_t i = 0; i < pool.size(); ++i) {
+    const internal::Worker& worker = pool.worker(i);
+    stats.turns += worker.turns.load(std::memory_order_relaxed);
+    stats.steals += worker.steals.load(std::memory_order_relaxed);
+    if (worker.busy.load(std::memory_order_relaxed)) ++stats.busy;
+    if (worker.lifo.load(std::memory_order_relaxed) != nullptr) ++stats.ready;
+  }
+  stats.ready += pool.queued();
+  for (std::size_t i = 0; i < kThreadPoolNames.size(); ++i) {
+    const auto& threads = system.internals().dispatcher.pool(static_cast<ThreadPool>(i));
+    stats.pools.push_back({kThreadPoolNames[i], threads.threads(), threads.queued()});
+  }
+  return stats;
+}
+
+std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {
+  return system.internals().dead_letters.by_cause();
+}
+
+std::uint64_t expired_asks(const ActorSystem& system) {
+  return system.internals().expired_asks.load(std::memory_order_relaxed);
+}
+
+}  // namespace goakt

@@ -1,0 +1,157 @@
+#include "goakt/actor/inspection/tap.h"
+
+#include "goakt/actor/handlers.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/system.h"
+
+#include <algorithm>
+
+namespace goakt {
+
+namespace internal {
+
+// The table of handlers that replaces the actor's own. The tap and the control tasks that install
+// and remove it share ownership, so it exists for as long as the actor may use it.
+struct TappedTable {
+  Tap::Options options;
+  Behaviour behaviour;
+  const Behaviour* own = nullptr;
+
+  Mutex mutex;
+  CondVar recorded;
+  std::deque<TappedMessage> messages GOAKT_GUARDED_BY(mutex);
+  std::uint64_t dropped GOAKT_GUARDED_BY(mutex) = 0;
+
+  void record(TappedMessage message) {
+    {
+      MutexLock lock(mutex);
+      if (messages.size() >= options.kept) {
+        messages.pop_front();
+        ++dropped;
+      }
+      messages.push_back(std::move(message));
+    }
+    recorded.notify_one();
+  }
+};
+
+namespace {
+
+// Returns a copy of the message, or an empty one if its type cannot be copied. Does not take
+// ownership.
+Message copy_of(Envelope* envelope) {
+  if (envelope->type->copy_construct == nullptr) return {};
+  Message whole(envelope);
+  auto copy = whole.copy();
+  static_cast<void>(whole.release());
+  return copy ? *std::move(copy) : Message();
+}
+
+void record_and_call(Actor& actor, ReceiveContext& ctx, const void* value, const void* list) {
+  auto& table = *static_cast<TappedTable*>(const_cast<void*>(list));
+  const MessageType& type = ctx.message_type();
+  TappedMessage message;
+  message.time = SystemClock::instance().wall();
+  message.type = type.name;
+  message.sender = ctx.sender() ? ctx.sender().path() : std::string();
+  if (table.options.bodies) message.body = copy_of(ReceiveAccess::envelope(ctx));
+  const auto begin = std::chrono::steady_clock::now();
+
+  struct AtTheEnd {
+    TappedTable& table;
+    TappedMessage& message;
+    std::chrono::steady_clock::time_point begin;
+    int exceptions = std::uncaught_exceptions();
+
+    ~AtTheEnd() {
+      message.took = std::chrono::steady_clock::now() - begin;
+      message.threw = std::uncaught_exceptions() > exceptions;
+      table.record(std::move(message));
+    }
+  } at_the_end{table, message, begin};
+
+  // Do not use the context after this call: a coroutine moves it away.
+  table.own->find(&type)->handler(actor, ctx, value, table.own->list);
+}
+
+void install(Cell& cell, TappedTable& table) {
+  if (cell.behaviour == table.own) cell.behaviour = &table.behaviour;
+}
+
+void remove(Cell& cell, const TappedTable& table) {
+  const auto back = [&](const Behaviour*& behaviour) {
+    if (behaviour == &table.behaviour) behaviour = table.own;
+  };
+  back(cell.behaviour);
+  // ctx.become may have moved it to the saved behaviours.
+  CellExtension* x = extension_or_null(cell);
+  if (x == nullptr) return;
+  back(x->original);
+  for (const Behaviour*& behaviour : x->behaviours) back(behaviour);
+}
+
+}  // namespace
+
+}  // namespace internal
+
+Result<std::unique_ptr<Tap>> Tap::open(const Pid& pid, Options options) {
+  if (!pid || !pid.is_running()) return fail(ErrorCode::dead);
+  if (pid.is_system()) return fail(ErrorCode::shutdown_forbidden);
+  std::unique_ptr<Tap> tap(new Tap(pid));
+  auto table = std::make_shared<internal::TappedTable>();
+  table->options = options;
+  auto completion = std::make_shared<internal::Completion>();
+  auto task = [table, waiter = internal::Waiter(completion, ErrorCode::dead)](
+                  internal::Cell& cell) mutable {
+    const auto waiting = waiter.release();
+    const Behaviour& own = *cell.behaviour;
+    if (own.entries.empty() || own.takes_anything) {
+      waiting->finish(fail(ErrorCode::invalid_instance, "this actor has no list of handlers"));
+      return;
+    }
+    // Only one tap at a time: nested ones could not be removed in any order.
+    if (own.entries.front().handler == internal::record_and_call) {
+      waiting->finish(
+          fail(ErrorCode::actor_already_exists, "the messages of the actor are observed already"));
+      return;
+    }
+    table->own = &own;
+    table->behaviour = own;
+    table->behaviour.list = table.get();
+    for (Behaviour::Entry& entry : table->behaviour.entries)
+      entry.handler = internal::record_and_call;
+    internal::install(cell, *table);
+    waiting->finish({});
+  };
+  if (!internal::post(pid, std::move(task))) return fail(ErrorCode::dead);
+  tap->table_ = std::move(table);
+  // From here on the destructor removes the table, whenever the task installs it.
+  GOAKT_CHECK(
+      internal::await_completion(pid.system()->internals(), *completion, std::chrono::seconds(5)));
+  return tap;
+}
+
+Tap::~Tap() {
+  if (!table_) return;
+  static_cast<void>(internal::post(
+      pid_, [table = std::move(table_)](internal::Cell& cell) { internal::remove(cell, *table); }));
+}
+
+std::vector<TappedMessage> Tap::take(std::chrono::milliseconds wait) {
+  MutexLock lock(table_->mutex);
+  table_->recorded.wait_for(
+      lock, wait, [this]() GOAKT_REQUIRES(table_->mutex) { return !table_->messages.empty(); });
+  std::vector<TappedMessage> taken(std::make_move_iterator(table_->messages.begin()),
+                                   std::make_move_iterator(table_->messages.end()));
+  table_->messages.clear();
+  return taken;
+}
+
+std::uint64_t Tap::dropped() const {
+  MutexLock lock(table_->mutex);
+  return table_->dropped;
+}
+
+}  // namespace goakt

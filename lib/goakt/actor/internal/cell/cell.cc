@@ -1,0 +1,49 @@
+#include "goakt/actor/internal/cell/cell.h"
+
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/system.h"
+
+#include <utility>
+
+namespace goakt::internal {
+
+CellExtension& extension_of(Cell& cell) {
+  CellExtension* extension = cell.extension.load(std::memory_order_acquire);
+  if (extension == nullptr) {
+    extension = new CellExtension;
+    cell.extension.store(extension, std::memory_order_release);
+  }
+  return *extension;
+}
+
+const Supervisor& supervisor_of(const Cell& cell) {
+  static const Supervisor kDefault;
+  if (const auto* extension = extension_or_null(cell);
+      extension != nullptr && extension->supervisor)
+    return *extension->supervisor;
+  if (cell.has(kGrain)) return *grain_kind_of(cell).recipe.options.supervisor;
+  if (const auto& system_default = cell.system->options.default_supervisor) return *system_default;
+  return kDefault;
+}
+
+void delete_object(Cell& cell) {
+  delete std::exchange(cell.actor, nullptr);
+  if (const ActorFactory* factory = std::exchange(cell.factory, nullptr)) factory->release();
+}
+
+std::string path_of(const Cell& cell) {
+  std::string path = cell.system->address_prefix();
+  if (is_top_level(cell)) return path.append(cell.name());
+  // Grains of different kinds may have the same name.
+  if (cell.parent->has(kGrain)) path.append(cell.parent->parent->name()).append("/");
+  return path.append(cell.parent->name()).append("/").append(cell.name());
+}
+
+Duration init_timeout_of(const Cell& cell) {
+  const CellExtension* x = extension_or_null(cell);
+  return x != nullptr && x->init_timeout ? *x->init_timeout
+                                         : cell.system->options.actor_init_timeout;
+}
+
+}  // namespace goakt::internal

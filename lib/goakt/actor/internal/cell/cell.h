@@ -1,0 +1,179 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/inbox.h"
+#include "goakt/actor/pid.h"
+#include "goakt/message/envelope.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt {
+class Actor;
+class ActorFactory;
+struct Behaviour;
+}  // namespace goakt
+
+namespace goakt::internal {
+
+struct CellExtension;
+struct KindInfo;
+class System;
+
+// Bits of Cell::flags. The first ten have the meanings and positions of GoAkt's actor/pid_state.go.
+enum Flag : std::uint32_t {
+  kRunning = 1u << 0,
+  kStopping = 1u << 1,
+  kSuspended = 1u << 2,
+  kPassivating = 1u << 3,
+  kPassivationPaused = 1u << 4,
+  kPassivationSkipNext = 1u << 5,
+  kSingleton = 1u << 6,
+  kRelocatable = 1u << 7,
+  kSystemActor = 1u << 8,
+  kRemote = 1u << 9,
+  // Not in GoAkt:
+  kDirectTell = 1u << 10,         // tells bypass lanes (shared queues, actors of other pools)
+  kSystemPool = 1u << 11,         // runs on the runtime's own threads
+  kBlockingPool = 1u << 12,       // runs on a thread of the blocking pool
+  kAdmission = 1u << 13,          // bounded: sends reserve room first
+  kInternal = 1u << 14,           // not a system actor, but not counted as a user actor either
+  kInlineAsk = 1u << 15,          // a thread outside the runtime that asks may run the turn
+  kRestarting = 1u << 16,         // stops to start again; messages wait in the mailbox
+  kLongLived = 1u << 17,          // never passivated
+  kCountPassivation = 1u << 18,   // passivated after a number of messages
+  kStarting = 1u << 19,           // has its name, pre_start has not returned
+  kPassivationParked = 1u << 20,  // its deadline has passed while passivation was paused
+  kSharedQueue = 1u << 21,        // senders change its queue, too (Overflow::drop_old)
+  kAwaitsRestart = 1u << 22,      // has failed; its supervisor will restart it
+  kDeparting = 1u << 23,          // moves to another node, or has moved (departure.h)
+  kStoppedForMove = 1u << 24,     // as kRestarting, but counts as running
+  kMoved = 1u << 25,              // runs on another node; this cell forwards (forwarders.h)
+  kArrived = 1u << 26,            // is new on this node; earlier messages may be on their way
+  kDurable = 1u << 27,            // its state is kept in a database (durability.h)
+  kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
+  kGrain = 1u << 29,              // is activated by its messages (grain_lifecycle.h)
+};
+
+// An actor accepts messages if of these flags only kRunning is set.
+inline constexpr std::uint32_t kAcceptMask =
+    kRunning | kStopping | kSuspended | kPassivating | kRemote;
+
+// A function that an envelope of the control queue runs in the actor's turn (control.h).
+using ControlFn = void (*)(Cell&, Envelope&);
+
+inline constexpr std::size_t kInlineNameSize = 24;
+
+// Reasons to hold back user messages (bits of Cell::masked).
+enum MaskReason : std::uint8_t {
+  kMaskSuspended = 1,
+  kMaskStopping = 2,      // a stop or a restart is in progress
+  kMaskAwaiting = 4,      // a coroutine or a request that holds back messages is open
+  kMaskRestarting = 8,    // the actor has failed and waits for its restart
+  kMaskPaused = 16,       // the node may have lost the actor's name (pause.h)
+  kMaskDeparting = 32,    // the messages wait for the node to which the actor moves
+  kMaskUnconfirmed = 64,  // too much of a durable actor's work waits for the database
+};
+
+// The control block of an actor: three cache lines. Its memory is not freed while the system exists
+// and is reused only under a new generation. A stale handle therefore reads a valid cell and
+// notices that the generation differs.
+//
+// Every sender reads line 1, which changes rarely. Line 2 is the hot one: senders exchange the
+// inbox word, and the runner, the thread that runs the actor's turn, owns the rest. Line 3 is for
+// inspection and the tree.
+struct alignas(64) Cell {
+  // -- Line 1: read-mostly
+  std::atomic<std::uint32_t> flags{0};
+  std::atomic<std::uint32_t> generation{0};
+  System* system = nullptr;
+  const Behaviour* behaviour = nullptr;            // runner only, after the spawn
+  Actor* actor = nullptr;                          // owned; runner only, after the spawn
+  std::atomic<CellExtension*> extension{nullptr};  // owned; null for an actor with nothing special
+  Cell* parent = nullptr;
+  KindInfo* kind = nullptr;
+  std::uint64_t spawn_sequence = 0;  // number of the spawn; makes the incarnation unique
+
+  // -- Line 2: hot
+  [[no_unique_address]] Inbox inbox;        // leaves the end of its second word to `masked`
+  std::uint8_t masked = 0;                  // runner only: why user messages wait (MaskReason bits)
+  std::atomic<Envelope*> control{nullptr};  // control queue, newest first (control.h)
+  Envelope* local_head = nullptr;           // messages taken from the inbox, oldest first
+  Envelope* local_tail = nullptr;           // may be null if the end is not known
+
+  union {
+    Cell* next_free = nullptr;    // of a free cell: the next one in the store's list
+    const ActorFactory* factory;  // of an actor: creates its object again; null: a restart keeps it
+  };
+
+  // Messages behind the inbox. Written by the runner.
+  std::atomic<std::int32_t> local_count{0};
+  // Milliseconds since the system's start, coarse. Written by the runner.
+  std::atomic<std::uint32_t> last_activity_ms{0};
+  // Number of user messages handled, without PostStart. Written by the runner.
+  std::atomic<std::uint64_t> processed{0};
+
+  // -- Line 3: tree, counters, name
+  std::atomic<std::uint32_t> started_ms{0};  // since the system's start
+  std::atomic<std::uint16_t> restarts{0};
+  std::atomic<std::uint16_t> failures{0};
+  std::atomic<std::uint16_t> reinstated{0};
+  std::uint8_t name_size = 0;
+  // Average time per message of the last turn, if SystemOptions::metrics is set. Written by the
+  // runner.
+  std::atomic<float> last_processing_ns{0};
+  Cell* first_child = nullptr;  // guarded by System::children_lock of this cell
+  Cell* previous_sibling = nullptr;
+  Cell* next_sibling = nullptr;
+  char name_buffer[kInlineNameSize];  // the name, or a pointer to it when it is longer
+
+  std::string_view name() const {
+    if (name_size <= kInlineNameSize) return {name_buffer, name_size};
+    const char* text;
+    std::memcpy(&text, name_buffer, sizeof text);
+    return {text, name_size};
+  }
+
+  bool has(std::uint32_t flag) const { return (flags.load(std::memory_order_relaxed) & flag) != 0; }
+
+  bool is(std::uint32_t expected_generation) const {
+    return generation.load(std::memory_order_acquire) == expected_generation;
+  }
+
+  // Returns true if the actor of that generation takes user messages now.
+  bool accepts(std::uint32_t expected_generation) const {
+    return (flags.load(std::memory_order_acquire) & kAcceptMask) == kRunning &&
+           is(expected_generation);
+  }
+
+  // Number of messages in the mailbox.
+  std::int64_t depth() const {
+    const std::int64_t depth = inbox.depth() + local_count.load(std::memory_order_relaxed);
+    return depth < 0 ? 0 : depth;
+  }
+};
+
+static_assert(sizeof(Cell) == 192);
+// A turn of a plain actor touches the first two lines and the actor's object.
+static_assert(offsetof(Cell, inbox) == 64 && offsetof(Cell, last_activity_ms) < 128);
+
+inline Pid pid_of(Cell& cell) {
+  return PidAccess::make(&cell, cell.generation.load(std::memory_order_relaxed));
+}
+
+// Returns true if the address of the actor has no parent.
+inline bool is_top_level(const Cell& cell) {
+  return !cell.has(kGrain) &&
+         (cell.parent == nullptr || cell.parent->has(kSystemActor) || cell.has(kSystemActor));
+}
+
+// Destroys the actor's object and its factory.
+void delete_object(Cell& cell);
+std::string path_of(const Cell& cell);
+
+}  // namespace goakt::internal

@@ -1,0 +1,52 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/cell/spin.h"
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+namespace goakt::internal {
+
+// Allocates the cells of one system, in slabs that are freed with the system, because a stale
+// handle may read its cell at any time. The cell of a stopped actor is reused only after
+// kQuarantine others have been released, so that its name stays readable for a while. Thread-safe.
+class CellStore {
+ public:
+  static constexpr std::size_t kQuarantine = 16'384;
+
+  ~CellStore();
+
+  // Returns an empty cell with a generation that no handle has.
+  Cell& allocate(std::string_view name);
+  void release(Cell& cell);
+
+  // Calls `read` unless the cell of a running or stopped actor has been reused, which it cannot be
+  // during the call. `read` must be short.
+  template <class Read>
+  void unless_reused(const Pid& actor, const Read& read) {
+    SpinLockGuard lock(lock_);
+    const std::uint32_t now = PidAccess::cell(actor)->generation.load(std::memory_order_acquire);
+    if (now - PidAccess::generation(actor) <= 1) read();
+  }
+
+ private:
+  struct Slab {
+    Cell* cells;
+    std::size_t size;
+    std::size_t used;
+  };
+
+  void add_slab() GOAKT_REQUIRES(lock_);
+
+  SpinLock lock_;
+  std::vector<Slab> slabs_ GOAKT_GUARDED_BY(lock_);
+  // Released cells, linked through Cell::next_free from the oldest to the newest.
+  Cell* free_head_ GOAKT_GUARDED_BY(lock_) = nullptr;
+  Cell* free_tail_ GOAKT_GUARDED_BY(lock_) = nullptr;
+  std::size_t free_count_ GOAKT_GUARDED_BY(lock_) = 0;
+};
+
+}  // namespace goakt::internal

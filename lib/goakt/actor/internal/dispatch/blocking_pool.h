@@ -1,0 +1,53 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/thread_pool.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <string>
+
+namespace goakt::internal {
+
+// The threads of a ThreadPool. Runs tasks and the actors that were spawned with
+// DispatcherKind::blocking. Grows up to a maximum when all threads are busy; a thread that has been
+// idle for a minute ends. Thread-safe.
+class BlockingPool {
+ public:
+  BlockingPool(ThreadPool which, std::size_t max_threads,
+               ThreadRole role = ThreadRole::application);
+
+  ~BlockingPool() { stop(std::chrono::steady_clock::time_point::max()); }
+
+  // Runs an actor that the caller has activated.
+  void schedule(Cell& cell);
+  void submit(std::function<void()> task);
+  // Drops the tasks that have not begun and waits for the others. Returns false if some still run
+  // at the deadline.
+  bool stop(std::chrono::steady_clock::time_point deadline);
+  std::size_t threads() const;
+  // Returns the number of tasks and actors that wait for a thread.
+  std::size_t queued() const;
+
+ private:
+  using Job = std::function<void()>;
+
+  void run();
+
+  const std::string thread_name_;
+  const std::size_t max_threads_;
+  const ThreadRole role_;
+  mutable Mutex mutex_;
+  CondVar work_;
+  CondVar ended_;
+  std::deque<Job> jobs_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t threads_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::size_t idle_ GOAKT_GUARDED_BY(mutex_) = 0;
+  bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,83 @@
+#include "goakt/actor/internal/dispatch/dispatcher.h"
+
+#include "goakt/actor/internal/dispatch/turn.h"
+
+namespace goakt::internal {
+
+Dispatcher::Dispatcher(const Options& options)
+    : seeded_(options.seed.has_value()),
+      random_(options.seed.value_or(0)),
+      normal_(std::make_unique<WorkerPool>(options.workers, true)),
+      system_(std::make_unique<WorkerPool>(1, false)),
+      pools_{{{ThreadPool::blocking, options.blocking_threads},
+              {ThreadPool::requests, kMaxServiceThreads},
+              {ThreadPool::placement, kMaxServiceThreads},
+              {ThreadPool::delivery, 1, ThreadRole::shared}}} {}
+
+void Dispatcher::set_system_threads(std::size_t threads) {
+  if (threads != system_->size()) system_ = std::make_unique<WorkerPool>(threads, false);
+}
+
+void Dispatcher::start() {
+  if (seeded_) return;
+  normal_->start();
+  system_->start();
+}
+
+bool Dispatcher::stop(std::chrono::steady_clock::time_point deadline) {
+  std::deque<std::function<void()>> dropped;  // destroyed without the mutex
+  {
+    MutexLock lock(ready_mutex_);
+    is_stopped_ = true;
+    dropped.swap(ready_tasks_);
+  }
+  bool ended = true;
+  for (BlockingPool& threads : pools_) ended = threads.stop(deadline) && ended;
+  ended = normal_->stop(deadline) && ended;
+  return system_->stop(deadline) && ended;
+}
+
+void Dispatcher::schedule_specially(Cell& cell) {
+  if (seeded_) {
+    MutexLock lock(ready_mutex_);
+    ready_.push_back(&cell);
+    return;
+  }
+  if (cell.has(kSystemPool))
+    system_->schedule(cell);
+  else
+    pool(ThreadPool::blocking).schedule(cell);
+}
+
+void Dispatcher::submit(ThreadPool which, std::function<void()> task) {
+  if (!seeded_) return pool(which).submit(std::move(task));
+  MutexLock lock(ready_mutex_);
+  if (!is_stopped_) ready_tasks_.push_back(std::move(task));
+}
+
+bool Dispatcher::run_one() {
+  Cell* cell = nullptr;
+  std::function<void()> task;
+  {
+    MutexLock lock(ready_mutex_);
+    const std::size_t choices = ready_.size() + (ready_tasks_.empty() ? 0 : 1);
+    if (choices == 0) return false;
+    const std::size_t choice = random_.below(choices);
+    if (choice == ready_.size()) {
+      task = std::move(ready_tasks_.front());
+      ready_tasks_.pop_front();
+    } else {
+      const auto position = ready_.begin() + static_cast<std::ptrdiff_t>(choice);
+      cell = *position;
+      ready_.erase(position);
+    }
+  }
+  if (cell == nullptr) {
+    task();
+    return true;
+  }
+  if (run_turn(*cell) == TurnEnd::yielded) schedule(*cell);
+  return true;
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,81 @@
+#pragma once
+
+#include "goakt/actor/internal/dispatch/blocking_pool.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/thread_pool.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/random.h"
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace goakt::internal {
+
+// Assigns actors to pools: the workers, the runtime's own threads, or the threads that may block.
+//
+// With a seed there are no threads: every turn runs on the thread that calls run_one(), in an order
+// drawn from the seed. Thread-safe.
+class Dispatcher {
+ public:
+  struct Options {
+    std::size_t workers;
+    std::size_t blocking_threads;
+    std::optional<std::uint64_t> seed;
+  };
+
+  explicit Dispatcher(const Options& options);
+
+  // Call before start() only.
+  void set_system_threads(std::size_t threads);
+
+  void start();
+  // Returns false if a thread has not returned from a handler by the deadline (WorkerPool::stop).
+  bool stop(std::chrono::steady_clock::time_point deadline);
+
+  // Queues an actor that the caller has activated.
+  void schedule(Cell& cell) {
+    if (GOAKT_LIKELY(!seeded_ && !cell.has(kSystemPool | kBlockingPool)))
+      normal_->schedule(cell);
+    else
+      schedule_specially(cell);
+  }
+
+  // Runs a task away from the actors' threads. stop() destroys those that have not begun.
+  void submit(ThreadPool which, std::function<void()> task);
+
+  // With a seed only: runs one turn or task. Returns false if there is none.
+  bool run_one();
+
+  bool seeded() const { return seeded_; }
+
+  WorkerPool& normal() { return *normal_; }
+
+  WorkerPool& system() { return *system_; }
+
+  BlockingPool& pool(ThreadPool which) { return pools_[static_cast<std::size_t>(which)]; }
+
+ private:
+  // For the pools of requests and of placement.
+  static constexpr std::size_t kMaxServiceThreads = 64;
+
+  void schedule_specially(Cell& cell);
+
+  const bool seeded_;
+  Mutex ready_mutex_;
+  Rng random_ GOAKT_GUARDED_BY(ready_mutex_);
+  std::vector<Cell*> ready_ GOAKT_GUARDED_BY(ready_mutex_);
+  std::deque<std::function<void()>> ready_tasks_ GOAKT_GUARDED_BY(ready_mutex_);
+  bool is_stopped_ GOAKT_GUARDED_BY(ready_mutex_) = false;
+  std::unique_ptr<WorkerPool> normal_;
+  std::unique_ptr<WorkerPool> system_;
+  std::array<BlockingPool, kThreadPoolNames.size()> pools_;
+};
+
+}  // namespace goakt::internal

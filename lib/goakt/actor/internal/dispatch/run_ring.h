@@ -1,0 +1,89 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+
+namespace goakt::internal {
+
+// The run queue of one worker: a bounded FIFO ring. The worker that owns it pushes and pops; other
+// workers steal from the head.
+class RunRing {
+ public:
+  static constexpr std::uint32_t kCapacity = 256;
+  static constexpr std::uint32_t kMaxStolen = 128;
+
+  // Returns false if the ring is full. Owner only.
+  bool push(Cell* cell) {
+    const std::uint32_t tail = tail_.load(std::memory_order_relaxed);
+    if (tail - head_.load(std::memory_order_acquire) == kCapacity) return false;
+    slots_[tail % kCapacity].store(cell, std::memory_order_relaxed);
+    tail_.store(tail + 1, std::memory_order_release);
+    return true;
+  }
+
+  // Returns null if the ring is empty. Owner only.
+  Cell* pop() {
+    std::uint32_t head = head_.load(std::memory_order_acquire);
+    for (;;) {
+      if (head == tail_.load(std::memory_order_relaxed)) return nullptr;
+      Cell* cell = slots_[head % kCapacity].load(std::memory_order_relaxed);
+      if (head_.compare_exchange_weak(head, head + 1, std::memory_order_acq_rel,
+                                      std::memory_order_acquire))
+        return cell;
+    }
+  }
+
+  // Moves the older half of this ring into `to`, which is empty and owned by the caller. Returns
+  // the first of these actors instead of moving it, or null if there is none. For stealing workers.
+  Cell* steal_into(RunRing& to) {
+    std::uint32_t head = head_.load(std::memory_order_acquire);
+    for (;;) {
+      const std::uint32_t tail = tail_.load(std::memory_order_acquire);
+      const std::uint32_t available = tail - head;
+      // A stale head may lie behind a tail that has wrapped around: read it again.
+      if (available == 0 || available > kCapacity) {
+        const std::uint32_t again = head_.load(std::memory_order_acquire);
+        if (again == head) return nullptr;
+        head = again;
+        continue;
+      }
+      const std::uint32_t count = std::min(available - available / 2, kMaxStolen);
+      Cell* taken[kMaxStolen];
+      for (std::uint32_t i = 0; i < count; ++i)
+        taken[i] = slots_[(head + i) % kCapacity].load(std::memory_order_relaxed);
+      // The owner reuses a slot only after the head has passed it, so a successful exchange proves
+      // that the slots held what was read.
+      if (head_.compare_exchange_strong(head, head + count, std::memory_order_acq_rel,
+                                        std::memory_order_acquire)) {
+        for (std::uint32_t i = 1; i < count; ++i) to.push(taken[i]);
+        return taken[0];
+      }
+    }
+  }
+
+  // Returns the actor `ahead` places behind the next one, or null, for prefetching. It may be
+  // stolen before pop() reaches it. Owner only.
+  Cell* peek(std::uint32_t ahead) const {
+    const std::uint32_t at = head_.load(std::memory_order_relaxed) + ahead;
+    if (static_cast<std::int32_t>(tail_.load(std::memory_order_relaxed) - at) <= 0) return nullptr;
+    return slots_[at % kCapacity].load(std::memory_order_relaxed);
+  }
+
+  bool empty() const {
+    return head_.load(std::memory_order_relaxed) == tail_.load(std::memory_order_relaxed);
+  }
+
+  std::uint32_t size() const {
+    return tail_.load(std::memory_order_relaxed) - head_.load(std::memory_order_relaxed);
+  }
+
+ private:
+  alignas(64) std::atomic<std::uint32_t> head_{0};
+  alignas(64) std::atomic<std::uint32_t> tail_{0};
+  std::atomic<Cell*> slots_[kCapacity] = {};
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,85 @@
+#pragma once
+
+#include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/pid.h"
+#include "goakt/base/mutex.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <thread>
+#include <vector>
+
+namespace goakt::internal {
+
+// Detects handlers that do not return. Its thread checks the workers every kPeriod while at least
+// one of them is awake. If a worker is in the same turn at two checks, its queued actors are made
+// available to other workers. A turn that exceeds the limit is reported once. Uses real time, also
+// if the system has a fake clock. Thread-safe.
+class Watchdog {
+ public:
+  // A turn that exceeds the limit, and the message that it is handling.
+  struct Stall {
+    Pid actor;
+    const MessageType* message;
+    std::chrono::milliseconds age;
+  };
+
+  // If `limit` is zero, nothing is reported.
+  Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
+           std::function<void(const Stall&)> report);
+
+  ~Watchdog() { stop(); }
+
+  void start();
+  void stop();
+
+  // Applies from the next check on.
+  void set_limit(std::chrono::milliseconds limit) {
+    limit_ms_.store(limit.count(), std::memory_order_relaxed);
+  }
+
+  // Reports a turn of a thread that is not observed, if it has exceeded the limit or the timeout of
+  // the ask that the thread was waiting for.
+  void turn_ended(const Stall& turn, std::chrono::nanoseconds timeout);
+
+  // Call when a worker has been woken.
+  void wake() {
+    if (asleep_.load(std::memory_order_seq_cst)) wake_thread();
+  }
+
+  // Changes every kPeriod while a worker is awake: a clock that costs one load.
+  std::uint32_t beat() const { return beat_.load(std::memory_order_relaxed); }
+
+  std::uint64_t stalls() const { return stalls_.load(std::memory_order_relaxed); }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  static constexpr std::chrono::milliseconds kPeriod{50};
+
+  // The turn in which a worker was at the last check.
+  struct ObservedTurn {
+    std::uint64_t turn = 0;
+    Clock::time_point since{};
+    bool reported = false;
+  };
+
+  void run();
+  void wake_thread();
+  void check(Clock::time_point now);
+
+  WorkerPool& pool_;
+  std::atomic<std::chrono::milliseconds::rep> limit_ms_;
+  const std::function<void(const Stall&)> report_;
+  std::vector<ObservedTurn> observed_;  // by worker; used by the watchdog's thread only
+  std::atomic<std::uint64_t> stalls_{0};
+  std::atomic<std::uint32_t> beat_{0};
+  std::atomic<bool> asleep_{false};
+  Mutex mutex_;
+  CondVar changed_;
+  bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::thread thread_;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,382 @@
+#include "goakt/actor/internal/dispatch/worker_pool.h"
+
+#include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/dispatch/signal_stack.h"
+#include "goakt/actor/internal/cell/spin.h"
+#include "goakt/base/thread_role.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <linux/futex.h>
+#include <sched.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+#include <utility>
+
+namespace goakt::internal {
+
+constinit thread_local ThreadState this_thread __attribute__((tls_model("initial-exec"))){};
+
+namespace {
+
+// Number of picks after which a worker checks the global queue, even if its own queue is not empty.
+constexpr std::uint32_t kGlobalEvery = 61;
+// Number of actors taken from the LIFO slot in a row before the ring is served.
+constexpr std::uint32_t kLifoRuns = 3;
+// Maximum number of envelopes that a worker takes from a lane at a time, without and with other
+// work.
+constexpr std::uint32_t kLaneBatch = 1024;
+constexpr std::uint32_t kLaneBatchBusy = 256;
+// A worker without work searches for kSearch. After kSearchSpin it yields its CPU between attempts,
+// because the threads that produce work may need it.
+constexpr auto kSearchSpin = std::chrono::microseconds(5);
+constexpr auto kSearch = std::chrono::microseconds(40);
+// The period at which a sleeping worker monitors the lanes, and the number of periods without any
+// busy worker after which it stops.
+constexpr auto kMonitorPeriod = std::chrono::microseconds(250);
+constexpr int kQuietPeriods = 8;
+
+std::atomic<std::uint64_t> next_pool_id{1};
+
+void wait_on(std::atomic<std::uint32_t>& word, std::chrono::nanoseconds timeout) {
+  const timespec ts{.tv_sec = 0, .tv_nsec = timeout.count()};
+  syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, timeout.count() == 0 ? nullptr : &ts, nullptr,
+          0);
+}
+
+}  // namespace
+
+WorkerPool::WorkerPool(std::size_t workers, bool with_lanes)
+    : id_(next_pool_id.fetch_add(1)), with_lanes_(with_lanes) {
+  for (std::size_t i = 0; i < workers; ++i) {
+    auto worker = std::make_unique<Worker>();
+    worker->pool = this;
+    worker->index = static_cast<std::uint32_t>(i);
+    worker->random = 0x9e3779b97f4a7c15ull * (i + 1);
+    workers_.push_back(std::move(worker));
+  }
+  sleeping_.reserve(workers);
+}
+
+WorkerPool::~WorkerPool() {
+  stop(std::chrono::steady_clock::time_point::max());
+  // Threads may have put messages into their lanes while the system stopped.
+  for (const auto& lane : lane_storage_)
+    while (!lane->empty())
+      lane->drain(Lane::kCapacity,
+                  [](Cell*, std::uint64_t, Envelope* oldest, Envelope*, std::uint32_t count) {
+                    while (count-- > 0) delete_envelope(std::exchange(oldest, oldest->next));
+                  });
+}
+
+void WorkerPool::start() {
+  for (auto& worker : workers_) worker->thread = std::thread([this, w = worker.get()] { run(*w); });
+}
+
+bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
+  if (stopping_.exchange(true)) return true;
+  for (auto& worker : workers_) {
+    worker->wake.store(1, std::memory_order_release);
+    syscall(SYS_futex, &worker->wake, FUTEX_WAKE_PRIVATE, 1, nullptr, nullptr, 0);
+  }
+  bool all_ended = true;
+  for (auto& worker : workers_) {
+    if (!worker->thread.joinable()) continue;
+    while (!worker->ended.load(std::memory_order_acquire) &&
+           std::chrono::steady_clock::now() < deadline)
+      std::this_thread::sleep_for(std::chrono::microseconds(100));
+    if (worker->ended.load(std::memory_order_acquire)) {
+      worker->thread.join();
+    } else {
+      worker->thread.detach();
+      all_ended = false;
+    }
+  }
+  return all_ended;
+}
+
+void WorkerPool::run(Worker& worker) {
+  name_thread(with_lanes_ ? "goakt-worker" : "goakt-system", ThreadRole::application);
+  this_thread.worker = &worker;
+  ensure_signal_stack();
+  worker.busy.store(true, std::memory_order_relaxed);
+  Runner runner(worker.turn);
+  while (!stopping_.load(std::memory_order_relaxed)) {
+    Cell* cell = next(worker);
+    if (cell == nullptr) break;
+    worker.turns.store(worker.turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    if (runner.turn(*cell) == TurnEnd::yielded) requeue(worker, *cell);
+  }
+  this_thread.worker = nullptr;
+  worker.ended.store(true, std::memory_order_release);
+}
+
+bool WorkerPool::run_one(Worker& worker) {
+  Cell* cell = worker.lifo.exchange(nullptr, std::memory_order_acq_rel);
+  if (cell == nullptr) cell = poll(worker);
+  if (cell == nullptr) return false;
+  worker.turns.store(worker.turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+  if (run_turn(*cell) == TurnEnd::yielded) requeue(worker, *cell);
+  return true;
+}
+
+void WorkerPool::redistribute(std::size_t index) {
+  Worker& worker = *workers_[index];
+  if (worker.lifo.load(std::memory_order_relaxed) != nullptr)
+    if (Cell* cell = worker.lifo.exchange(nullptr, std::memory_order_acq_rel))
+      push_global({&cell, 1});
+  // Other workers can steal from the ring, if one is awake.
+  if (!worker.ring.empty()) published();
+}
+
+void WorkerPool::schedule_behind(Cell& cell) {
+  Worker* worker = this_thread.worker;
+  if (worker == nullptr || worker->pool != this) {
+    Cell* const one = &cell;
+    return push_global({&one, 1});
+  }
+  Cell* former = worker->lifo.exchange(&cell, std::memory_order_acq_rel);
+  if (former != nullptr) requeue(*worker, *former);
+}
+
+void WorkerPool::requeue(Worker& worker, Cell& cell) {
+  if (worker.ring.push(&cell)) {
+    // A single actor is what this worker runs next: no need to wake another one.
+    if (worker.ring.size() > 1) published();
+    return;
+  }
+  // The ring is full: move half of it to the global queue.
+  std::array<Cell*, RunRing::kCapacity / 2 + 1> moved{&cell};
+  std::size_t count = 1;
+  while (count < moved.size()) {
+    Cell* const taken = worker.ring.pop();
+    if (taken == nullptr) break;
+    moved[count++] = taken;
+  }
+  push_global(std::span(moved).first(count));
+}
+
+void WorkerPool::push_global(std::span<Cell* const> cells) {
+  {
+    MutexLock lock(global_mutex_);
+    global_.insert(global_.end(), cells.begin(), cells.end());
+    global_count_.store(global_.size(), std::memory_order_relaxed);
+  }
+  published();
+}
+
+void WorkerPool::published() {
+  light_fence();
+  const std::uint32_t idle = idle_.load(std::memory_order_relaxed);
+  if (idle >= kSleeper && (idle & kSearchers) == 0) wake_one();
+}
+
+void WorkerPool::wake_one() {
+  Worker* worker;
+  {
+    MutexLock lock(sleep_mutex_);
+    const std::uint32_t idle = idle_.load(std::memory_order_relaxed);
+    if (sleeping_.empty() || (idle & kSearchers) != 0) return;
+    worker = sleeping_.back();  // the one that slept last has the warmest cache
+    sleeping_.pop_back();
+    idle_.fetch_add(kSearcher - kSleeper, std::memory_order_seq_cst);
+    worker->wake.store(1, std::memory_order_release);
+  }
+  syscall(SYS_futex, &worker->wake, FUTEX_WAKE_PRIVATE, 1, nullptr, nullptr, 0);
+  if (on_wake_) on_wake_();
+}
+
+Cell* WorkerPool::next(Worker& worker) {
+  if (GOAKT_UNLIKELY(--worker.until_global == 0)) {
+    worker.until_global = kGlobalEvery;
+    if (with_lanes_) drain_some_lane(worker, kLaneBatchBusy);
+    if (Cell* cell = take_global(worker)) return cell;
+  }
+  if (worker.lifo.load(std::memory_order_relaxed) != nullptr) {
+    Cell* cell = worker.lifo.exchange(nullptr, std::memory_order_acq_rel);
+    if (cell != nullptr) {
+      if (++worker.lifo_runs <= kLifoRuns || worker.ring.empty()) return cell;
+      requeue(worker, *cell);
+    }
+  }
+  worker.lifo_runs = 0;
+  if (Cell* cell = poll(worker)) return cell;
+  return find_work_or_sleep(worker);
+}
+
+Cell* WorkerPool::poll(Worker& worker) {
+  // With a million actors hardly any is in the cache: prefetch the next ones.
+  constexpr std::uint32_t kAhead = 3;
+  if (const Cell* later = worker.ring.peek(kAhead)) {
+    __builtin_prefetch(later);
+    __builtin_prefetch(&later->inbox, 1);
+  }
+  if (const Cell* second = worker.ring.peek(1)) second->inbox.prefetch_newest();
+  if (Cell* cell = worker.ring.pop()) return cell;
+  if (with_lanes_ && drain_some_lane(worker, kLaneBatch))
+    if (Cell* cell = worker.ring.pop()) return cell;
+  if (Cell* cell = take_global(worker)) return cell;
+  return steal(worker);
+}
+
+Cell* WorkerPool::take_global(Worker& worker) {
+  if (global_count_.load(std::memory_order_relaxed) == 0) return nullptr;
+  MutexLock lock(global_mutex_);
+  const std::size_t count = global_count_.load(std::memory_order_relaxed);
+  if (count == 0) return nullptr;
+  // A fair share, so that the other workers find something, too.
+  const std::size_t share =
+      std::min<std::size_t>(count / workers_.size() + 1, RunRing::kCapacity / 2);
+  Cell* const result = global_.front();
+  std::size_t taken = 1;
+  while (taken < std::min(share, count) && worker.ring.push(global_[taken])) ++taken;
+  global_.erase(global_.begin(), global_.begin() + static_cast<std::ptrdiff_t>(taken));
+  global_count_.store(count - taken, std::memory_order_relaxed);
+  return result;
+}
+
+Cell* WorkerPool::steal(Worker& worker) {
+  const std::size_t count = workers_.size();
+  if (count < 2) return nullptr;
+  worker.random = worker.random * 6364136223846793005ull + 1442695040888963407ull;
+  const std::size_t start = (worker.random >> 33) % count;
+  for (std::size_t i = 0; i < count; ++i) {
+    Worker& victim = *workers_[(start + i) % count];
+    if (&victim == &worker) continue;
+    Cell* cell = victim.ring.steal_into(worker.ring);
+    // The actor in the slot is taken last: its worker is about to run it, unless that one is in a
+    // long turn.
+    if (cell == nullptr && victim.lifo.load(std::memory_order_relaxed) != nullptr &&
+        worker.lifo_runs++ > 8)
+      cell = victim.lifo.exchange(nullptr, std::memory_order_acq_rel);
+    if (cell != nullptr) {
+      worker.steals.store(worker.steals.load(std::memory_order_relaxed) + 1,
+                          std::memory_order_relaxed);
+      return cell;
+    }
+  }
+  return nullptr;
+}
+
+WorkerPool::Pending WorkerPool::pending(const Worker& worker) const {
+  if (stopping_.load(std::memory_order_relaxed)) return Pending::unclaimed;
+  if (global_count_.load(std::memory_order_relaxed) != 0) return Pending::unclaimed;
+  for (const auto& other : workers_)
+    if (other.get() != &worker && !other->ring.empty()) return Pending::unclaimed;
+  auto result = Pending::nothing;
+  const std::uint32_t lanes = lane_count_.load(std::memory_order_acquire);
+  for (std::uint32_t i = 0; i < lanes; ++i) {
+    const Lane& lane = *lanes_[i].load(std::memory_order_relaxed);
+    if (lane.empty()) continue;
+    if (busy_drainer_of(lane) == nullptr) return Pending::unclaimed;
+    result = Pending::claimed;
+  }
+  return result;
+}
+
+Cell* WorkerPool::find_work_or_sleep(Worker& worker) {
+  worker.busy.store(false, std::memory_order_relaxed);
+  worker.turn.now_uses = 0;
+  idle_.fetch_add(kSearcher, std::memory_order_relaxed);
+  for (;;) {
+    if (Cell* cell = search(worker)) {
+      worker.lifo_runs = 0;
+      worker.busy.store(true, std::memory_order_relaxed);
+      // The last searching worker has found something. If there is more work, wake another worker.
+      if ((idle_.fetch_sub(kSearcher, std::memory_order_relaxed) & kSearchers) == 1) {
+        const Pending left = pending(worker);
+        if (left == Pending::unclaimed || !worker.ring.empty())
+          published();
+        else if (left == Pending::claimed)
+          lane_filled();
+      }
+      return cell;
+    }
+    if (stopping_.load(std::memory_order_relaxed)) return nullptr;
+    sleep(worker);
+  }
+}
+
+Cell* WorkerPool::search(Worker& worker) {
+  const auto start = std::chrono::steady_clock::now();
+  for (;;) {
+    for (int i = 0; i < 8; ++i) {
+      if (stopping_.load(std::memory_order_relaxed)) return nullptr;
+      if (Cell* cell = poll(worker)) return cell;
+      for (int p = 0; p < 8; ++p) spin_pause();
+    }
+    const auto searched = std::chrono::steady_clock::now() - start;
+    if (searched > kSearch) return nullptr;
+    if (searched > kSearchSpin) sched_yield();
+  }
+}
+
+// Sleeps until there may be work. The worker is counted as searching before and after.
+void WorkerPool::sleep(Worker& worker) {
+  {
+    MutexLock lock(sleep_mutex_);
+    worker.wake.store(0, std::memory_order_relaxed);
+    sleeping_.push_back(&worker);
+    idle_.fetch_add(kSleeper - kSearcher, std::memory_order_relaxed);
+  }
+  for (;;) {
+    heavy_fence();
+    const Pending found = pending(worker);
+    if (found == Pending::unclaimed) return cancel_sleep(worker);
+    if (found == Pending::nothing ||
+        (idle_.fetch_or(kMonitored, std::memory_order_relaxed) & kMonitored) != 0)
+      break;
+    if (monitor_lanes(worker)) return cancel_sleep(worker);
+  }
+  while (worker.wake.load(std::memory_order_acquire) == 0) wait_on(worker.wake, {});
+}
+
+// Sleeps in short periods while other workers are busy, and checks that the lanes move. Returns
+// true if there is work for this worker or another thread has woken it.
+bool WorkerPool::monitor_lanes(Worker& worker) {
+  {
+    // Let the other sleeping workers be woken first.
+    MutexLock lock(sleep_mutex_);
+    if (const auto it = std::find(sleeping_.begin(), sleeping_.end(), &worker);
+        it != sleeping_.end())
+      std::rotate(sleeping_.begin(), it, it + 1);
+  }
+  bool is_needed = false;
+  std::array<std::uint32_t, kMaxLanes> drained{};
+  for (int quiet = 0; quiet < kQuietPeriods && !is_needed;) {
+    const std::uint32_t lanes = lane_count_.load(std::memory_order_acquire);
+    for (std::uint32_t i = 0; i < lanes; ++i)
+      drained[i] = lanes_[i].load(std::memory_order_relaxed)->drained_count();
+    wait_on(worker.wake, kMonitorPeriod);
+    is_needed = worker.wake.load(std::memory_order_acquire) != 0 ||
+                stopping_.load(std::memory_order_relaxed);
+    for (std::uint32_t i = 0; i < lanes; ++i) {
+      Lane& lane = *lanes_[i].load(std::memory_order_relaxed);
+      if (lane.empty() || lane.drained_count() != drained[i]) continue;
+      lane.last_drainer.store(&worker, std::memory_order_relaxed);
+      is_needed = true;
+    }
+    const std::uint32_t idle = idle_.load(std::memory_order_relaxed) & ~kMonitored;
+    quiet = idle / kSleeper == workers_.size() ? quiet + 1 : 0;
+  }
+  idle_.fetch_and(~kMonitored, std::memory_order_relaxed);
+  return is_needed;
+}
+
+void WorkerPool::cancel_sleep(Worker& worker) {
+  MutexLock lock(sleep_mutex_);
+  const auto it = std::find(sleeping_.begin(), sleeping_.end(), &worker);
+  if (it == sleeping_.end()) return;  // woken already, and counted as searching
+  sleeping_.erase(it);
+  idle_.fetch_add(kSearcher - kSleeper, std::memory_order_seq_cst);
+  if (on_wake_) on_wake_();
+}
+
+std::size_t WorkerPool::queued() const {
+  std::size_t count = global_count_.load(std::memory_order_relaxed);
+  for (const auto& worker : workers_) count += worker->ring.size();
+  return count;
+}
+
+}  // namespace goakt::internal

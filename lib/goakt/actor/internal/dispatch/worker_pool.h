@@ -1,0 +1,211 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/dispatch/fences.h"
+#include "goakt/actor/internal/dispatch/lane.h"
+#include "goakt/actor/internal/dispatch/run_ring.h"
+#include "goakt/actor/internal/dispatch/turn.h"
+#include "goakt/base/mutex.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <span>
+#include <thread>
+#include <vector>
+
+namespace goakt::internal {
+
+class WorkerPool;
+
+// One thread of a pool. Only its own thread touches what is not atomic.
+struct alignas(64) Worker {
+  WorkerPool* pool = nullptr;
+  std::uint32_t index = 0;
+  std::uint32_t until_global = 1;  // picks until it checks the global queue
+  std::uint32_t lifo_runs = 0;     // actors taken from `lifo` in a row
+  std::uint32_t next_lane = 0;
+  std::uint64_t random = 0;
+  // False while it searches for work or sleeps. A busy worker comes back to the lanes that it
+  // drained last.
+  std::atomic<bool> busy{false};
+  RunRing ring;
+  // The actor that the running one has just woken. It runs next, while its message is in the cache.
+  alignas(64) std::atomic<Cell*> lifo{nullptr};
+  std::atomic<std::uint32_t> wake{0};  // futex
+
+  TurnState turn;
+  std::atomic<std::uint64_t> turns{0};
+  std::atomic<std::uint64_t> steals{0};
+  std::atomic<bool> ended{false};
+  std::thread thread;
+};
+
+class OutputGate;
+
+// What the runtime knows about the current thread.
+struct ThreadState {
+  Worker* worker = nullptr;      // null outside the pools
+  Cell* running = nullptr;       // the actor whose turn this thread runs
+  OutputGate* gate = nullptr;    // set while code of a durable actor runs
+  bool gone = false;             // that actor has ended during the turn: its cell is not ours now
+  std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
+  Lane* lane = nullptr;
+  const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
+  bool has_signal_stack = false;
+};
+
+extern constinit thread_local ThreadState this_thread __attribute__((tls_model("initial-exec")));
+
+// A fixed set of threads that run actors, with work stealing, and the lanes of other threads.
+//
+// A worker without work searches for some microseconds and then sleeps in the kernel; an idle pool
+// uses no CPU. Whoever publishes work wakes one sleeper, unless another worker is already
+// searching.
+//
+// A lane is left to the worker that drained it last, so that one producer does not keep two workers
+// awake. In case that worker is held up by a long handler, one sleeping worker of a partly busy
+// pool monitors the lanes: it wakes periodically and drains those that have not moved.
+//
+// Thread-safe, except where a method says otherwise.
+class WorkerPool {
+ public:
+  // With `with_lanes`, threads outside the pool send through lanes.
+  WorkerPool(std::size_t workers, bool with_lanes);
+  ~WorkerPool();
+
+  void start();
+  // Ends each thread after its current turn; actors that are still scheduled do not run any more.
+  // Returns false if a thread has not ended by the deadline. It stays in its handler, so everything
+  // that it uses must outlive it.
+  bool stop(std::chrono::steady_clock::time_point deadline);
+
+  // Queues an actor that the caller has activated.
+  void schedule(Cell& cell) {
+    Worker* worker = this_thread.worker;
+    // Other threads only ever empty the slot, so an empty one can be filled without a swap.
+    if (GOAKT_LIKELY(worker != nullptr && worker->pool == this &&
+                     worker->lifo.load(std::memory_order_relaxed) == nullptr))
+      worker->lifo.store(&cell, std::memory_order_release);
+    else
+      schedule_behind(cell);
+  }
+
+  // Queues an actor behind all others of the worker. Call on the worker's thread only.
+  void requeue(Worker& worker, Cell& cell);
+
+  // Runs one turn of any actor, for a worker that waits for another actor. Call on the worker's
+  // thread only. Returns false if there is nothing to run.
+  bool run_one(Worker& worker);
+
+  // Makes the actors that are queued at a worker available to the others. For a worker whose
+  // current turn takes long.
+  void redistribute(std::size_t index);
+
+  // Returns true if all workers sleep.
+  bool is_idle() const {
+    return (idle_.load(std::memory_order_seq_cst) & ~kMonitored) / kSleeper == workers_.size();
+  }
+
+  // Sets a function that is called whenever a worker wakes. Call before start().
+  void on_wake(std::function<void()> function) { on_wake_ = std::move(function); }
+
+  // Returns the calling thread's lane, or null if the pool has none to give.
+  Lane* lane() {
+    return GOAKT_LIKELY(this_thread.lane_owner == id_) ? this_thread.lane : find_lane();
+  }
+
+  // Call after Lane::append(): wakes a worker if none is going to drain the lane.
+  void lane_filled() {
+    light_fence();
+    const std::uint32_t idle = idle_.load(std::memory_order_relaxed);
+    if (GOAKT_UNLIKELY(idle >= kSleeper) && (idle & kSearchers) == 0 &&
+        ((idle & kMonitored) == 0 || (idle & ~kMonitored) / kSleeper == workers_.size()))
+      wake_one();
+  }
+
+  // Returns when the calling thread's lane has space again. Waits a moment for a worker to drain
+  // it, then drains it itself.
+  void wait_for_lane_space(Lane& lane);
+  // Delivers everything that the calling thread has put into its lane.
+  void flush_lane();
+  // Delivers what all lanes hold.
+  void drain_lanes();
+
+  std::size_t size() const { return workers_.size(); }
+
+  const Worker& worker(std::size_t index) const { return *workers_[index]; }
+
+  // Number of actors that wait for a worker.
+  std::size_t queued() const;
+
+  // Differs from that of every other pool of the process, past ones included.
+  std::uint64_t id() const { return id_; }
+
+ private:
+  static constexpr std::uint32_t kMaxLanes = 64;
+  // Units and flags of idle_.
+  static constexpr std::uint32_t kSearcher = 1;
+  static constexpr std::uint32_t kSearchers = 0xffff;
+  static constexpr std::uint32_t kSleeper = 1u << 16;
+  static constexpr std::uint32_t kMonitored = 1u << 31;
+
+  // What a worker that is about to sleep finds: no work, only lanes that a busy worker is going to
+  // drain, or work that nobody has claimed.
+  enum class Pending : std::uint8_t { nothing, claimed, unclaimed };
+
+  // The busy worker that is going to drain the lane, or null.
+  static const Worker* busy_drainer_of(const Lane& lane) {
+    const Worker* worker = lane.last_drainer.load(std::memory_order_relaxed);
+    return worker != nullptr && worker->busy.load(std::memory_order_relaxed) ? worker : nullptr;
+  }
+
+  void schedule_behind(Cell& cell);
+  void run(Worker& worker);
+  Cell* next(Worker& worker);
+  Cell* poll(Worker& worker);
+  Cell* find_work_or_sleep(Worker& worker);
+  Cell* search(Worker& worker);
+  void sleep(Worker& worker);
+  bool monitor_lanes(Worker& worker);
+  void cancel_sleep(Worker& worker);
+  Cell* take_global(Worker& worker);
+  Cell* steal(Worker& worker);
+  bool drain_some_lane(Worker& worker, std::uint32_t limit);
+  void push_global(std::span<Cell* const> cells);
+  void empty_lane(Lane& lane);
+  Pending pending(const Worker& worker) const;
+  void published();
+  void wake_one();
+  Lane* find_lane();
+
+  const std::uint64_t id_;
+  std::function<void()> on_wake_;
+  std::vector<std::unique_ptr<Worker>> workers_;
+  std::atomic<bool> stopping_{false};
+
+  // An array, not a list through the cells: with a million queued actors each step along a list
+  // would be a cache miss.
+  alignas(64) Mutex global_mutex_;
+  std::deque<Cell*> global_ GOAKT_GUARDED_BY(global_mutex_);
+  std::atomic<std::size_t> global_count_{0};  // size of global_, readable without the mutex
+
+  // [31] a sleeping worker monitors the lanes, [30:16] sleeping workers, [15:0] searching workers.
+  alignas(64) std::atomic<std::uint32_t> idle_{0};
+  Mutex sleep_mutex_;
+  std::vector<Worker*> sleeping_ GOAKT_GUARDED_BY(sleep_mutex_);
+
+  // The lanes that exist. They are never removed; a lane whose thread has ended serves the next
+  // one.
+  alignas(64) std::atomic<std::uint32_t> lane_count_{0};
+  std::atomic<Lane*> lanes_[kMaxLanes] = {};
+  Mutex lane_mutex_;
+  std::vector<std::shared_ptr<Lane>> lane_storage_ GOAKT_GUARDED_BY(lane_mutex_);
+  std::vector<std::shared_ptr<std::atomic<bool>>> lane_users_ GOAKT_GUARDED_BY(lane_mutex_);
+  const bool with_lanes_;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,417 @@
+#include "goakt/actor/remote/remote.h"
+
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/internal/cell/ancestors.h"
+#include "goakt/actor/internal/ask_deadline.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/remote/remote_watches.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/base/names.h"
+#include "goakt/base/thread_role.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace goakt {
+
+using internal::Cell;
+
+namespace internal {
+
+namespace {
+
+// The actor object of a cell with the flag kRemote. The cell has no children, so its
+// System::children_lock guards this object and the end of the cell.
+struct RemoteHandle final : Actor {
+  explicit RemoteHandle(RemoteActor target)
+      : actor(std::make_shared<const RemoteActor>(std::move(target))) {}
+
+  const std::shared_ptr<const RemoteActor> actor;
+  std::size_t watches = 0;
+  bool is_used = false;
+};
+
+// Calls `visit` under the lock, unless the handle is not remote or has been evicted.
+template <class Visit>
+void visit_handle(const Pid& pid, Visit visit) {
+  Cell* const cell = PidAccess::cell(pid);
+  if (cell == nullptr || !cell->has(kRemote)) return;
+  SpinLockGuard lock(cell->system->children_lock(*cell));
+  if (cell->is(PidAccess::generation(pid))) visit(*static_cast<RemoteHandle*>(cell->actor));
+}
+
+}  // namespace
+
+std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid) {
+  std::shared_ptr<const RemoteActor> actor;
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    handle.is_used = true;
+    actor = handle.actor;
+  });
+  return actor;
+}
+
+Status deliver_to_remote(const Pid& pid, Envelope* message) {
+  const auto remote = remote_actor(pid);
+  if (GOAKT_UNLIKELY(!remote)) {
+    delete_envelope(message);
+    return fail(ErrorCode::dead);
+  }
+  // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
+  __builtin_prefetch(remote->address.text().data());
+  return remote->route->deliver(remote->address, message);
+}
+
+void mark_used(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) { handle.is_used = true; });
+}
+
+void count_watch(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) { ++handle.watches; });
+}
+
+void uncount_watch(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) {
+    --handle.watches;
+    handle.is_used = true;  // Terminated is about to be sent or handled
+  });
+}
+
+bool release_if_unused(const Pid& pid) {
+  std::unique_ptr<Actor> released;  // destroyed without the lock
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.actor.use_count() > 1)
+      return;
+    Cell& cell = *PidAccess::cell(pid);
+    released.reset(std::exchange(cell.actor, nullptr));
+    cell.system->cells.release(cell);
+  });
+  return released != nullptr;
+}
+
+}  // namespace internal
+
+RemoteAccess::RemoteAccess(ActorSystem& system) : facade_(system), system_(system.internals()) {}
+
+void RemoteAccess::set_placer(std::shared_ptr<Placer> placer) const {
+  system_.placer = std::move(placer);
+}
+
+const SystemOptions& RemoteAccess::options() const {
+  return system_.options;
+}
+
+const ClusterPorts& RemoteAccess::ports() const {
+  return system_.ports;
+}
+
+Clock& RemoteAccess::clock() const {
+  return system_.clock;
+}
+
+std::string RemoteAccess::prefix() const {
+  return system_.address_prefix();
+}
+
+Pid RemoteAccess::find(std::string_view parent, std::string_view name) const {
+  Pid found;
+  system_.names.visit(name, [&](const Cell& cell) {
+    if (cell.has(internal::kStarting)) return;
+    if (is_top_level(cell) ? parent.empty() : !parent.empty() && internal::is_below(cell, parent))
+      found = internal::pid_of(const_cast<Cell&>(cell));
+  });
+  return found;
+}
+
+Pid RemoteAccess::find_starting(std::string_view name) const {
+  const auto found = system_.names.find_child(*system_.user, name);
+  const Pid actor = internal::PidAccess::make(found.cell, found.generation);
+  return internal::is_starting(actor) ? actor : Pid();
+}
+
+Pid RemoteAccess::find_moved(std::string_view name) const {
+  return system_.forwarders.find(name);
+}
+
+Result<bool> RemoteAccess::has_actor(std::string_view name) const {
+  // In the order in which an actor passes these states.
+  if (find_starting(name)) return fail(ErrorCode::relocation_in_progress);
+  if (!find({}, name)) return false;
+  if (are_actors_paused()) return fail(ErrorCode::relocation_in_progress);
+  return true;
+}
+
+Result<Pid> RemoteAccess::make_pid(Address address, std::shared_ptr<RemoteRoute> route) const {
+  const std::string_view name = address.name();
+  if (name.empty() || name.size() > names::kMaxLength)
+    return fail(ErrorCode::invalid_argument, "no actor can be called " + address.text());
+  Cell& cell = system_.cells.allocate(name);
+  cell.system = &system_;
+  cell.actor = new internal::RemoteHandle({std::move(address), std::move(route)});
+  // A remote actor has no turns: its control queue drops all tasks.
+  cell.control.store(nullptr, std::memory_order_relaxed);
+  internal::close_control(cell);
+  cell.flags.store(internal::kRunning | internal::kRemote, std::memory_order_release);
+  return internal::pid_of(cell);
+}
+
+std::shared_ptr<const RemoteActor> RemoteAccess::pin(const Pid& pid) {
+  return internal::remote_actor(pid);
+}
+
+bool RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from) const {
+  const internal::NonBlockingScope non_blocking;
+  message.get()->origin = internal::origin_of_actor(from);
+  return internal::deliver_if_room_or_dead_letter(system_, to, message);
+}
+
+void RemoteAccess::flush_tells() const {
+  system_.dispatcher.normal().drain_lanes();
+}
+
+void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
+                               const Error& error) const {
+  message.get()->origin = internal::origin_of_actor(from);
+  reject(std::move(to), std::move(message), error);
+}
+
+void RemoteAccess::tell(const GrainId& to, Message message, const Pid& from) const {
+  const internal::NonBlockingScope non_blocking;
+  message.get()->origin = internal::origin_of_actor(from);
+  static_cast<void>(system_.grains.send(to, std::move(message)));
+}
+
+void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
+                       RemoteAskHandler& handler) const {
+  open_ask(from, limit, handler, [&](std::uint64_t origin) {
+    if (message.is<PoisonPill>())
+      return static_cast<void>(to.tell(std::move(message)));  // no reply
+    if (!message) return;
+    message.get()->origin = origin;
+    const internal::NonBlockingScope non_blocking;
+    Status sent = internal::is_starting(to) ? internal::deliver_early(to, message)
+                                            : internal::deliver(to, message.release());
+    if (!sent) internal::complete_with_error(origin, std::move(sent).error());
+  });
+}
+
+void RemoteAccess::ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
+                       RemoteAskHandler& handler) const {
+  open_ask(from, limit, handler, [&, &grains = system_.grains](std::uint64_t origin) {
+    message.get()->origin = origin;
+    const internal::NonBlockingScope non_blocking;
+    static_cast<void>(grains.send(to, std::move(message)));  // An error is the reply.
+  });
+}
+
+template <class Send>
+void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& handler,
+                            const Send& send) const {
+  internal::System& system = system_;  // when the reply arrives, the handler may delete this object
+  const Pid sender = from ? from : facade_.no_sender();
+  internal::ReplySlot* const acquired = internal::acquire_slot();
+  if (acquired == nullptr) return handler.on_reply(unexpected(internal::too_many_asks()));
+  internal::ReplySlot& slot = *acquired;
+  slot.asker.store(internal::PidAccess::cell(sender), std::memory_order_relaxed);
+  slot.asker_generation.store(internal::PidAccess::generation(sender), std::memory_order_relaxed);
+  slot.waiter = &handler;
+  slot.notify = [](internal::ReplySlot& done, std::uint64_t, Cell&, std::uint32_t) {
+    auto& waiting = *static_cast<RemoteAskHandler*>(done.waiter);
+    Message answer(std::exchange(done.reply, nullptr));
+    const std::unique_ptr<Error> error = std::move(done.error);
+    internal::release_slot(done);
+    waiting.system_->timers.cancel(waiting.timer_);
+    if (error)
+      waiting.on_reply(unexpected(std::move(*error)));
+    else
+      waiting.on_reply(std::move(answer));
+  };
+  internal::set_ask_deadline(slot, limit);
+  const std::uint64_t origin = internal::origin_of(slot);
+  handler.system_ = &system_;
+  // Keep the slot closed for replies until the timer is stored. Afterwards the first reply wins,
+  // which may be that of the timer, and the handler may no longer exist.
+  const std::uint64_t word = slot.word.load(std::memory_order_relaxed);
+  slot.word.store((word & ~std::uint64_t{0xff}) | internal::ReplySlot::writing,
+                  std::memory_order_relaxed);
+  const auto time_out = [origin] {
+    internal::complete_with_error(origin, Error(ErrorCode::request_timeout));
+  };
+  handler.timer_ = system_.timers.at(limit, time_out);
+  handler.on_started(origin);
+  slot.word.store(word, std::memory_order_release);
+  if (system.clock.now() < limit) return send(origin);
+  // The timer may have fired while the slot was closed.
+  system.expired_asks.fetch_add(1, std::memory_order_relaxed);
+  time_out();
+}
+
+void RemoteAccess::forward(const Pid& to, Message message, bool was_held) const {
+  if (was_held)
+    internal::deliver_held(system_, to, std::move(message));
+  else
+    internal::deliver_or_dead_letter(system_, to, message.release());
+  // The next message of the same sender may be delivered by another thread.
+  if (to.is_local()) system_.dispatcher.normal().flush_lane();
+}
+
+void RemoteAccess::forward(const RemoteActor& to, Message message, bool was_held) const {
+  static_cast<void>(
+      internal::route_or_dead_letter(system_, *to.route, to.address, message.release(), was_held));
+}
+
+void RemoteAccess::reject(std::string to, Message message, const Error& error) const {
+  internal::fail_ask(*message.get(), error.clone());
+  internal::dead_letter(system_, std::move(to), message.release(), error.message());
+}
+
+void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration timeout,
+                           std::function<void(Status)> done) const {
+  if (const auto remote = internal::remote_actor(actor))
+    return remote->route->command(remote->address, command, timeout, std::move(done));
+  if (command == RemoteCommand::flush)
+    return internal::flush_local(actor, timeout, std::move(done));
+  run_in(ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
+    Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
+                     : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
+                                                         : actor.reinstate();
+    if (done) done(std::move(outcome));
+  });
+}
+
+std::vector<Pid> RemoteAccess::top_level_actors() const {
+  std::vector<Pid> actors;
+  system_.names.scan(0, SIZE_MAX, [&](Cell& cell) {
+    const bool is_taken =
+        !cell.has(internal::kSystemActor | internal::kInternal) && cell.parent == system_.user;
+    if (is_taken) actors.push_back(internal::pid_of(cell));
+    return is_taken;
+  });
+  return actors;
+}
+
+void RemoteAccess::pause_actors_at(TimePoint time) const {
+  system_.pause.begin_at(time);
+}
+
+bool RemoteAccess::are_actors_paused() const {
+  return system_.pause.has_begun();
+}
+
+void RemoteAccess::at(TimePoint time, std::function<void()> task) const {
+  system_.timers.at(time, std::move(task));
+}
+
+void RemoteAccess::run_in(ThreadPool pool, std::function<void()> task) const {
+  system_.dispatcher.submit(pool, std::move(task));
+}
+
+void RemoteAccess::post(std::function<void()> task) const {
+  // The pool destroys its job in any case: after its turn, or when it has stopped.
+  std::shared_ptr<void> finally(nullptr, [task = std::move(task)](void*) {
+    // In the latter case this may be a control thread, whose limits protect nothing any more.
+    const ThreadRole outer = std::exchange(thread_role, ThreadRole::shared);
+    task();
+    thread_role = outer;
+  });
+  run_in(ThreadPool::delivery, [finally = std::move(finally)] {});
+}
+
+void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view receiver,
+                                      std::string_view type, std::string_view reason) const {
+  const std::string no_sender = sender.empty() ? internal::path_of(*system_.no_sender) : "";
+  internal::dead_letter(system_, sender.empty() ? no_sender : sender, receiver, type, reason);
+}
+
+std::size_t RemoteAccess::subscribers(std::string_view topic) const {
+  return system_.topics.subscribers(topic);
+}
+
+bool RemoteAccess::is_first_publication(std::initializer_list<std::string_view> identity) const {
+  return system_.topics.is_first(identity);
+}
+
+Status RemoteAccess::deliver_published(std::string_view topic, Message message) const {
+  GOAKT_CHECK(internal::check_publishable(message));
+  system_.topics.deliver(topic, std::move(message));
+  return {};
+}
+
+void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
+  internal::send_watch(actor, watcher);
+}
+
+void RemoteAccess::node_left(const std::string& node) const {
+  if (const auto& directory = system_.ports.directory) directory->forget_node(node);
+  system_.remote_watches.end(node, system_.clock.wall());
+}
+
+std::size_t RemoteAccess::remote_watchers() const {
+  return system_.remote_watches.remote_watchers();
+}
+
+void RemoteAccess::unwatch(const Pid& actor, const Pid& watcher) const {
+  internal::send_unwatch(actor, watcher);
+}
+
+Pid RemoteAccess::sender_of(const Envelope& message) const {
+  if (message.origin == 0) return {};
+  const Pid sender = internal::sender_of(message.origin);
+  return sender == facade_.no_sender() ? Pid() : sender;
+}
+
+bool RemoteAccess::is_ask(const Envelope& message) {
+  return internal::origin_kind(message.origin) == internal::OriginKind::slot;
+}
+
+std::optional<TimePoint> RemoteAccess::ask_limit(const Envelope& message) const {
+  return internal::ask_deadline(message.origin, system_.clock);
+}
+
+void RemoteAccess::answer(std::uint64_t origin, Result<Message> answer) {
+  if (answer)
+    internal::complete(origin, answer->release());
+  else
+    internal::complete_with_error(origin, std::move(answer).error());
+}
+
+std::string RemoteAccess::role_of(const Pid& pid) {
+  const auto* x = internal::extension_or_null(*internal::PidAccess::cell(pid));
+  return x == nullptr ? std::string() : x->role;
+}
+
+Passivation RemoteAccess::passivation_of(const Pid& pid) {
+  const Cell& cell = *internal::PidAccess::cell(pid);
+  if (const auto* x = internal::extension_or_null(cell); x != nullptr && x->passivation)
+    return *x->passivation;
+  const auto timeout = cell.system->options.passivation_timeout;
+  if (cell.has(internal::kLongLived | internal::kSystemActor) || timeout.count() <= 0)
+    return Passivation::long_lived();
+  return Passivation::time_based(timeout);
+}
+
+KindOptions RemoteAccess::options_of(const Pid& pid) {
+  KindOptions options{.passivation = passivation_of(pid), .relocatable = pid.is_relocatable()};
+  const auto* x = internal::extension_or_null(*internal::PidAccess::cell(pid));
+  if (x == nullptr) return options;
+  options.supervisor = x->supervisor;
+  options.stashing = x->stashing;
+  options.reentrancy = x->reentrancy;
+  options.dependencies = x->dependencies;
+  options.init_timeout = x->init_timeout;
+  options.role = x->role;
+  options.singleton = x->singleton;
+  return options;
+}
+
+}  // namespace goakt

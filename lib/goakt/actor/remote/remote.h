@@ -1,0 +1,268 @@
+#pragma once
+
+#include "goakt/actor/cluster/cluster_ports.h"
+#include "goakt/actor/passivation.h"
+#include "goakt/actor/pid.h"
+#include "goakt/actor/spawn_options.h"
+#include "goakt/actor/thread_pool.h"
+#include "goakt/base/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+// The interface between the runtime and remoting.
+namespace goakt {
+
+class ActorSystem;
+class Placer;
+struct SystemOptions;
+
+namespace internal {
+class System;
+}
+
+// For how long a node outside the cluster may be unreachable before its watches are given up.
+inline constexpr std::chrono::hours kDeathWatchLifetime{1};
+
+// Commands for an actor on another node.
+enum class RemoteCommand : std::uint8_t {
+  stop,
+  restart,
+  reinstate,
+  // Ends when all earlier tells are in the actor's mailbox, wherever it has moved meanwhile.
+  flush,
+};
+
+// The outbound side of remoting for one peer. Implemented by remoting/. Must be thread-safe.
+class RemoteRoute {
+ public:
+  RemoteRoute() = default;
+  RemoteRoute(const RemoteRoute&) = delete;
+  RemoteRoute& operator=(const RemoteRoute&) = delete;
+  virtual ~RemoteRoute() = default;
+
+  // Sends a message. Takes ownership. If the message is an ask (RemoteAccess::is_ask), the route
+  // must complete it with RemoteAccess::answer, unless it returns an error.
+  virtual Status deliver(const Address& to, Envelope* message) = 0;
+
+  // As deliver(), for a message that this node has accepted earlier and held back. Its sender
+  // cannot react to back-pressure any more, so limits of queues do not apply.
+  virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
+
+  // As deliver(), for an ask that may have another receiver. If the node has no actor at `to`, the
+  // ask stays open and goes to `on_missing`, on any thread. After an error, `ask` is unchanged.
+  virtual Status deliver_or_return(const Address&, Message& /*ask*/,
+                                   std::function<void(Message)> /*on_missing*/) {
+    return fail(ErrorCode::remoting_disabled);
+  }
+
+  // Makes dead letters of the messages that wait for a receiver, and lets their asks fail.
+  virtual void reject_waiting(const Error&) {}
+
+  // Begin and end the death watch of a local actor for a remote one. watch() calls `done` once, on
+  // any thread, possibly before it returns.
+  virtual void watch(const Address& actor, const Pid& watcher,
+                     std::function<void(Status)> done) = 0;
+  virtual void unwatch(const Address& actor, const Pid& watcher) = 0;
+  // Sends a command. Calls `done` once, on any thread, possibly before it returns. Without `done`,
+  // errors are logged.
+  virtual void command(const Address& actor, RemoteCommand command, Duration timeout,
+                       std::function<void(Status)> done) = 0;
+};
+
+// An actor on another node, and the route of its messages.
+struct RemoteActor {
+  Address address;
+  std::shared_ptr<RemoteRoute> route;
+};
+
+// Receives the reply to an ask that another node has sent. Handles one ask at a time.
+class RemoteAskHandler {
+ public:
+  RemoteAskHandler() = default;
+  RemoteAskHandler(const RemoteAskHandler&) = delete;
+  RemoteAskHandler& operator=(const RemoteAskHandler&) = delete;
+  virtual ~RemoteAskHandler() = default;
+
+  // Called before the ask is sent, with its origin, which RemoteAccess::answer takes. It is not
+  // called if the process has too many open asks.
+  virtual void on_started(std::uint64_t origin) = 0;
+  // Called once per ask, on any thread, possibly before ask() returns. Must be short.
+  virtual void on_reply(Result<Message> reply) = 0;
+
+ private:
+  friend class RemoteAccess;
+
+  internal::System* system_ = nullptr;
+  std::uint64_t timer_ = 0;
+};
+
+// What remoting needs of an actor system beyond its public interface. Thread-safe. Must not be used
+// after the end of the system.
+class GOAKT_API RemoteAccess {
+ public:
+  // As ActorSystem::create, for a member of a cluster.
+  [[nodiscard]] static Result<std::unique_ptr<ActorSystem>> create_system(std::string_view name,
+                                                                          SystemOptions options,
+                                                                          ClusterPorts ports);
+
+  explicit RemoteAccess(ActorSystem& system);
+
+  // Sets what ActorSystem::spawn_on uses. Call it before the system starts.
+  void set_placer(std::shared_ptr<Placer> placer) const;
+
+  ActorSystem& system() const noexcept { return facade_; }
+
+  const SystemOptions& options() const;
+  const ClusterPorts& ports() const;
+  Clock& clock() const;
+  // goakt://SYSTEM@HOST:PORT/
+  std::string prefix() const;
+
+  // Returns the actor of that name under `parent`, or at the top level if `parent` is empty. Also
+  // finds system actors and actors that are suspended or stopping. Returns an empty handle if there
+  // is none.
+  Pid find(std::string_view parent, std::string_view name) const;
+  // Returns the top-level actor of that name if it is starting, or an empty handle. Other nodes can
+  // find it as soon as it has claimed its name, so tell_if_room() and ask() accept messages for it.
+  Pid find_starting(std::string_view name) const;
+  // Returns all user actors at the top level, including those that are starting.
+  std::vector<Pid> top_level_actors() const;
+  // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
+  // empty one.
+  Pid find_moved(std::string_view name) const;
+  // Returns true if the top-level actor of that name runs on this node, or waits here for the end
+  // of its move. Error: relocation_in_progress while it is starting or paused, because it may never
+  // handle a message here.
+  [[nodiscard]] Result<bool> has_actor(std::string_view name) const;
+
+  // Creates a handle to an actor on another node. Its messages go to `route`. Only a
+  // HandleTable releases handles before the end of the system. Error: invalid_argument if no actor
+  // can have that name.
+  [[nodiscard]] Result<Pid> make_pid(Address address, std::shared_ptr<RemoteRoute> route) const;
+  // Keeps a handle from being evicted while the result exists. Returns null for a local actor.
+  static std::shared_ptr<const RemoteActor> pin(const Pid& pid);
+
+  // As ReceiveContext::tell of the actor `from`, for threads that must not block. Returns false if
+  // the target has a full mailbox that blocks its senders; the message is then unchanged.
+  [[nodiscard]] bool tell_if_room(const Pid& to, Message& message, const Pid& from) const;
+  // Puts the tells that threads outside the runtime have sent into their mailboxes, so that later
+  // tells of another thread follow them.
+  void flush_tells() const;
+  // Makes a dead letter of a tell of the actor `from` to the address `to`.
+  void reject_tell(std::string to, Message message, const Pid& from, const Error& error) const;
+
+  // Sends an ask with `from` as the sender. The reply or the error goes to `handler`, which must
+  // exist until then; at `limit` the error is request_timeout. An empty message only waits for the
+  // limit. When the system stops, asks of that kind are not completed.
+  void ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
+           RemoteAskHandler& handler) const;
+
+  // As ReceiveContext::tell of the actor `from`, and as ask(), for a grain on any node. They never
+  // block: a full mailbox refuses the message.
+  void tell(const GrainId& to, Message message, const Pid& from) const;
+  void ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
+           RemoteAskHandler& handler) const;
+
+  // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
+  // cannot be delivered, it becomes a dead letter, and the ask fails. `was_held`: see
+  // RemoteRoute::deliver_held; such a message never waits for room in a mailbox.
+  void forward(const Pid& to, Message message, bool was_held) const;
+  // The same for a remote actor, which needs no handle.
+  void forward(const RemoteActor& to, Message message, bool was_held) const;
+  // Makes a dead letter of a message that a RemoteRoute got for the address `to`, and lets its ask
+  // fail.
+  void reject(std::string to, Message message, const Error& error) const;
+  // Sends a command to an actor on any node. Calls `done` as RemoteRoute::command does.
+  void command(const Pid& actor, RemoteCommand command, Duration timeout,
+               std::function<void(Status)> done) const;
+
+  // From that time on, the user actors of this node start no turn, until another call sets a later
+  // time. TimePoint::max() is never. With TimePoint::min(), running turns also end after their
+  // current message. Actors that start during a pause run pre_start, and are paused then.
+  void pause_actors_at(TimePoint time) const;
+  bool are_actors_paused() const;
+
+  // Runs a short task at that time on the timer thread.
+  void at(TimePoint time, std::function<void()> task) const;
+  // Runs a task on a thread of that pool, unless the system stops first.
+  void run_in(ThreadPool pool, std::function<void()> task) const;
+  // Runs a short task that passes on messages in ThreadPool::delivery. If the system stops first,
+  // the task runs on the thread that notices this, because remoting may still take the messages.
+  void post(std::function<void()> task) const;
+
+  // Returns a callback that passes its result to `done` through post().
+  template <class T>
+  std::function<void(Result<T>)> posted(std::function<void(Result<T>)> done) const {
+    return [runtime = *this, done = std::move(done)](Result<T> result) {
+      runtime.post([done, kept = std::make_shared<Result<T>>(std::move(result))] {
+        done(std::move(*kept));
+      });
+    };
+  }
+
+  // Records a dead letter for a message of that type that no longer exists.
+  void record_dead_letter(std::string_view sender, std::string_view receiver, std::string_view type,
+                          std::string_view reason) const;
+
+  // Returns the number of this node's actors that have subscribed to the topic.
+  std::size_t subscribers(std::string_view topic) const;
+  // Returns false for a message that was published before, on this node or another, within
+  // SystemOptions::message_retention. The identity of a message with an id consists of its
+  // publisher, topic and id.
+  bool is_first_publication(std::initializer_list<std::string_view> identity) const;
+  // Sends the subscribers a message that was published on another node. Error: invalid_message if
+  // it cannot be copied.
+  Status deliver_published(std::string_view topic, Message message) const;
+
+  // Begin and end the death watch of `watcher` for an actor. One of them may be on another node.
+  // Idempotent. If the watch cannot begin, the watcher gets Terminated.
+  void watch(const Pid& actor, const Pid& watcher) const;
+  void unwatch(const Pid& actor, const Pid& watcher) const;
+  // Call it when a node has left the cluster, or has failed. Actors that watch an actor of that
+  // node get Terminated, and its names are resolved again. `node` is HOST:PORT of its remoting.
+  // Its own watches last until it has been unreachable for kDeathWatchLifetime.
+  void node_left(const std::string& node) const;
+  // Returns the number of watches that actors of other nodes have on actors of this one.
+  std::size_t remote_watchers() const;
+
+  // Properties of a message that a RemoteRoute gets: its sender, which may be empty, whether it is
+  // an ask, and the deadline of the ask, if it has one.
+  Pid sender_of(const Envelope& message) const;
+  static bool is_ask(const Envelope& message);
+  std::optional<TimePoint> ask_limit(const Envelope& message) const;
+  // Completes the ask with that Envelope::origin. A reply to an ask that is over is dropped.
+  static void answer(std::uint64_t origin, Result<Message> answer);
+
+  static std::string role_of(const Pid& pid);
+  // The actor's own passivation, else that of the system.
+  static Passivation passivation_of(const Pid& pid);
+  // The options with which an actor like this one can be spawned on another node. Call it while the
+  // actor starts.
+  static KindOptions options_of(const Pid& pid);
+
+ private:
+  // Calls `send` with the origin of a new ask.
+  template <class Send>
+  void open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& handler,
+                const Send& send) const;
+
+  ActorSystem& facade_;
+  internal::System& system_;
+};
+
+}  // namespace goakt

@@ -1,0 +1,87 @@
+#include "goakt/actor/timers/own_timers.h"
+
+#include "goakt/actor/internal/admission.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/system.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::internal {
+
+void OwnTimers::set(Cell& cell, OwnTimer timer) {
+  cancel(cell, timer.reference);
+  const std::uint64_t id = ++last_id_;
+  by_reference_.emplace(timer.reference, id);
+  arm(cell, id, by_id_.emplace(id, std::move(timer)).first->second);
+}
+
+void OwnTimers::cancel(Cell& cell, std::string_view reference) {
+  const auto it = by_reference_.find(reference);
+  if (it == by_reference_.end()) return;
+  const auto timer = by_id_.find(it->second);
+  if (timer->second.pending != 0) cell.system->timers.cancel(timer->second.pending);
+  by_id_.erase(timer);
+  by_reference_.erase(it);
+}
+
+void OwnTimers::cancel_all(Cell& cell) {
+  while (!by_reference_.empty()) cancel(cell, std::string(by_reference_.begin()->first));
+}
+
+void OwnTimers::arm(Cell& cell, std::uint64_t id, OwnTimer& timer) {
+  const TimePoint due = timer.times ? timer.times->next_check(cell.system->clock) : timer.due;
+  timer.pending = cell.system->timers.at(due, [pid = pid_of(cell), id] {
+    post(pid, [id](Cell& c) {
+      CellExtension* x = extension_or_null(c);
+      if (x != nullptr && x->timers) x->timers->fire(c, id);
+    });
+  });
+}
+
+void OwnTimers::fire(Cell& cell, std::uint64_t id) {
+  const auto it = by_id_.find(id);
+  if (it == by_id_.end()) return;
+  OwnTimer& timer = it->second;
+  if (timer.times && !timer.times->is_due(cell.system->clock)) return arm(cell, id, timer);
+  timer.pending = 0;
+  Message message;
+  if (!timer.is_repeated())
+    message = std::move(timer.message);
+  else if (auto copy = timer.message.copy())
+    message = *std::move(copy);
+  add_to_mailbox(cell, Message::make<TimerFired>(id, std::move(message)).release());
+}
+
+std::optional<std::uint32_t> OwnTimers::undisturbed_since(const Cell& cell) const {
+  if (cell.processed.load(std::memory_order_relaxed) != processed_at_last_) return std::nullopt;
+  return undisturbed_since_;
+}
+
+Message OwnTimers::take(Cell& cell, TimerFired& fired) {
+  const std::uint64_t processed = cell.processed.load(std::memory_order_relaxed);
+  if (std::exchange(processed_at_last_, processed) + 1 != processed || !undisturbed_since_)
+    undisturbed_since_ = cell.system->now_ms();
+  const auto it = by_id_.find(fired.timer);
+  if (it == by_id_.end()) return {};
+  OwnTimer& timer = it->second;
+  const TimePoint now = cell.system->clock.now();
+  bool continues = false;
+  if (timer.times) {
+    continues = timer.times->advance(cell.system->clock);
+  } else if (timer.interval.count() != 0) {
+    // Keeps the rhythm. Times that have passed meanwhile are left out.
+    const auto passed = std::max<Duration::rep>((now - timer.due) / timer.interval, 0);
+    timer.due += (passed + 1) * timer.interval;
+    continues = true;
+  }
+  Message message = std::move(fired.message);
+  if (continues)
+    arm(cell, fired.timer, timer);
+  else
+    cancel(cell, std::string(timer.reference));
+  return message;
+}
+
+}  // namespace goakt::internal

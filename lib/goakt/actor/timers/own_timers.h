@@ -1,0 +1,72 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/timers/cron_schedule.h"
+#include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/base/clock.h"
+#include "goakt/message/envelope.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+// The timers that actors set for themselves (ReceiveContext::schedule_once and its siblings). All
+// functions are for the thread that runs the actor's turn.
+namespace goakt::internal {
+
+// What the mailbox contains for a timer that has fired. The actor handles `message` in its turn,
+// unless the timer has been cancelled or replaced by then.
+struct TimerFired {
+  std::uint64_t timer;
+  Message message;
+};
+
+struct OwnTimer {
+  std::string reference;
+  Message message;
+  TimePoint due{};
+  Duration interval{};                // zero unless repeated at an interval
+  std::optional<CronSchedule> times;  // if repeated at the times of a cron expression
+  Timers::Id pending = 0;             // 0 while its message is in the mailbox
+
+  bool is_repeated() const { return interval.count() != 0 || times; }
+};
+
+class OwnTimers {
+ public:
+  OwnTimers() = default;
+  OwnTimers(const OwnTimers&) = delete;
+  OwnTimers& operator=(const OwnTimers&) = delete;
+
+  // Sets a timer. It replaces the one with the same reference.
+  void set(Cell& cell, OwnTimer timer);
+  void cancel(Cell& cell, std::string_view reference);
+  void cancel_all(Cell& cell);
+
+  bool empty() const { return by_id_.empty(); }
+
+  // If the actor has handled nothing but timers lately, returns the time of the first of them, as
+  // System::now_ms.
+  std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const;
+
+  // Returns the message of a timer whose turn has come, and sets the next time of a repeated one.
+  // Returns an empty message if the timer has been cancelled or replaced.
+  Message take(Cell& cell, TimerFired& fired);
+
+ private:
+  void arm(Cell& cell, std::uint64_t id, OwnTimer& timer);
+  // Adds the message of a timer to the mailbox.
+  void fire(Cell& cell, std::uint64_t id);
+
+  std::uint64_t processed_at_last_ = 0;  // Cell::processed with the last timer
+  std::optional<std::uint32_t> undisturbed_since_;
+  // Ids are not used again, so that a late message of a former timer is recognised.
+  std::uint64_t last_id_ = 0;
+  std::unordered_map<std::uint64_t, OwnTimer> by_id_;
+  std::map<std::string, std::uint64_t, std::less<>> by_reference_;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,268 @@
+#include "goakt/actor/timers/scheduler.h"
+
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/pid.h"
+#include "goakt/base/uuid.h"
+
+#include <algorithm>
+
+namespace goakt::internal {
+
+namespace {
+
+// Messages that a suspended machine has missed are sent later, but not those older than this. Same
+// as GoAkt's outdated threshold of go-quartz.
+constexpr Duration kCatchUp = std::chrono::hours(24);
+
+bool is_alive(const Pid& pid) {
+  const Cell* cell = PidAccess::cell(pid);
+  return cell->is(PidAccess::generation(pid)) && cell->has(kRunning);
+}
+
+}  // namespace
+
+void Scheduler::start() {
+  MutexLock lock(mutex_);
+  running_ = true;
+}
+
+void Scheduler::stop() {
+  MutexLock lock(mutex_);
+  running_ = false;
+  for (const auto& [reference, job] : by_reference_) {
+    disarm(*job);
+    job->ended = true;
+  }
+  by_reference_.clear();
+  by_target_.clear();
+  count_.store(0, std::memory_order_relaxed);
+}
+
+Result<std::string> Scheduler::once(const Pid& to, Message message, Duration delay,
+                                    ScheduleOptions options) {
+  auto job = std::make_shared<Job>();
+  job->target = to;
+  job->message = std::move(message);
+  job->due = clock_.now() + std::clamp(delay, Duration::zero(), Duration::max() / 2);
+  return add(std::move(job), std::move(options));
+}
+
+Result<std::string> Scheduler::every(const Pid& to, Message message, Duration interval,
+                                     ScheduleOptions options) {
+  if (interval <= Duration::zero()) return fail(ErrorCode::invalid_timer_interval);
+  auto job = std::make_shared<Job>();
+  job->target = to;
+  job->message = std::move(message);
+  job->kind = Kind::interval;
+  job->interval = std::min(interval, Duration::max() / 2);
+  job->due = clock_.now() + job->interval;
+  return add(std::move(job), std::move(options));
+}
+
+Result<std::string> Scheduler::cron(const Pid& to, Message message, std::string_view expression,
+                                    ScheduleOptions options) {
+  auto job = std::make_shared<Job>();
+  GOAKT_TRY(CronExpression parsed, CronExpression::parse(expression));
+  job->is_shared = directory_ != nullptr && options.reference.has_value();
+  const Zone zone = options.zone.value_or(job->is_shared ? Zone::utc : Zone::local);
+  GOAKT_TRY(job->times, CronSchedule::start(std::move(parsed), zone, clock_));
+  job->target = to;
+  job->message = std::move(message);
+  job->kind = Kind::cron;
+  return add(std::move(job), std::move(options));
+}
+
+Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
+  const Cell* target = PidAccess::cell(job->target);
+  if (target == nullptr || target == target->system->no_sender)
+    return fail(ErrorCode::undefined_actor);
+  if (target->has(kRemote) && target->system->options.port == 0)
+    return fail(ErrorCode::remoting_disabled);
+  if (options.reference && options.reference->empty())
+    return fail(ErrorCode::schedule_reference_empty);
+  if (job->kind != Kind::once)
+    if (auto copy = job->message.copy(); !copy) return unexpected(std::move(copy).error());
+  note_immediate_effect();
+  job->sender = options.sender;
+  job->pinned_target = remote_actor(job->target);
+  job->pinned_sender = remote_actor(job->sender);
+  job->reference = options.reference ? *std::move(options.reference) : Uuid::random().to_string();
+  {
+    MutexLock lock(mutex_);
+    if (!running_) return fail(ErrorCode::scheduler_not_started);
+    if (!by_reference_.emplace(job->reference, job).second)
+      return unexpected(Error(ErrorCode::schedule_already_exists)
+                            .with_hint("there is a schedule with the reference \"" +
+                                       job->reference + "\": cancel it first"));
+    by_target_[job->target].insert(job);
+    count_.store(by_reference_.size(), std::memory_order_seq_cst);
+    // The schedule can be found now. Either a target that is stopping removes it, or this check
+    // does.
+    if (!is_alive(job->target)) {
+      erase(job);
+      return fail(ErrorCode::dead);
+    }
+    arm(job);
+  }
+  if (directory_ != nullptr && target->has(kRemote))
+    directory_->resolve(job->target.name(), [job](const Result<Pid>& named) {
+      job->is_by_name = named && *named == job->target;
+    });
+  return job->reference;
+}
+
+void Scheduler::arm(const JobPtr& job) {
+  const std::uint64_t epoch = ++job->epoch;
+  const TimePoint due = job->times ? job->times->next_check(clock_) : job->due;
+  job->timer = timers_.at(due, [this, job, epoch] { fire(job, epoch); });
+}
+
+void Scheduler::disarm(Job& job) {
+  ++job.epoch;
+  timers_.cancel(std::exchange(job.timer, 0));
+}
+
+void Scheduler::erase(const JobPtr& job) {
+  disarm(*job);
+  job->ended = true;
+  by_reference_.erase(job->reference);
+  if (const auto it = by_target_.find(job->target); it != by_target_.end()) {
+    it->second.erase(job);
+    if (it->second.empty()) by_target_.erase(it);
+  }
+  count_.store(by_reference_.size(), std::memory_order_relaxed);
+}
+
+bool Scheduler::advance(Job& job) {
+  if (job.kind == Kind::once) return false;
+  if (job.kind == Kind::interval) {
+    job.due += job.interval;
+    if (const Duration late = clock_.now() - job.due; late > kCatchUp)
+      job.due += (late - kCatchUp) / job.interval * job.interval;
+    return true;
+  }
+  return job.times->advance(clock_);
+}
+
+void Scheduler::fire(const JobPtr& job, std::uint64_t epoch) {
+  Message message;
+  Directory::Run run;
+  {
+    MutexLock lock(mutex_);
+    if (job->epoch != epoch || job->ended) return;
+    if (!is_alive(job->target)) return erase(job);
+    if (job->times && !job->times->is_due(clock_)) return arm(job);
+    if (job->kind == Kind::once) {
+      message = std::move(job->message);
+    } else {
+      auto copy = job->message.copy();
+      if (!copy) return erase(job);
+      message = *std::move(copy);
+    }
+    if (job->is_shared) run = {job->reference, job->times->due(), job->times->interval()};
+    if (advance(*job))
+      arm(job);
+    else
+      erase(job);
+  }
+  if (!job->is_shared) return send(*job, std::move(message));
+  directory_->claim_run(
+      std::move(run), [job, held = std::make_shared<Message>(std::move(message))](bool is_claimed) {
+        if (is_claimed) send(*job, std::move(*held));
+      });
+}
+
+void Scheduler::send(const Job& job, Message message) {
+  Envelope* const envelope = message.release();
+  envelope->origin = origin_of_actor(job.sender);
+  System& system = *PidAccess::cell(job.target)->system;
+  Pid to = job.target;
+  if (job.is_by_name) to = system.ports.directory->handle_of(to.name()).value_or(to);
+  deliver_or_dead_letter(system, to, envelope);
+}
+
+Result<Scheduler::JobPtr> Scheduler::find(std::string_view reference) const {
+  if (!running_) return fail(ErrorCode::scheduler_not_started);
+  const auto it = by_reference_.find(reference);
+  if (it == by_reference_.end()) return fail(ErrorCode::schedule_reference_not_found);
+  return it->second;
+}
+
+Status Scheduler::cancel(std::string_view reference) {
+  note_immediate_effect();
+  MutexLock lock(mutex_);
+  GOAKT_TRY(const JobPtr job, find(reference));
+  erase(job);
+  return {};
+}
+
+Status Scheduler::pause(std::string_view reference) {
+  note_immediate_effect();
+  MutexLock lock(mutex_);
+  GOAKT_TRY(const JobPtr job, find(reference));
+  if (job->paused) return fail(ErrorCode::schedule_suspended);
+  disarm(*job);
+  job->paused = true;
+  job->left = std::max(job->due - clock_.now(), Duration::zero());
+  return {};
+}
+
+Status Scheduler::resume(std::string_view reference) {
+  note_immediate_effect();
+  MutexLock lock(mutex_);
+  GOAKT_TRY(const JobPtr job, find(reference));
+  if (!job->paused) return fail(ErrorCode::schedule_active);
+  if (job->kind == Kind::cron) {
+    if (!job->times->resume(clock_)) {
+      erase(job);
+      return fail(ErrorCode::trigger_expired);
+    }
+  } else {
+    job->due = clock_.now() + (job->kind == Kind::once ? job->left : job->interval);
+  }
+  job->paused = false;
+  arm(job);
+  return {};
+}
+
+ScheduleInfo Scheduler::describe(const Job& job) const {
+  ScheduleInfo info;
+  info.reference = job.reference;
+  info.target = job.target.path();
+  info.kind = job.kind;
+  info.paused = job.paused;
+  if (job.times)
+    info.due_in = job.times->due() - clock_.wall();
+  else
+    info.due_in = job.paused ? job.left : job.due - clock_.now();
+  info.interval = job.interval;
+  if (job.times) info.cron = job.times->text();
+  return info;
+}
+
+Result<ScheduleInfo> Scheduler::info(std::string_view reference) const {
+  MutexLock lock(mutex_);
+  GOAKT_TRY(const JobPtr job, find(reference));
+  return describe(*job);
+}
+
+std::vector<ScheduleInfo> Scheduler::list() const {
+  MutexLock lock(mutex_);
+  std::vector<ScheduleInfo> schedules;
+  schedules.reserve(by_reference_.size());
+  for (const auto& [reference, job] : by_reference_) schedules.push_back(describe(*job));
+  return schedules;
+}
+
+void Scheduler::forget_target(const Pid& target) {
+  MutexLock lock(mutex_);
+  const auto jobs = by_target_.extract(target);
+  if (!jobs.empty())
+    for (const JobPtr& job : jobs.mapped()) erase(job);
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,137 @@
+#include "goakt/actor/topics/topics.h"
+
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/durability/output_gate.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/topics/topic_relay.h"
+#include "goakt/base/names.h"
+
+#include <functional>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// About 15 MB.
+constexpr std::size_t kMaxRecentMessages = 262'144;
+
+// An actor that starts or stops gets no messages of its topics.
+bool is_subscriber_ready(const Pid& pid) {
+  const Cell& cell = *PidAccess::cell(pid);
+  return cell.is(PidAccess::generation(pid)) && !cell.has(kStarting | kStopping);
+}
+
+}  // namespace
+
+Status check_publishable(const Message& message) {
+  if (!message) return fail(ErrorCode::invalid_message);
+  if (message.type().copy_construct != nullptr) return {};
+  return fail(ErrorCode::invalid_message,
+              "invalid message: " + std::string(message.type_name()) + " is not copyable");
+}
+
+Topics::Topics(System& system)
+    : system_(system), recent_(system.options.message_retention, kMaxRecentMessages) {}
+
+void Topics::subscribe(Cell& cell, std::string_view topic) {
+  {
+    MutexLock lock(mutex_);
+    auto found = subscribers_.find(topic);
+    if (found == subscribers_.end()) found = subscribers_.emplace(topic, PidSet()).first;
+    if (!found->second.insert(pid_of(cell))) return;
+  }
+  extension_of(cell).topics.emplace_back(topic);
+}
+
+void Topics::unsubscribe(Cell& cell, std::string_view topic) {
+  CellExtension* const x = extension_or_null(cell);
+  if (x == nullptr || std::erase(x->topics, topic) == 0) return;
+  MutexLock lock(mutex_);
+  remove(pid_of(cell), topic);
+}
+
+void Topics::forget(const Cell& cell) {
+  CellExtension* const x = extension_or_null(cell);
+  if (x == nullptr || x->topics.empty()) return;
+  const Pid pid = PidAccess::make(const_cast<Cell*>(&cell), cell.generation);
+  MutexLock lock(mutex_);
+  for (const std::string& topic : std::exchange(x->topics, {})) remove(pid, topic);
+}
+
+void Topics::remove(const Pid& subscriber, std::string_view topic) {
+  const auto found = subscribers_.find(topic);
+  found->second.erase(subscriber);
+  if (found->second.empty()) subscribers_.erase(found);
+}
+
+Status Topics::publish(const Pid& publisher, std::string_view topic, Message message,
+                       const PublishOptions& options) {
+  GOAKT_CHECK(check_publishable(message));
+  if (this_thread.gate != nullptr) {
+    through_gate([this, publisher, options, topic = std::string(topic),
+                  held = std::make_shared<Message>(std::move(message))] {
+      static_cast<void>(publish(publisher, topic, std::move(*held), options));
+    });
+    return {};
+  }
+  std::string identity;
+  if (!options.id.empty())
+    identity =
+        publisher == pid_of(*system_.no_sender) ? std::string(names::kNoSender) : publisher.path();
+  // Each node drops duplicates when it delivers. This one may have received the message from
+  // another node, which has failed before it could send it to all others.
+  const bool is_repeated = !options.id.empty() && !is_first({identity, topic, options.id});
+  if (TopicRelay* const relay = system_.ports.topic_relay.get())
+    relay->publish({topic, options.id, identity, message, is_repeated},
+                   pid_of(*system_.topic_actor));
+  if (!is_repeated) deliver(topic, std::move(message));
+  return {};
+}
+
+void Topics::deliver(std::string_view topic, Message message) {
+  std::vector<Pid> receivers;
+  {
+    MutexLock lock(mutex_);
+    const auto found = subscribers_.find(topic);
+    if (found == subscribers_.end()) return;
+    receivers = found->second.list();
+  }
+  std::erase_if(receivers, [](const Pid& pid) { return !is_subscriber_ready(pid); });
+  const std::uint64_t origin = origin_of_actor(pid_of(*system_.topic_actor));
+  // One subscriber with a full mailbox must not hold up the others.
+  const NonBlockingScope non_blocking;
+  for (std::size_t i = 0; i < receivers.size(); ++i) {
+    Message sent = i + 1 == receivers.size() ? std::move(message) : *message.copy();
+    sent.get()->origin = origin;
+    deliver_or_dead_letter(system_, receivers[i], sent.release());
+  }
+}
+
+bool Topics::is_first(std::initializer_list<std::string_view> identity) {
+  std::string text;
+  for (const std::string_view part : identity)
+    text.append(std::to_string(part.size())).append(":").append(part);
+  const std::uint64_t key = std::hash<std::string_view>()(text);
+  const TimePoint now = system_.clock.now();
+  MutexLock lock(mutex_);
+  return recent_.add(key, now);
+}
+
+std::size_t Topics::subscribers(std::string_view topic) const {
+  MutexLock lock(mutex_);
+  const auto found = subscribers_.find(topic);
+  return found == subscribers_.end() ? 0 : found->second.size();
+}
+
+std::vector<TopicInfo> Topics::list() const {
+  std::vector<TopicInfo> topics;
+  MutexLock lock(mutex_);
+  for (const auto& [name, subscribers] : subscribers_) topics.push_back({name, subscribers.size()});
+  return topics;
+}
+
+}  // namespace goakt::internal

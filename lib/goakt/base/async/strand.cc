@@ -1,0 +1,108 @@
+#include "goakt/base/async/strand.h"
+
+#include "goakt/base/assert.h"
+#include "goakt/base/thread_role.h"
+
+namespace goakt::coro {
+
+namespace {
+
+constinit thread_local Strand* current_strand = nullptr;
+
+}  // namespace
+
+Strand::Inside::Inside(Strand& strand, std::unique_lock<Mutex> lock)
+    : strand_(strand.shared_from_this()),
+      lock_(std::move(lock)),
+      outer_(std::exchange(current_strand, &strand)) {}
+
+Strand::Inside::~Inside() {
+  if (!strand_->is_closed_) strand_->scope_.run();
+  const bool has_output = std::exchange(strand_->has_output_, false);
+  current_strand = outer_;
+  lock_.unlock();
+  if (has_output) strand_->run_outputs();
+}
+
+Strand& Strand::current() {
+  GOAKT_ASSERT(current_strand != nullptr);
+  return *current_strand;
+}
+
+void Strand::after(Duration delay, std::function<void()> input) {
+  if (is_closed_) return;  // What the executor refers to may be gone.
+  executor_(delay, [self = shared_from_this(), input = std::move(input)] { self->run(input); });
+}
+
+void Strand::dispatch(std::function<void()> input) {
+  // The lease depends on the control thread, so that one is never borrowed.
+  if (executor_.is_inlined() && !is_control_thread()) {
+    if (std::unique_lock lock(mutex_, std::try_to_lock); lock.owns_lock()) {
+      const Inside inside(*this, std::move(lock));
+      if (!is_closed_) input();
+      return;
+    }
+  }
+  post(std::move(input));
+}
+
+void Strand::close() {
+  const auto self = shared_from_this();
+  run([this] {
+    is_closed_ = true;
+    scope_.close();
+  });
+  MutexLock lock(outputs_mutex_);
+  while (runner_ != std::thread::id() && runner_ != std::this_thread::get_id())
+    outputs_done_.wait(lock);
+}
+
+void Strand::output(std::function<void()> call) {
+  has_output_ = true;
+  MutexLock lock(outputs_mutex_);
+  outputs_.push_back(std::move(call));
+}
+
+void Strand::run_outputs() {
+  MutexLock lock(outputs_mutex_);
+  if (runner_ != std::thread::id()) return;
+  runner_ = std::this_thread::get_id();
+  // An output that waits holds up all later ones.
+  const RoleScope role(executor_.role());
+  while (!outputs_.empty()) {
+    auto calls = std::exchange(outputs_, {});
+    lock.unlock();
+    for (auto& call : calls) std::exchange(call, nullptr)();
+    lock.lock();
+  }
+  runner_ = {};
+  outputs_done_.notify_all();
+}
+
+Task<> Strand::sleep(Duration duration) {
+  const auto state = std::make_shared<Pending<bool>::State>();
+  Pending<bool> elapsed(state);
+  output([this, state, duration] {
+    after(duration, [this, state] { scope_.complete<bool>(*state, true); });
+  });
+  co_await elapsed;
+}
+
+void Wakeup::set() {
+  state_->is_set = true;
+  state_->signal.notify(strand_);
+}
+
+Task<> Wakeup::wait_for(Duration timeout) {
+  const std::uint64_t wait = ++state_->waits;
+  if (!state_->is_set) {
+    strand_.after(timeout, [&strand = strand_, state = state_, wait] {
+      if (state->waits == wait) state->signal.notify(strand);
+    });
+    Signal& signal = state_->signal;
+    co_await signal;
+  }
+  state_->is_set = false;
+}
+
+}  // namespace goakt::coro

@@ -1,0 +1,289 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/async/executor.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/base/async/scope.h"
+
+#include <atomic>
+#include <coroutine>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace goakt::coro {
+
+// The boundary between the threads of a node and sequential protocol logic.
+//
+// Inputs from any thread run one at a time, each followed by the coroutines that it has woken, so
+// the code inside needs no mutex. Outputs (requests and callbacks) run afterwards, in their order
+// and outside the strand, so they may enter it again.
+//
+// Timers and the results of calls are inputs that the executor runs, so no thread that delivers a
+// result ever waits for the strand. An inlined executor borrows that thread if the strand is free;
+// its coroutines yield() before a long step.
+class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
+ public:
+  template <class T>
+  using Callback = std::function<void(Result<T>)>;
+
+  // The calling thread is inside the strand while this exists. Its destructor runs the coroutines
+  // that were woken and the outputs that were added. If there are none, the caller may hold any
+  // mutex.
+  class GOAKT_API Inside {
+   public:
+    explicit Inside(Strand& strand) : Inside(strand, std::unique_lock(strand.mutex_)) {}
+
+    ~Inside();
+    Inside(const Inside&) = delete;
+    Inside& operator=(const Inside&) = delete;
+
+   private:
+    friend class Strand;
+
+    Inside(Strand& strand, std::unique_lock<Mutex> lock);
+
+    // An output may destroy the owner.
+    const std::shared_ptr<Strand> strand_;
+    std::unique_lock<Mutex> lock_;
+    Strand* const outer_;
+  };
+
+  // A state machine that has only inputs and outputs needs no executor.
+  Strand(Clock& clock, Executor executor)
+      : clock_(clock), executor_(std::move(executor)), scope_(clock) {}
+
+  // -- From outside. Thread-safe.
+
+  [[nodiscard]] Inside enter() { return Inside(*this); }
+
+  // Runs the input, the coroutines and the outputs. Returns false if the strand is closed.
+  template <class Input>
+  bool run(const Input& input) {
+    const Inside inside(*this);
+    if (is_closed_) return false;
+    input();
+    return true;
+  }
+
+  // Returns the result of a function that runs inside, also if the strand is closed.
+  template <class Function>
+  auto access(const Function& function) {
+    const Inside inside(*this);
+    return function();
+  }
+
+  // Lets the executor run the input after a delay. May also be called from inside.
+  void after(Duration delay, std::function<void()> input);
+  // Lets the executor run the input as soon as possible. Never waits.
+  void dispatch(std::function<void()> input);
+
+  // Awaits what `begin` returns, and passes its result to `done`. The result is
+  // system_shutting_down if the strand is closed first.
+  template <class T, class Begin>
+  void serve(Callback<T> done, const Begin& begin) {
+    if (!run([&] { start(answer<T>(begin(), Reply<T>(*this, std::move(done)))); }))
+      done(fail(ErrorCode::system_shutting_down));
+  }
+
+  // Destroys all coroutines, and waits for outputs that are running on another thread.
+  void close();
+
+  bool is_closed() const { return is_closed_; }
+
+  // -- From inside.
+
+  // Returns the strand in which the calling code runs. There must be one.
+  static Strand& current();
+
+  TimePoint now() const { return clock_.now(); }
+
+  Scope& scope() { return scope_; }
+
+  // Runs the task until it waits for the first time.
+  void start(Task<> task) {
+    if (!is_closed_) scope_.start(std::move(task));
+  }
+
+  // The same, with its result.
+  template <class T>
+  Pending<T> spawn(Task<T> task) {
+    return scope_.spawn(std::move(task));
+  }
+
+  void output(std::function<void()> call);
+
+  // Calls `done` as an output.
+  template <class T>
+  void reply(Callback<T> done, Result<T> result) {
+    // A std::function must be copyable, but a Result is not.
+    output([done = std::move(done), shared = std::make_shared<Result<T>>(std::move(result))] {
+      done(std::move(*shared));
+    });
+  }
+
+  // Begins an asynchronous call as an output. `co_await` waits for its result.
+  template <class T>
+  Pending<Result<T>> call(std::function<void(Callback<T>)> begin) {
+    return call_with<T>(std::move(begin), &Strand::dispatch);
+  }
+
+  // The same for a callee whose thread must not be borrowed. The result follows the inputs that the
+  // callee has passed to after().
+  template <class T>
+  Pending<Result<T>> call_posted(std::function<void(Callback<T>)> begin) {
+    return call_with<T>(std::move(begin), &Strand::post);
+  }
+
+  Task<> sleep(Duration duration);
+
+  // `co_await yield()` continues on the executor's own thread.
+  Task<> yield() { return sleep(Duration::zero()); }
+
+ private:
+  // Calls a callback exactly once, also if its coroutine is destroyed.
+  template <class T>
+  class Reply {
+   public:
+    Reply(Strand& strand, Callback<T> done) : strand_(strand), done_(std::move(done)) {}
+
+    Reply(Reply&& other) noexcept : strand_(other.strand_), done_(std::exchange(other.done_, {})) {}
+
+    ~Reply() {
+      if (done_) send(fail(ErrorCode::system_shutting_down));
+    }
+
+    void send(Result<T> result) { strand_.reply<T>(std::exchange(done_, {}), std::move(result)); }
+
+   private:
+    Strand& strand_;
+    Callback<T> done_;
+  };
+
+  template <class T, class Awaitable>
+  static Task<> answer(Awaitable awaited, Reply<T> reply) {
+    reply.send(co_await awaited);
+  }
+
+  template <class T>
+  Pending<Result<T>> call_with(std::function<void(Callback<T>)> begin,
+                               void (Strand::*deliver)(std::function<void()>)) {
+    auto state = std::make_shared<typename Pending<Result<T>>::State>();
+    output([self = shared_from_this(), state, deliver, begin = std::move(begin)] {
+      if (self->is_closed_) return;  // What `begin` refers to may be gone.
+      begin([self, state, deliver](Result<T> result) {
+        Strand& strand = *self;
+        (strand.*
+         deliver)([&strand, state, shared = std::make_shared<Result<T>>(std::move(result))] {
+          strand.scope_.complete<Result<T>>(*state, std::move(*shared));
+        });
+      });
+    });
+    return Pending<Result<T>>(std::move(state));
+  }
+
+  void post(std::function<void()> input) { after(Duration::zero(), std::move(input)); }
+
+  // Returns at once if another thread, or a caller further up, is already running the outputs.
+  void run_outputs();
+
+  Clock& clock_;
+  const Executor executor_;
+
+  // Guards everything inside, including the state of the objects whose coroutines run here.
+  Mutex mutex_;
+  std::atomic<bool> is_closed_{false};
+  // The current input has added an output.
+  bool has_output_ = false;
+
+  Mutex outputs_mutex_;
+  CondVar outputs_done_;
+  // Not a deque, which allocates when it is created: each lookup of a route has a strand.
+  std::vector<std::function<void()>> outputs_ GOAKT_GUARDED_BY(outputs_mutex_);
+  // The thread that is running the outputs, if any.
+  std::thread::id runner_ GOAKT_GUARDED_BY(outputs_mutex_);
+
+  Scope scope_;
+};
+
+// A condition variable for the coroutines of one strand.
+class Signal {
+ public:
+  Signal() = default;
+  Signal(const Signal&) = delete;
+  Signal& operator=(const Signal&) = delete;
+
+  bool has_waiters() const { return !waiting_.empty(); }
+
+  bool await_ready() const noexcept { return false; }
+
+  void await_suspend(std::coroutine_handle<> waiting) { waiting_.push_back(waiting); }
+
+  void await_resume() const noexcept {}
+
+  void notify(Strand& strand) {
+    for (const auto waiting : std::exchange(waiting_, {})) strand.scope().wake(waiting);
+  }
+
+ private:
+  std::vector<std::coroutine_handle<>> waiting_;
+};
+
+// The coroutines of one strand that wait for the same result.
+template <class T>
+class Waiters {
+ public:
+  bool empty() const { return waiting_.empty(); }
+
+  Pending<Result<T>> add() {
+    return Pending<Result<T>>(waiting_.emplace_back(std::make_shared<State>()));
+  }
+
+  void finish(Strand& strand, const Result<T>& result) {
+    for (const auto& state : std::exchange(waiting_, {}))
+      strand.scope().complete<Result<T>>(*state, clone(result));
+  }
+
+ private:
+  using State = typename Pending<Result<T>>::State;
+
+  static Result<T> clone(const Result<T>& result) {
+    if (!result) return unexpected(result.error().clone());
+    if constexpr (std::is_void_v<T>)
+      return {};
+    else
+      return *result;
+  }
+
+  std::vector<std::shared_ptr<State>> waiting_;
+};
+
+// Lets one coroutine wait, for a limited time, until something has happened.
+class Wakeup {
+ public:
+  explicit Wakeup(Strand& strand) : strand_(strand) {}
+
+  // Ends the current wait or, if there is none, the next one.
+  void set();
+  Task<> wait_for(Duration timeout);
+
+ private:
+  // Shared with the timers, which cannot be cancelled.
+  struct State {
+    Signal signal;
+    bool is_set = false;
+    std::uint64_t waits = 0;
+  };
+
+  Strand& strand_;
+  const std::shared_ptr<State> state_ = std::make_shared<State>();
+};
+
+}  // namespace goakt::coro
