@@ -1,5 +1,7 @@
 """The checks catch what they are for, and let through what is right."""
 
+import pytest
+
 import coroutines
 import layers
 import limits
@@ -50,13 +52,14 @@ class TestCoroutines:
 
 
 class TestLayers:
-    TABLE = layers.Table("base:\nnet: base\nactor: base\ndiscovery: base\nremoting: actor net\n"
+    TABLE = layers.Table("base:\nnet: base\nactor: base\ndiscovery: base\nremoting: actor/grains net\n"
                          "node: //discovery/* remoting\n//discovery/*: discovery\n"
                          "//discovery/mdns: discovery net\n.: node\n"
-                         "public goakt/actor/pid.h: goakt/actor/internal/cell.h\n")
+                         "shared actor\nactor/grains: actor\nnet/tls: net\n")
+    HEADERS = {"lib/goakt/actor/grains/kind.h": '#include "goakt/actor/internal/cell.h"\n'}
 
     def problems(self, path, header):
-        return layers.check({path: f'#pragma once\n#include "{header}"\n'}, self.TABLE)
+        return layers.check({**self.HEADERS, path: f'#pragma once\n#include "{header}"\n'}, self.TABLE)
 
     def test_allows_what_stands_below(self):
         for path, header in (
@@ -64,7 +67,8 @@ class TestLayers:
                 ("lib/goakt/actor/pid.h", "goakt/base/error.h"),
                 ("lib/goakt/remoting/server.cc", "goakt/base/error.h"),
                 ("lib/goakt/actor/pid.cc", "goakt/actor/internal/cell.h"),
-                ("lib/goakt/actor/pid.h", "goakt/actor/internal/cell.h"),
+                ("lib/goakt/actor/grains/grains.h", "goakt/actor/grains/kind.h"),
+                ("lib/goakt/remoting/server.cc", "goakt/actor/grains/directory.h"),
                 ("lib/goakt/actor/internal/a.h", "goakt/actor/internal/b.h"),
                 ("lib/goakt/node/node.cc", "discovery/etcd/etcd.h"),
                 ("discovery/etcd/etcd.cc", "goakt/discovery/provider.h"),
@@ -78,11 +82,18 @@ class TestLayers:
                 ("lib/goakt/actor/pid.cc", "goakt/net/loop.h"),
                 ("lib/goakt/actor/system.h", "goakt/actor/internal/cell.h"),
                 ("lib/goakt/remoting/server.cc", "goakt/actor/internal/cell.h"),
+                ("lib/goakt/remoting/server.cc", "goakt/actor/grains/kind.h"),
+                ("lib/goakt/actor/pid.cc", "goakt/actor/grains/directory.h"),
+                ("lib/goakt/net/tls/context.cc", "goakt/net/internal/socket.h"),
                 ("lib/goakt/new/x.cc", "goakt/base/error.h"),
                 ("lib/goakt/actor/x.cc", "goakt/new/x.h"),
                 ("discovery/etcd/etcd.cc", "goakt/net/loop.h"),
                 ("lib/goakt/remoting/server.cc", "discovery/etcd/etcd.h")):
             assert self.problems(path, header), f"{path} -> {header}"
+
+    def test_refuses_a_table_with_a_cycle(self):
+        with pytest.raises(SystemExit, match="a cycle"):
+            layers.Table("a: b\nb: c\nc: a\n")
 
 
 class TestLimits:

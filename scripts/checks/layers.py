@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Compares the #include graph of lib/, discovery/, controlplane/ and cmd/ with docs/layers.txt.
 
-Two rules: a folder includes only what the table allows, and a header outside internal/ includes
-nothing from internal/ unless the table says `public HEADER: INTERNAL...`; internal/ belongs to its
-own folder.
+A folder includes only what the table allows, and the table has no cycle. The headers of internal/ belong
+to the folder above, whose other headers do not include them. After the line `shared FOLDER`, the folders
+below FOLDER may use its internal headers too; a header that does so is internal itself.
 """
 
 import fnmatch
+import graphlib
 import os
 import re
 
@@ -19,22 +20,26 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]((?:goakt|discovery|controlplane)/[
 class Table:
     def __init__(self, text):
         self.allowed = {}  # folder -> folders named in its line
-        self.public = {}  # public header -> internal headers that it may include
+        self.shared = set()  # folders whose internal headers the folders below them may use
         for number, line in enumerate(text.splitlines(), 1):
             line = line.split("#")[0].strip()
             if not line:
                 continue
+            if line.startswith("shared "):
+                self.shared.add(line.split()[1])
+                continue
             if ":" not in line:
                 raise SystemExit(f"{TABLE}:{number}: no colon")
             left, right = line.split(":")
-            if left.startswith("public "):
-                self.public[left.split()[1]] = set(right.split())
-            else:
-                self.allowed[left.strip()] = right.split()
+            self.allowed[left.strip()] = right.split()
         for folder, others in self.allowed.items():
             for other in others:
                 if other not in self.allowed:
                     raise SystemExit(f"{TABLE}: {folder} may know {other}, which has no line")
+        try:
+            graphlib.TopologicalSorter(self.allowed).prepare()
+        except graphlib.CycleError as error:
+            raise SystemExit(f"{TABLE}: a cycle: {' -> '.join(error.args[1])}") from None
         self._closures = {}
 
     def row(self, folder):
@@ -73,6 +78,23 @@ def folder_of(path, table):
     return folder
 
 
+def is_below(folder, top):
+    return f"{folder}/".startswith(f"{top}/")
+
+
+def owner_of(header, files, table):
+    """The folder that alone may include this header, or None if the header is not internal."""
+    if "/internal/" in header:
+        return folder_of(header.split("/internal/")[0] + "/", table)
+    folder = folder_of(header, table)
+    for top in table.shared:
+        if folder != top and is_below(folder, top):
+            included = INCLUDE.findall(files.get(f"lib/{header}", ""))
+            if any(owner_of(other, files, table) == top for other in included):
+                return top
+    return None
+
+
 def check(files, table):
     """files: {path: text} -> list of complaints."""
     problems = []
@@ -90,13 +112,13 @@ def check(files, table):
                 continue
             if not table.allows(source, target):
                 problems.append(f"{where}: {source} must not know {target} ({header})")
-            if "/internal/" in header:
-                if target != source:
-                    problems.append(f"{where}: {header} belongs to {target} alone")
-                elif path.endswith(".h") and "/internal/" not in path:
-                    public = path[len("lib/"):] if path.startswith("lib/") else path
-                    if header not in table.public.get(public, ()):
-                        problems.append(f"{where}: a public header includes {header}")
+            owner = owner_of(header, files, table)
+            if owner is None:
+                continue
+            if source != owner and not (owner in table.shared and is_below(source, owner)):
+                problems.append(f"{where}: {header} belongs to {owner} alone")
+            elif source == owner and path.endswith(".h") and "/internal/" not in path:
+                problems.append(f"{where}: a public header includes {header}")
     return problems
 
 
