@@ -1,7 +1,7 @@
 // Members of one cluster that have nothing to tell: what it costs to watch each other.
 
 #include "bench/local/support.h"
-#include "goakt/base/cpu_time.h"
+#include "goakt/base/resources.h"
 #include "goakt/gossip/io/memberlist_service.h"
 
 #include <chrono>

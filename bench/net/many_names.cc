@@ -5,7 +5,6 @@
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
 #include "goakt/actor/spawn_all.h"
-#include "goakt/base/cpu_time.h"
 #include "goakt/base/resources.h"
 
 #include <fstream>

@@ -1,8 +1,8 @@
 #include "discovery/kubernetes/kubernetes_provider.h"
 
 #include "discovery/common/http_calls.h"
-#include "goakt/base/host_port.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/host_port.h"
 #include "goakt/discovery/cancellation.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
 #include <functional>

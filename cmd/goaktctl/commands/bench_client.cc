@@ -2,8 +2,8 @@
 
 #include "commands/bench_result.h"
 #include "exit_codes.h"
-#include "goakt/base/cpu_time.h"
-#include "goakt/base/ulid.h"
+#include "goakt/base/resources.h"
+#include "goakt/base/uuid.h"
 #include "requests/query.h"
 
 #include <algorithm>

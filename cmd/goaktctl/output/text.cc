@@ -1,7 +1,7 @@
 #include "output/text.h"
 
-#include "goakt/base/text.h"
 #include "goakt/base/formats/timestamp.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
 #include <cctype>

@@ -4,10 +4,10 @@
 #include "goakt/actor/internal/ask_deadline.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 

@@ -1,9 +1,9 @@
 #include "goakt/actor/held_message.h"
 
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/handler_error.h"
 
 #include <utility>

@@ -1,14 +1,14 @@
 #include "goakt/actor/pid.h"
 
+#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
-#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/metric.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/errors.h"
 
 #include <algorithm>

@@ -323,9 +323,10 @@ class GOAKT_API ActorSystem {
   Result<std::string> schedule(const Pid& to, Message message, std::chrono::nanoseconds interval,
                                ScheduleOptions options = {});
 
-  // Sends a message at the times of a cron expression (base/formats/cron.h). In a cluster with common
-  // names, nodes that have a schedule with the same reference share it: each time, one of them
-  // sends the message. Errors: as schedule_once, invalid_cron, trigger_expired, invalid_message.
+  // Sends a message at the times of a cron expression (base/formats/cron.h). In a cluster with
+  // common names, nodes that have a schedule with the same reference share it: each time, one of
+  // them sends the message. Errors: as schedule_once, invalid_cron, trigger_expired,
+  // invalid_message.
   template <class M>
   Result<std::string> schedule_cron(const Pid& to, M&& message, std::string_view expression,
                                     ScheduleOptions options = {}) {

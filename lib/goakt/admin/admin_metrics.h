@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/request_metrics.h"
-#include "goakt/base/quota.h"
+#include "goakt/base/async/quota.h"
 
 #include <atomic>
 #include <cstddef>

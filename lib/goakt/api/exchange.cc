@@ -1,6 +1,6 @@
 #include "goakt/api/exchange.h"
 
-#include "goakt/base/ulid.h"
+#include "goakt/base/uuid.h"
 
 #include <string>
 #include <utility>

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <malloc.h>
 #include <string_view>
+#include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <unistd.h>
 
@@ -121,3 +122,16 @@ std::uint64_t limit() {
 }
 
 }  // namespace goakt::memory
+
+namespace goakt {
+
+double cpu_seconds() {
+  rusage usage{};
+  ::getrusage(RUSAGE_SELF, &usage);
+  const auto seconds = [](const timeval& time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) * 1e-6;
+  };
+  return seconds(usage.ru_utime) + seconds(usage.ru_stime);
+}
+
+}  // namespace goakt

@@ -34,3 +34,10 @@ GOAKT_API std::optional<Cgroup> cgroup(const std::string& membership = "/proc/se
 GOAKT_API std::uint64_t limit();
 
 }  // namespace goakt::memory
+
+namespace goakt {
+
+// Returns the user and system CPU time of this process, in seconds.
+GOAKT_API double cpu_seconds();
+
+}  // namespace goakt

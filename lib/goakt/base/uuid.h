@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/random.h"
 
+#include <chrono>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -48,5 +49,13 @@ class Uuid {
   std::uint64_t high_ = 0;
   std::uint64_t low_ = 0;
 };
+
+// Returns a ULID: 26 characters for 48 bits of time in milliseconds and 80 random bits. ULIDs sort
+// by time. Used for requests, idempotency keys and operations. Not for secrets.
+GOAKT_API std::string make_ulid(std::chrono::system_clock::time_point now, Rng& rng);
+
+inline std::string make_ulid() {
+  return make_ulid(std::chrono::system_clock::now(), Rng::local());
+}
 
 }  // namespace goakt

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/names.h"
-#include "goakt/base/async/pending_call.h"
 #include "goakt/client/internal/node_list.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/tls.h"

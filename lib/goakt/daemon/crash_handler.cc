@@ -1,7 +1,7 @@
 #include "goakt/daemon/crash_handler.h"
 
-#include "goakt/actor/inspection/running_actor.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/inspection/running_actor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/placement/io/relocation_service.h"

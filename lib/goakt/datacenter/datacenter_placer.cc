@@ -1,7 +1,7 @@
 #include "goakt/datacenter/datacenter_placer.h"
 
-#include "goakt/base/errors.h"
 #include "goakt/base/async/pending_call.h"
+#include "goakt/base/errors.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/endpoint_search.h"
 #include "goakt/remoting/actor_calls.h"

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/first_result.h"
-#include "goakt/base/random.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/random.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"
 

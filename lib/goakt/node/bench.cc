@@ -1,10 +1,10 @@
 #include "goakt/node/bench.h"
 
-#include "goakt/base/cpu_time.h"
 #include "goakt/base/histogram.h"
+#include "goakt/base/resources.h"
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/base/ulid.h"
+#include "goakt/base/uuid.h"
 #include "goakt/node/node.h"
 
 #include <google/protobuf/wrappers.pb.h>

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/block_on.h"
-#include "goakt/base/hash.h"
 #include "goakt/base/async/pending_call.h"
+#include "goakt/base/hash.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/cluster/cluster_ports.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"

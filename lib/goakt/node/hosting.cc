@@ -1,7 +1,7 @@
 #include "goakt/node/hosting.h"
 
-#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/publish.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/text.h"

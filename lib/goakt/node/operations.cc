@@ -3,7 +3,7 @@
 #include "goakt/base/hash.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/base/ulid.h"
+#include "goakt/base/uuid.h"
 
 #include <algorithm>
 #include <array>

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/actor/virtual_time.h"
+#include "goakt/base/async/first_result.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/async/first_result.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/internal/endpoints.h"
 #include "goakt/remoting/internal/remote_endpoint.h"

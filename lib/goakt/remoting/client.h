@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"

@@ -1,8 +1,8 @@
 #include "goakt/remoting/grain_calls.h"
 
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"

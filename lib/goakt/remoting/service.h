@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/system.h"
+#include "goakt/base/async/quota.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/quota.h"
 #include "goakt/base/result.h"
 #include "goakt/message/context.h"
 #include "goakt/net/endpoint.h"

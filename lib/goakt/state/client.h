@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/histogram.h"
 #include "goakt/base/log.h"

@@ -1,9 +1,9 @@
 #include "goakt/testkit/testkit.h"
 
 #include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/remote/remote.h"
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"

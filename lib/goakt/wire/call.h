@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/pending_call.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/async/pending_call.h"
 #include "goakt/base/result.h"
 #include "goakt/wire/exchange.h"
 #include "goakt/wire/frame.h"

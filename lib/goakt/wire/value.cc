@@ -1,7 +1,7 @@
 #include "goakt/wire/value.h"
 
-#include "goakt/base/text.h"
 #include "goakt/base/formats/timestamp.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
 

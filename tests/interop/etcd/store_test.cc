@@ -1,5 +1,5 @@
-#include "goakt/base/mutex.h"
 #include "goakt/base/async/task_thread.h"
+#include "goakt/base/mutex.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/interop/etcd/etcd_server.h"

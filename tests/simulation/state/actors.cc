@@ -1,8 +1,8 @@
 #include "tests/simulation/state/actors.h"
 
-#include "goakt/actor/durable.h"
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/activation.h"
 #include "tests/simulation/state/races.h"

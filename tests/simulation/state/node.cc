@@ -1,9 +1,9 @@
 #include "tests/simulation/state/node.h"
 
-#include "goakt/actor/internal/system.h"
 #include "goakt/actor/cluster/move.h"
-#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/client.h"
 #include "tests/simulation/state/actors.h"

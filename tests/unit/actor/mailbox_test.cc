@@ -1,7 +1,7 @@
 #include "goakt/actor/mailbox.h"
 
-#include "goakt/actor/internal/control.h"
 #include "goakt/actor/inspection/tuning.h"
+#include "goakt/actor/internal/control.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <atomic>

@@ -1,7 +1,7 @@
 #include "goakt/actor/remote/remote.h"
 
-#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/handle_table.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-#include "goakt/actor/topics/recent_keys.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/topics/recent_keys.h"
 #include "tests/unit/actor/scripted.h"
 
 namespace topics_test {

@@ -1,5 +1,4 @@
 #include "goakt/base/resources.h"
-
 #include "goakt/base/sanitizers.h"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-#include "goakt/base/quota.h"
+#include "goakt/base/async/quota.h"
 
 #include "goakt/base/limits.h"
 

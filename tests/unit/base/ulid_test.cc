@@ -1,4 +1,4 @@
-#include "goakt/base/ulid.h"
+#include "goakt/base/uuid.h"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/messages.h"
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>

@@ -1,8 +1,8 @@
 #include "goakt/actor/durable.h"
 
-#include "goakt/actor/held_message.h"
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/held_message.h"
 #include "goakt/state/client.h"
 #include "goakt/state/memory.h"
 #include "goakt/state/pool.h"

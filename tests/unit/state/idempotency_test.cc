@@ -1,5 +1,5 @@
-#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/state/known_keys.h"
 #include "tests/unit/state/durable_fixture.h"
 

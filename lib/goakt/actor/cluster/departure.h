@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/async/first_result.h"
 
 #include <atomic>

@@ -1,13 +1,13 @@
 #include "goakt/actor/cluster/forwarders.h"
 
+#include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/cluster/departure.h"
+#include "goakt/actor/internal/dispatch/turn.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/internal/dispatch/turn.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/limits.h"
 

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/task.h"
 #include "goakt/state/activation.h"

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/result.h"

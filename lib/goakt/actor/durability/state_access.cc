@@ -1,8 +1,8 @@
 #include "goakt/actor/durability/state_access.h"
 
+#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/dispatch/non_blocking_scope.h"
 #include "goakt/actor/internal/system.h"
 

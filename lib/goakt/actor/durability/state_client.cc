@@ -1,8 +1,8 @@
 #include "goakt/actor/durability/state_client.h"
 
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/client.h"
 

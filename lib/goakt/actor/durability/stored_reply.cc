@@ -1,8 +1,8 @@
 #include "goakt/actor/durability/stored_reply.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/base/hash.h"
 #include "goakt/base/formats/msgpack.h"
+#include "goakt/base/hash.h"
 #include "goakt/message/idempotency_key.h"
 #include "goakt/problem/problem.h"
 

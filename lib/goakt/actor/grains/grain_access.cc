@@ -1,7 +1,7 @@
 #include "goakt/actor/grains/grain_access.h"
 
-#include "goakt/actor/internal/control.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 
 #include <algorithm>

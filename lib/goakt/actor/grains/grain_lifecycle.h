@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/grains/grain_kind.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/grains/grain_directory.h"
-#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/grains/grain_kind.h"
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

@@ -1,10 +1,10 @@
 #include "goakt/actor/inspection/inspect.h"
 
 #include "goakt/actor/extension.h"
+#include "goakt/actor/inspection/replay.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
-#include "goakt/actor/inspection/replay.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"

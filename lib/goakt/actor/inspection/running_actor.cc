@@ -1,10 +1,10 @@
 #include "goakt/actor/inspection/running_actor.h"
 
-#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/message/type.h"
 
 namespace goakt {

@@ -1,11 +1,11 @@
 #include "goakt/actor/internal/async.h"
 
+#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/ask_cycle.h"
 #include "goakt/actor/internal/ask_deadline.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"

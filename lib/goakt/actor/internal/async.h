@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
-#include "goakt/actor/internal/dispatch/timers.h"
 
 #include <coroutine>
 #include <functional>

@@ -1,12 +1,12 @@
 #include "goakt/actor/internal/dead_letters.h"
 
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/timers/own_timers.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/timers/own_timers.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
 

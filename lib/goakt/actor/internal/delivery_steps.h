@@ -2,9 +2,9 @@
 
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 

@@ -2,9 +2,8 @@
 
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/cell/envelope_list.h"
-#include "goakt/actor/timers/own_timers.h"
+#include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/pid_set.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/mailbox.h"
@@ -13,6 +12,7 @@
 #include "goakt/actor/reentrancy.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/supervisor.h"
+#include "goakt/actor/timers/own_timers.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

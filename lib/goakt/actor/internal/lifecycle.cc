@@ -1,19 +1,19 @@
 #include "goakt/actor/internal/lifecycle.h"
 
+#include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
-#include "goakt/actor/cluster/departure.h"
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/failure.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/remote/remote_cell.h"
-#include "goakt/actor/remote/remote_watches.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/remote/remote_watches.h"
 
 #include <algorithm>
 #include <utility>

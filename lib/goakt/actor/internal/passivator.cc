@@ -1,8 +1,8 @@
 #include "goakt/actor/internal/passivator.h"
 
-#include "goakt/actor/internal/control.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
 

@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 
-#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/cell/spin.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/problem/ask_outcome.h"

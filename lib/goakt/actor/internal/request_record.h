@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/request.h"
 #include "goakt/actor/span.h"
 

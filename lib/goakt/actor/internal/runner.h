@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/dispatch/turn.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/receive_access.h"
-#include "goakt/actor/internal/dispatch/turn.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/start.h"
 
-#include "goakt/actor/internal/async.h"
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/messages.h"

@@ -1,12 +1,12 @@
 #include "goakt/actor/internal/system.h"
 
+#include "goakt/actor/durability/state_client.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/shutdown.h"
-#include "goakt/actor/durability/state_client.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/thread_pool.h"
 #include "goakt/actor/topics/topic_relay.h"

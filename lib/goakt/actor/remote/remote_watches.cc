@@ -4,9 +4,9 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
-#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/remote/remote.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/limits.h"
 
 #include <chrono>

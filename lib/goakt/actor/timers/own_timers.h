@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
 #include "goakt/message/envelope.h"
 

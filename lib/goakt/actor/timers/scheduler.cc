@@ -1,11 +1,11 @@
 #include "goakt/actor/timers/scheduler.h"
 
-#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/scheduler.h"
+#include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/grain_id.h"
 
 #include <optional>
 

@@ -2,8 +2,8 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/host_port.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
 #include "goakt/wire/call.h"
 

@@ -1,8 +1,8 @@
 #include "goakt/admin/api/query_values.h"
 
+#include "goakt/base/formats/timestamp.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
-#include "goakt/base/formats/timestamp.h"
 
 #include <algorithm>
 #include <charconv>

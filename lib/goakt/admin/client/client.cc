@@ -2,7 +2,7 @@
 
 #include "goakt/backend/http/failover.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/base/ulid.h"
+#include "goakt/base/uuid.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,7 +1,7 @@
 #include "goakt/admin/findings/duplicates.h"
 
-#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/api/grain_json.h"
 #include "goakt/admin/api/member_request.h"
 #include "goakt/admin/api/query_values.h"

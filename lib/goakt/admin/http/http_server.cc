@@ -4,7 +4,7 @@
 #include "goakt/admin/problem_details.h"
 #include "goakt/admin/router.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/ulid.h"
+#include "goakt/base/uuid.h"
 
 #include <algorithm>
 #include <exception>

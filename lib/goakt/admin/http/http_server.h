@@ -2,7 +2,7 @@
 
 #include "goakt/admin/http/message.h"
 #include "goakt/admin/http/worker_pool.h"
-#include "goakt/base/quota.h"
+#include "goakt/base/async/quota.h"
 #include "goakt/httpd/server.h"
 
 #include <atomic>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/http/worker_pool.h"
-#include "goakt/base/quota.h"
+#include "goakt/base/async/quota.h"
 
 #include <cstddef>
 

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/async/task.h"
 
 #include <coroutine>
 #include <map>

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/scope.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/scope.h"
 
 #include <atomic>
 #include <coroutine>

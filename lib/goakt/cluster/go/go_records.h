@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/address.h"
-#include "goakt/base/result.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/result.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/wire/call.h"

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/wire/call.h"
 

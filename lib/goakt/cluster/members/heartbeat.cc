@@ -1,7 +1,7 @@
 #include "goakt/cluster/members/heartbeat.h"
 
-#include "goakt/base/hash.h"
 #include "goakt/base/formats/msgpack.h"
+#include "goakt/base/hash.h"
 
 #include <cstddef>
 

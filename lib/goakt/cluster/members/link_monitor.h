@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/members/links.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
 

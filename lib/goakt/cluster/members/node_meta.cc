@@ -1,7 +1,7 @@
 #include "goakt/cluster/members/node_meta.h"
 
-#include "goakt/base/host_port.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/host_port.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/members/split_brain_lease.h"

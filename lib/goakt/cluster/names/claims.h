@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/names/moving_name.h"
 #include "goakt/cluster/names/session.h"

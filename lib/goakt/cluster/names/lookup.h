@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/quota.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/quota.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/name_cache.h"
 #include "goakt/cluster/names/session.h"

@@ -2,12 +2,12 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/assert.h"
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/timing.h"
 

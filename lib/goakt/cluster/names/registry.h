@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/address.h"
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/lookup.h"

@@ -1,11 +1,11 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
+#include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
-#include "goakt/base/async/task.h"
 #include "goakt/cluster/names/run_claim.h"
 #include "goakt/cluster/store/store.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/export.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/export.h"
 #include "goakt/cluster/names/lease.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/store/store.h"
@@ -27,8 +27,8 @@ struct MoveOptions {
   std::function<bool()> is_cancelled = [] { return false; };
 };
 
-// A top-level actor of this node, for the duration of one move. actor/cluster/move.h describes the steps.
-// No function blocks, and callbacks may come on any thread.
+// A top-level actor of this node, for the duration of one move. actor/cluster/move.h describes the
+// steps. No function blocks, and callbacks may come on any thread.
 class MovableActor {
  public:
   using Snapshot = std::optional<std::string>;

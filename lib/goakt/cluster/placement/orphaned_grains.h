@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/grain_id.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"

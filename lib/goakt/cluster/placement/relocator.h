@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/partition_recovery.h"

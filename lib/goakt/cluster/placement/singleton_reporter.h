@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/wire/member_requests.h"

@@ -1,9 +1,9 @@
 #include "goakt/cluster/placement/spawn.h"
 
 #include "goakt/base/assert.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/singleton.h"

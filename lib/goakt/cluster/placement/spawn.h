@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/random.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/host.h"
 #include "goakt/wire/member_requests.h"

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/base/async/scope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/scope.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/locks.h"
 #include "goakt/base/async/scope.h"
+#include "goakt/base/clock.h"
 #include "goakt/dmap/config.h"
 #include "goakt/dmap/fragment.h"
 #include "goakt/dmap/fragment_pack.h"

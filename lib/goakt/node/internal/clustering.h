@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/system.h"
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/task_thread.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"

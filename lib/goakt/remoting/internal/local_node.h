@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/async/quota.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/quota.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/remoting/request.h"

@@ -1,8 +1,8 @@
 #include "goakt/remoting/internal/payloads.h"
 
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/base/address.h"
 #include "goakt/wire/sentinel.h"
 

@@ -1,7 +1,7 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/placement/io/actor_mover.h"

@@ -1,8 +1,8 @@
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 
-#include "goakt/actor/internal/runner.h"
-#include "goakt/actor/internal/dispatch/signal_stack.h"
 #include "goakt/actor/internal/cell/spin.h"
+#include "goakt/actor/internal/dispatch/signal_stack.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/base/thread_role.h"
 
 #include <algorithm>

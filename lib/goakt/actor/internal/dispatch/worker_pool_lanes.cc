@@ -1,7 +1,7 @@
-#include "goakt/actor/internal/dead_letters.h"
-#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/cell/spin.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/internal/runner.h"
 
 #include <algorithm>
 #include <array>

@@ -1,9 +1,9 @@
 #include "goakt/cluster/names/io/name_resolver.h"
 
 #include "goakt/actor/system.h"
+#include "goakt/base/async/strand.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
-#include "goakt/base/async/strand.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/call.h"

@@ -3,8 +3,8 @@
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/async/executor.h"
-#include "goakt/base/result.h"
 #include "goakt/base/async/task.h"
+#include "goakt/base/result.h"
 #include "goakt/cluster/names/io/other_clusters.h"
 #include "goakt/cluster/names/registry.h"
 

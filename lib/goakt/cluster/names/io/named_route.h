@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/remote/remote.h"
+#include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/task.h"
 #include "goakt/cluster/names/io/name_resolver.h"
 #include "goakt/cluster/names/ordered_route.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"

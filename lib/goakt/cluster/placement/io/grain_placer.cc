@@ -2,8 +2,8 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/host_port.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/member_states.h"

@@ -1,11 +1,11 @@
 #pragma once
 
+#include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/goakt_version.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/base/async/task.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/dmap/resp.h"
 

@@ -1,5 +1,5 @@
-#include "goakt/actor/extension.h"
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/extension.h"
 #include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/actor/spawn_all.h"
 #include "goakt/base/errors.h"
