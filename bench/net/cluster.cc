@@ -6,7 +6,7 @@
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
 #include "bench/net/name_store.h"
-#include "goakt/actor/spawn_all.h"
+#include "goakt/actor/system.h"
 #include "goakt/node/node.h"
 
 namespace goakt::bench {

@@ -4,7 +4,7 @@
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
-#include "goakt/actor/spawn_all.h"
+#include "goakt/actor/system.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
 

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -72,6 +73,15 @@ struct Deadletter {
   std::string type;                        // The name of the message type.
   WallTime send_time;                      // The system's wall clock at the event.
   std::string reason;                      // Why the message was not handled.
+};
+
+// Selects dead letters. All conditions must hold; an empty text matches everything.
+struct DeadletterQuery {
+  std::string receiver = {};  // path or exact name: "a", "parent/a"
+  std::string sender = {};    // path or exact name
+  std::string type = {};      // the exact name of the message type
+  std::string reason = {};    // matches a part of the reason
+  std::size_t limit = 1'000;  // maximum number; the newest are selected
 };
 
 // A condition that needs attention: a mailbox above the soft limit, a turn that takes too long, a

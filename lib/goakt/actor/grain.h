@@ -1,8 +1,6 @@
 #pragma once
 
 #include "goakt/actor/mailbox.h"
-#include "goakt/actor/placement.h"
-#include "goakt/actor/reentrancy.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/base/grain_id.h"

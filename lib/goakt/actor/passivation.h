@@ -1,8 +1,10 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/result.h"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -48,6 +50,59 @@ class GOAKT_API Passivation {
   Kind kind_;
   std::chrono::milliseconds timeout_;
   std::uint64_t messages_;
+};
+
+// Which actors are stopped first when there are too many. Same values as in GoAkt.
+enum class EvictionPolicy : std::uint8_t {
+  lru = 0,  // those idle for the longest time, then those with the fewest messages
+  lfu = 1,  // those with the fewest messages, then those idle for the longest time
+  mru = 2,  // those idle for the shortest time, then those with the most messages
+};
+
+// Limits the number of actors of a system (GoAkt's eviction strategy). Applied every
+// SystemOptions::eviction_interval, also to long-lived actors.
+class GOAKT_API EvictionStrategy {
+ public:
+  // If there are more than `limit` actors, `percentage` of all actors are stopped, but at least
+  // those above the limit. The percentage is clamped to 0 to 100. Errors: invalid_argument (limit
+  // 0), invalid_eviction_policy.
+  [[nodiscard]] static Result<EvictionStrategy> create(std::size_t limit, EvictionPolicy policy,
+                                                       int percentage);
+
+  // Returns the number of actors above which eviction begins.
+  std::size_t limit() const { return limit_; }
+
+  // Returns the order in which actors are stopped.
+  EvictionPolicy policy() const { return policy_; }
+
+  // Returns the share of all actors that one round stops, from 0 to 100.
+  int percentage() const { return percentage_; }
+
+  // Returns how many of `actors` actors have to be stopped.
+  std::size_t count_to_evict(std::size_t actors) const;
+
+  // Returns a text for logs, for example "limit=1000, policy=LRU, percentage=10".
+  std::string describe() const;
+
+ private:
+  EvictionStrategy(std::size_t limit, EvictionPolicy policy, int percentage)
+      : limit_(limit), policy_(policy), percentage_(percentage) {}
+
+  std::size_t limit_;
+  EvictionPolicy policy_;
+  int percentage_;
+};
+
+// Stops actors when memory is short, whatever their number. Not in GoAkt. Disabled if `percent` is
+// 0.
+struct MemoryPressure {
+  // The resident memory at which actors are stopped, as a percentage of what the process may use:
+  // the limit of its cgroup or the RAM.
+  int percent = 0;
+  // How many actors are stopped at a time, as a percentage of all; at least one.
+  int evicted_percent = 10;
+  // The order in which actors are stopped.
+  EvictionPolicy policy = EvictionPolicy::lru;
 };
 
 }  // namespace goakt

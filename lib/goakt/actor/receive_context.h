@@ -6,7 +6,6 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/pipe.h"
-#include "goakt/actor/placement.h"
 #include "goakt/actor/request.h"
 #include "goakt/actor/span.h"
 #include "goakt/actor/spawn_options.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/actor/reentrancy.h"
+#include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/placement.h"
+#include "goakt/actor/spawn_options.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/placement.h"
+#include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/datacenter/core/controller.h"

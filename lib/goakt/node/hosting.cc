@@ -2,7 +2,6 @@
 
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/publish.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
@@ -105,13 +104,13 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
   const WallTime now = runtime.clock().wall();
   switch (event.kind) {
     case Kind::joined:
-      return publish(system, NodeJoined{event.node, now});
+      return runtime.publish(NodeJoined{event.node, now});
     case Kind::left:
-      return publish(system, NodeLeft{event.node, now});
+      return runtime.publish(NodeLeft{event.node, now});
     case Kind::failed:
-      return publish(system, NodeFailed{event.node, now});
+      return runtime.publish(NodeFailed{event.node, now});
     case Kind::leader_changed:
-      return publish(system, LeaderChanged{event.node, now});
+      return runtime.publish(LeaderChanged{event.node, now});
   }
 }
 

@@ -4,7 +4,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/inspection/tuning.h"
 #include "goakt/actor/remote/remote.h"
-#include "goakt/actor/shutdown_hook.h"
+#include "goakt/actor/system_options.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"

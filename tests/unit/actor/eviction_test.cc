@@ -1,5 +1,4 @@
-#include "goakt/actor/eviction.h"
-
+#include "goakt/actor/passivation.h"
 #include "seeded_system.h"
 
 #include <doctest/doctest.h>

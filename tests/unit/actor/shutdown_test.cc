@@ -1,4 +1,4 @@
-#include "goakt/actor/shutdown_hook.h"
+#include "goakt/actor/system_options.h"
 #include "seeded_system.h"
 
 #include <doctest/doctest.h>

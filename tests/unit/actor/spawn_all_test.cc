@@ -1,7 +1,6 @@
-#include "goakt/actor/spawn_all.h"
-
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/remote/remote.h"
+#include "goakt/actor/system.h"
 #include "goakt/base/mutex.h"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/actor/placement.h"
+#include "goakt/actor/spawn_options.h"
 #include "goakt/base/result.h"
 
 #include <string_view>

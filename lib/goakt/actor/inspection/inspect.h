@@ -3,7 +3,7 @@
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/reentrancy.h"
+#include "goakt/actor/spawn_options.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "goakt/actor/dead_letter.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/cell/cell.h"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/eviction.h"
 #include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/mutex.h"
 
@@ -13,7 +13,7 @@ namespace goakt::internal {
 
 class System;
 
-// Stops actors periodically if a node has too many of them or its memory is short (eviction.h).
+// Stops actors periodically if a node has too many of them or its memory is short (passivation.h).
 // Runs on a thread of the blocking pool, because sorting all actors takes time. Thread-safe.
 class Evictor {
  public:

@@ -9,7 +9,6 @@
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/reentrancy.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/actor/timers/own_timers.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/shutdown_hook.h"
+#include "goakt/actor/system_options.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 

@@ -23,6 +23,8 @@
 #include <functional>
 #include <system_error>
 #include <thread>
+#include <unordered_set>
+#include <utility>
 
 // How actors start. Everything here, including pre_start, runs on the thread that spawns, or on
 // threads that it waits for. Until the end of the spawn, the new actor counts as active in a turn
@@ -455,6 +457,43 @@ std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> 
     });
   }
   return spawned;
+}
+
+std::vector<Result<Pid>> spawn_recipes(
+    ActorSystem& system, const std::vector<std::string>& names,
+    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
+    Starts starts) {
+  // So many names are claimed at the same time, so that the last one does not wait for too long.
+  constexpr std::size_t kMaxClaims = 1000;
+  System& runtime = system.internals();
+  std::vector<Result<Pid>> results;
+  results.reserve(names.size());
+  std::unordered_set<std::string_view> seen;
+  std::vector<SpawnRequest> requests;
+  std::vector<std::size_t> places;  // in `results`, of the requests
+  const auto spawn = [&] {
+    std::vector<Result<Pid>> spawned = spawn_actors(runtime, std::exchange(requests, {}), starts);
+    for (std::size_t i = 0; i < spawned.size(); ++i) results[places[i]] = std::move(spawned[i]);
+    places.clear();
+  };
+  for (const std::string& name : names) {
+    Status valid = names::check_user_actor(name);
+    if (!runtime.running()) valid = fail(ErrorCode::actor_system_not_started);
+    if (valid && !seen.insert(name).second)
+      valid = fail(ErrorCode::invalid_argument, "the name " + name + " occurs twice");
+    if (!valid) {
+      results.emplace_back(unexpected(std::move(valid).error()));
+      continue;
+    }
+    SpawnOptions options;
+    ActorRecipe recipe = make(results.size(), options);
+    places.push_back(results.size());
+    results.emplace_back(Pid());
+    requests.push_back({runtime.user, name, std::move(recipe), std::move(options), 0});
+    if (requests.size() == kMaxClaims) spawn();
+  }
+  spawn();
+  return results;
 }
 
 Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,

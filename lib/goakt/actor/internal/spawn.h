@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/spawn_all.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/result.h"

@@ -327,6 +327,10 @@ void RemoteAccess::post(std::function<void()> task) const {
   run_in(ThreadPool::delivery, [finally = std::move(finally)] {});
 }
 
+void RemoteAccess::publish(Event event) const {
+  system_.publish([&] { return std::move(event); });
+}
+
 void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view receiver,
                                       std::string_view type, std::string_view reason) const {
   const std::string no_sender = sender.empty() ? internal::path_of(*system_.no_sender) : "";

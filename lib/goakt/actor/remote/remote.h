@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/cluster/cluster_ports.h"
+#include "goakt/actor/event_stream.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
@@ -214,6 +215,9 @@ class GOAKT_API RemoteAccess {
       });
     };
   }
+
+  // Publishes an event on the event stream. Has no effect after the system has stopped.
+  void publish(Event event) const;
 
   // Records a dead letter for a message of that type that no longer exists.
   void record_dead_letter(std::string_view sender, std::string_view receiver, std::string_view type,

@@ -2,7 +2,6 @@
 
 #include "goakt/actor/extension.h"
 #include "goakt/actor/passivation.h"
-#include "goakt/actor/reentrancy.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/base/result.h"

@@ -1,7 +1,6 @@
 #include "goakt/cluster/placement/io/relocation_service.h"
 
 #include "goakt/actor/cluster/move.h"
-#include "goakt/actor/publish.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
@@ -67,7 +66,7 @@ RelocatorOptions RelocationService::relocator_options() {
   };
   options.log = cluster_.log;
   options.on_begun = [this](const std::string& departed, std::size_t actors) {
-    publish(system_, RelocationStarted{departed, clock_.wall(), actors, 0, false});
+    RemoteAccess(system_).publish(RelocationStarted{departed, clock_.wall(), actors, 0, false});
   };
   options.on_relocated = [this](const std::string& name, const std::string& target) {
     cluster_.on_event("actor.relocated", name, "to " + target);
@@ -78,8 +77,8 @@ RelocatorOptions RelocationService::relocator_options() {
     const auto& [address, relocated, failures, lost] = summary;
     relocated_ += relocated;
     if (!failures.empty())
-      publish(system_, RelocationFailed{departed, clock_.wall(), failures.size(), 0,
-                                        describe_failures(failures)});
+      RemoteAccess(system_).publish(RelocationFailed{departed, clock_.wall(), failures.size(), 0,
+                                                     describe_failures(failures)});
     std::string text = std::to_string(relocated) + " actors relocated, " +
                        std::to_string(failures.size()) + " failed";
     if (lost != 0) text += ", an unknown number lost with " + std::to_string(lost) + " partitions";

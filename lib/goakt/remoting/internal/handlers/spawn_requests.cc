@@ -1,7 +1,7 @@
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/remote/prepared_spawn.h"
-#include "goakt/actor/spawn_all.h"
+#include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/actor_spec.h"
