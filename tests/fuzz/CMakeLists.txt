@@ -6,7 +6,8 @@ else()
 endif()
 # The drivers need internals of the runtime, so the HTTP APIs are linked without libgoakt.
 goakt_test_program(NAME test_fuzz OWN_MAIN SOURCES *_fuzz.cc amplify.cc budget.cc ports.cc round_trip.cc ${main}
-                   $<TARGET_OBJECTS:goakt_admin> $<TARGET_OBJECTS:goakt_api> $<TARGET_OBJECTS:goakt_httpd>
+                   $<TARGET_OBJECTS:goakt_admin> $<TARGET_OBJECTS:goakt_api> $<TARGET_OBJECTS:goakt_rest>
+                   $<TARGET_OBJECTS:goakt_httpd>
                    LINK adapters node archive fmt::fmt protobuf::libprotobuf OpenSSL::SSL ${GOAKT_RE2})
 
 file(GLOB drivers CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_fuzz.cc)

@@ -5,11 +5,11 @@
 // the body.
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/router.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
+#include "goakt/rest/router.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -34,8 +34,8 @@ class Sink final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Sink::take);
 };
 
-void require(bool holds, const goakt::admin::Request& request,
-             const goakt::admin::Response& response) {
+void require(bool holds, const goakt::rest::Request& request,
+             const goakt::rest::Response& response) {
   if (holds) return;
   std::fprintf(stderr, "%s %s: %d %s\n", request.method.c_str(), request.path.c_str(),
                response.status, response.body.c_str());
@@ -65,8 +65,8 @@ struct Target {
 
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16, 16};
-  goakt::admin::Router router;
-  std::vector<goakt::admin::Router::Entry> entries;
+  goakt::rest::Router router;
+  std::vector<goakt::rest::Router::Entry> entries;
 };
 
 std::string_view take_line(std::string_view& text) {
@@ -77,7 +77,7 @@ std::string_view take_line(std::string_view& text) {
 }
 
 // Parses "a=b&c" without decoding, because decoded text may contain any byte as well.
-void read_query(std::string_view text, goakt::admin::Request& request) {
+void read_query(std::string_view text, goakt::rest::Request& request) {
   while (!text.empty()) {
     const auto end = text.find('&');
     const std::string_view pair = text.substr(0, end);
@@ -98,7 +98,7 @@ int test_input(const std::uint8_t* data, std::size_t size) {
   if (head.empty()) return 0;
   const auto& entry =
       target.entries[static_cast<unsigned char>(head.front()) % target.entries.size()];
-  goakt::admin::Request request;
+  goakt::rest::Request request;
   request.method = entry.method;
   request.path = entry.path;
   // The rest of the first line is the value of the parameter in the path.
@@ -111,13 +111,13 @@ int test_input(const std::uint8_t* data, std::size_t size) {
       if (c == '/' || c == '{') c = '-';
     request.path.replace(at, end - at + 1, value);
   }
-  request.role = goakt::admin::Role::admin;
+  request.role = goakt::rest::Role::admin;
   read_query(take_line(input), request);
   request.body = input;
-  const goakt::admin::Response response = target.router.dispatch(request);
+  const goakt::rest::Response response = target.router.dispatch(request);
   require(response.status < 500 || response.status == 501, request, response);
-  if (response.content_type == goakt::admin::kJsonType ||
-      response.content_type == goakt::admin::kProblemType)
+  if (response.content_type == goakt::rest::kJsonType ||
+      response.content_type == goakt::rest::kProblemType)
     require(goakt::Json::parse(response.body).has_value(), request, response);
   return 0;
 }

@@ -1,8 +1,8 @@
 // Sends arbitrary bytes to the admin server. It must respond with HTTP or close the connection, and
 // must serve the next client normally.
 
-#include "goakt/admin/http/http_server.h"
-#include "goakt/admin/router.h"
+#include "goakt/rest/router.h"
+#include "goakt/rest/server.h"
 #include "tests/fuzz/driver.h"
 #include "tests/fuzz/round_trip.h"
 
@@ -27,15 +27,15 @@ void require(bool holds, std::string_view saw) {
   std::abort();
 }
 
-std::unique_ptr<goakt::admin::HttpServer> start_server() {
-  goakt::admin::HttpServer::Options options;
+std::unique_ptr<goakt::rest::HttpServer> start_server() {
+  goakt::rest::HttpServer::Options options;
   options.limits.body = 4096;
-  const auto handle = [](goakt::admin::Request& request) {
-    goakt::admin::Response response;
+  const auto handle = [](goakt::rest::Request& request) {
+    goakt::rest::Response response;
     response.body = request.path;
     return response;
   };
-  return *goakt::admin::HttpServer::start(
+  return *goakt::rest::HttpServer::start(
       *goakt::net::ServerSocket::tcp(goakt::net::Endpoint::loopback()), options, handle);
 }
 

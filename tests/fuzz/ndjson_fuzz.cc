@@ -2,10 +2,10 @@
 // not blank, in the same order, and never an internal error.
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/router.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
+#include "goakt/rest/router.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -50,7 +50,7 @@ struct Target {
 
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16, 16};
-  goakt::admin::Router router;
+  goakt::rest::Router router;
 };
 
 bool is_blank(std::string_view line) {
@@ -61,12 +61,12 @@ bool is_blank(std::string_view line) {
 
 int test_input(const std::uint8_t* data, std::size_t size) {
   static Target target;
-  goakt::admin::Request request;
+  goakt::rest::Request request;
   request.method = "POST";
   request.path = "/v1/messages";
-  request.role = goakt::admin::Role::admin;
+  request.role = goakt::rest::Role::admin;
   request.body.assign(reinterpret_cast<const char*>(data), size);
-  const goakt::admin::Response response = target.router.dispatch(request);
+  const goakt::rest::Response response = target.router.dispatch(request);
   require(response.status == 200);
 
   std::string_view answers = response.body;

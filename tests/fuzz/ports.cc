@@ -1,12 +1,12 @@
 #include "tests/fuzz/ports.h"
 
-#include "goakt/admin/auth/tokens.h"
 #include "goakt/admin/service.h"
 #include "goakt/api/service.h"
 #include "goakt/base/text.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
 #include "goakt/node/plugin.h"
+#include "goakt/rest/auth/tokens.h"
 #include "tests/fuzz/amplify.h"
 #include "tests/fuzz/budget.h"
 #include "tests/fuzz/driver.h"
@@ -61,7 +61,7 @@ struct NodeFolder {
     require(::mkdtemp(path.data()) != nullptr);
     std::ofstream tokens(path + "/tokens");
     for (const char* role : {"operator", "viewer", "caller=mirror"})
-      tokens << role << ":fuzz:" << goakt::hex_encode(goakt::admin::sha256(role)) << '\n';
+      tokens << role << ":fuzz:" << goakt::hex_encode(goakt::rest::sha256(role)) << '\n';
   }
 
   ~NodeFolder() { std::filesystem::remove_all(path); }

@@ -1,4 +1,3 @@
-find_package(OpenSSL REQUIRED)
 find_library(GOAKT_RE2 re2 REQUIRED)
 
 # docs/openapi.yaml and its schemas become part of the program.
@@ -22,10 +21,10 @@ add_custom_command(
 set_source_files_properties(${embedded_console} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # client/ is a component of its own.
-set(folders . api auth console findings http pipeline routes)
+set(folders . console findings pipeline resources routes)
 list(TRANSFORM folders APPEND /*.cc OUTPUT_VARIABLE sources)
 file(GLOB sources CONFIGURE_DEPENDS ${sources})
-goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net httpd actor node observe
+goakt_component(NAME admin ON_LIBRARY DEPENDS base archive config net httpd actor node observe rest
                 SOURCES ${sources} ${embedded} ${embedded_console}
-                EXTERNAL fmt::fmt OpenSSL::SSL Threads::Threads ${GOAKT_RE2})
+                EXTERNAL fmt::fmt Threads::Threads ${GOAKT_RE2})
 target_compile_definitions(goakt_admin PRIVATE GOAKT_VERSION="${PROJECT_VERSION}")

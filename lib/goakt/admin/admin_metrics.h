@@ -1,7 +1,8 @@
 #pragma once
 
-#include "goakt/admin/request_metrics.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/async/quota.h"
+#include "goakt/rest/request_metrics.h"
 
 #include <atomic>
 #include <cstddef>

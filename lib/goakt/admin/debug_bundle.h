@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/admin/rest.h"
 #include "goakt/base/result.h"
 
 #include <string>
@@ -10,8 +11,6 @@ class Operation;
 }  // namespace goakt::node
 
 namespace goakt::admin {
-
-class Router;
 
 struct BundleOptions {
   std::string since;  // omit events, dead letters and log lines before this time (RFC 3339)

@@ -1,14 +1,15 @@
 #include "goakt/admin/service.h"
 
-#include "goakt/admin/http/listen_address.h"
-#include "goakt/admin/http/tls.h"
 #include "goakt/admin/pipeline/forwarded_requests.h"
 #include "goakt/admin/pipeline/request_pipeline.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/admin/settings_check.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/listen_address.h"
+#include "goakt/rest/tls.h"
 
 #include <filesystem>
 #include <optional>

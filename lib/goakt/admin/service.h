@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/http/http_server.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/result.h"
+#include "goakt/rest/server.h"
 
 #include <functional>
 #include <memory>

@@ -1,10 +1,11 @@
 #include "goakt/admin/settings_check.h"
 
-#include "goakt/admin/auth/access.h"
-#include "goakt/admin/auth/tokens.h"
-#include "goakt/admin/http/listen_address.h"
-#include "goakt/admin/http/tls.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/host_port.h"
+#include "goakt/rest/auth/access.h"
+#include "goakt/rest/auth/tokens.h"
+#include "goakt/rest/listen_address.h"
+#include "goakt/rest/tls.h"
 
 #include <cerrno>
 #include <cstring>

@@ -1,9 +1,9 @@
 #include "goakt/api/body.h"
 
-#include "goakt/admin/router.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
+#include "goakt/rest/router.h"
 
 #include <algorithm>
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace goakt::api {
 
-using admin::problem;
+using rest::problem;
 
 namespace {
 
@@ -129,7 +129,7 @@ OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
       return problem(
           Problem::invalid_message,
           "the message has no type: use Content-Type: application/x-protobuf; type=TYPE");
-  } else if (!is(admin::kJsonType) && !media.empty() && !is("application/x-www-form-urlencoded")) {
+  } else if (!is(rest::kJsonType) && !media.empty() && !is("application/x-www-form-urlencoded")) {
     // The last one is what curl -d and Python's urllib call any body.
     return problem(Problem::unsupported_media,
                    "the body must be application/json or application/x-protobuf");
@@ -167,7 +167,7 @@ OrProblem<httpd::Response> write_reply(const Message& reply, Format format,
   if (format == Format::wrapped_json)
     json = std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
   json += '\n';
-  return response_with(admin::kJsonType, std::move(json));
+  return response_with(rest::kJsonType, std::move(json));
 }
 
 }  // namespace goakt::api

@@ -2,15 +2,15 @@
 
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/messages.h"
-#include "goakt/admin/api/query_values.h"
-#include "goakt/admin/ask_problem.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/api/body.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
 #include "goakt/message/idempotency_key.h"
 #include "goakt/node/node.h"
 #include "goakt/problem/ask_outcome.h"
+#include "goakt/rest/gateway/ask_problem.h"
+#include "goakt/rest/router.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -20,8 +20,8 @@
 
 namespace goakt::api {
 
-using admin::problem;
-using admin::ProblemDetails;
+using rest::problem;
+using rest::ProblemDetails;
 
 namespace {
 
@@ -121,7 +121,7 @@ struct Calls::Call final : RemoteAskHandler {
 
   OrProblem<httpd::Response> response_to(const Result<Message>& reply) const {
     if (!reply && !is_success_without_reply(reply.error()))
-      return problem(admin::problem_of_ask(reply.error()));
+      return problem(rest::problem_of_ask(reply.error()));
     if (!reply || !target.wants_reply || reply->is<Ack>()) return httpd::Response{.status = 204};
     return write_reply(*reply, format, *types);
   }

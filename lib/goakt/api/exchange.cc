@@ -28,7 +28,7 @@ void Exchange::respond(httpd::Response response) {
   responder_.send(std::move(response));
 }
 
-void Exchange::fail(const admin::ProblemDetails& problem) {
+void Exchange::fail(const rest::ProblemDetails& problem) {
   respond(problem_response(problem, request));
 }
 
@@ -44,12 +44,12 @@ httpd::Response response_with(std::string_view content_type, std::string body) {
   return response;
 }
 
-httpd::Response problem_response(const admin::ProblemDetails& problem,
+httpd::Response problem_response(const rest::ProblemDetails& problem,
                                  const httpd::Request& request) {
   std::string id(request.header("x-request-id").substr(0, 128));
   if (id.empty()) id = make_ulid();
   httpd::Response response =
-      response_with(admin::kProblemType, problem.to_json(request.path(), id).dump() + "\n");
+      response_with(rest::kProblemType, problem.to_json(request.path(), id).dump() + "\n");
   response.status = http_status(problem.code());
   if (response.status == 401) response.add_header("WWW-Authenticate", "Bearer");
   if (response.status == 429) response.add_header("Retry-After", "1");

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/span.h"
-#include "goakt/admin/problem_details.h"
-#include "goakt/admin/request_metrics.h"
 #include "goakt/base/clock.h"
 #include "goakt/httpd/responder.h"
+#include "goakt/rest/problem_details.h"
+#include "goakt/rest/request_metrics.h"
 
 #include <atomic>
 #include <cstddef>
@@ -15,11 +15,11 @@ namespace goakt::api {
 
 // A value, or the problem with which a request is answered.
 template <class T>
-using OrProblem = tl::expected<T, admin::ProblemDetails>;
+using OrProblem = tl::expected<T, rest::ProblemDetails>;
 
 // What the API counts. Calls share it, because a reply can arrive after the server has stopped.
 struct Counters {
-  admin::RequestMetrics requests;
+  rest::RequestMetrics requests;
   std::atomic<std::size_t> calls = 0;       // in flight
   std::atomic<std::size_t> call_bytes = 0;  // of their bodies
   std::atomic<std::size_t> followers = 0;   // of the feed
@@ -31,7 +31,7 @@ class Exchange {
   Exchange(httpd::Request received, httpd::Responder responder, std::shared_ptr<Counters> counters);
 
   void respond(httpd::Response response);
-  void fail(const admin::ProblemDetails& problem);
+  void fail(const rest::ProblemDetails& problem);
   // Responds with a body that is written later.
   httpd::Stream stream(std::string_view content_type);
 
@@ -53,7 +53,7 @@ class Exchange {
 
 httpd::Response response_with(std::string_view content_type, std::string body);
 // A problem document (RFC 9457), as the admin API sends it.
-httpd::Response problem_response(const admin::ProblemDetails& problem,
+httpd::Response problem_response(const rest::ProblemDetails& problem,
                                  const httpd::Request& request);
 
 }  // namespace goakt::api

@@ -1,8 +1,8 @@
 #include "goakt/api/feed.h"
 
 #include "goakt/actor/durability/state_access.h"
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/base/limits.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
@@ -15,8 +15,8 @@
 
 namespace goakt::api {
 
-using admin::problem;
-using admin::ProblemDetails;
+using rest::problem;
+using rest::ProblemDetails;
 
 namespace {
 
@@ -59,7 +59,7 @@ Status Feed::database_health() const {
   return client != nullptr ? client->health() : Status();
 }
 
-void Feed::serve(Exchange exchange, admin::Grant grant) {
+void Feed::serve(Exchange exchange, rest::Grant grant) {
   const auto query = parse_query(exchange.request.query());
   if (!query) return exchange.fail(query.error());
   if (const Status health = database_health(); !health)
@@ -75,7 +75,7 @@ void Feed::serve(Exchange exchange, admin::Grant grant) {
       });
 }
 
-void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
+void Feed::answer(Exchange exchange, rest::Grant grant, const Query& query) {
   // The requests that were queued before the database failed do not wait for it one by one.
   if (const Status health = database_health(); !health)
     return exchange.fail(ProblemDetails::from_error(health.error()));
@@ -87,7 +87,7 @@ void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
   if (query.follows) {
     if (followers_.empty()) next_poll_.start({}, [this] { poll(); });
     ++exchange.counters().followers;
-    httpd::Stream stream = exchange.stream(admin::kLinesType);
+    httpd::Stream stream = exchange.stream(rest::kLinesType);
     followers_.push_back({std::move(exchange), std::move(stream), std::move(grant), query.after,
                           SystemClock::instance().now()});
     return;
@@ -99,7 +99,7 @@ void Feed::answer(Exchange exchange, admin::Grant grant, const Query& query) {
     next = event.position;
   }
   exchange.respond(response_with(
-      admin::kJsonType, R"({"items":[)" + items + R"(],"next":)" + std::to_string(next) + "}\n"));
+      rest::kJsonType, R"({"items":[)" + items + R"(],"next":)" + std::to_string(next) + "}\n"));
 }
 
 OrProblem<std::vector<Feed::Event>> Feed::read(Position after, std::size_t limit, bool is_first) {
@@ -121,7 +121,7 @@ OrProblem<std::vector<Feed::Event>> Feed::read(Position after, std::size_t limit
 OrProblem<std::vector<state::EventRow>> Feed::read_rows(Position after, std::size_t limit,
                                                         bool is_first) {
   if (!store_) {
-    auto opened = admin::StateStore::of(node_);
+    auto opened = rest::StateStore::of(node_);
     if (!opened) return problem(std::move(opened).error());
     store_.emplace(*std::move(opened));
   }

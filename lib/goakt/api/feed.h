@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/admin/api/state_store.h"
-#include "goakt/admin/auth/role.h"
 #include "goakt/api/exchange.h"
 #include "goakt/net/loop.h"
+#include "goakt/rest/auth/role.h"
+#include "goakt/rest/gateway/state_store.h"
 
 #include <atomic>
 #include <cstddef>
@@ -28,7 +28,7 @@ class Feed {
   ~Feed() { thread_.stop(); }
 
   // Responds with the events of the kinds that `grant` allows. Thread-safe, and never blocks.
-  void serve(Exchange exchange, admin::Grant grant);
+  void serve(Exchange exchange, rest::Grant grant);
 
  private:
   using Position = std::optional<std::int64_t>;  // empty: before the oldest event
@@ -48,7 +48,7 @@ class Feed {
   struct Follower {
     Exchange exchange;
     httpd::Stream stream;
-    admin::Grant grant;
+    rest::Grant grant;
     Position after;
     TimePoint last_write;
     bool is_behind = false;  // its last poll has not sent all events
@@ -60,7 +60,7 @@ class Feed {
   Status database_health() const;
 
   // The others run on the thread.
-  void answer(Exchange exchange, admin::Grant grant, const Query& query);
+  void answer(Exchange exchange, rest::Grant grant, const Query& query);
   OrProblem<std::vector<Event>> read(Position after, std::size_t limit, bool is_first);
   OrProblem<std::vector<state::EventRow>> read_rows(Position after, std::size_t limit,
                                                     bool is_first);
@@ -70,7 +70,7 @@ class Feed {
 
   node::Node& node_;
   std::atomic<std::size_t> waiting_ = 0;
-  std::optional<admin::StateStore> store_;    // opened by the first request, and after an error
+  std::optional<rest::StateStore> store_;     // opened by the first request, and after an error
   std::list<Follower> followers_;             // poll() is scheduled unless it is empty
   net::Loop thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block
   net::Timer next_poll_{thread_};

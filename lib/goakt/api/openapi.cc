@@ -179,7 +179,7 @@ void add_typed_calls(Json& paths, const Kind& kind, const node::MessageTypes& ty
 }  // namespace
 
 Json openapi_document(const Kinds& kinds, const node::MessageTypes& types,
-                      const admin::Grant& grant) {
+                      const rest::Grant& grant) {
   Json document = json_constant(kDocument);
   document["info"].set("version", GOAKT_VERSION);
   Json& paths = document["paths"];

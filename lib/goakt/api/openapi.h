@@ -1,15 +1,15 @@
 #pragma once
 
-#include "goakt/admin/auth/role.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/node/kinds.h"
 #include "goakt/node/message_types.h"
+#include "goakt/rest/auth/role.h"
 
 namespace goakt::api {
 
 // Returns the OpenAPI document of the API, with an operation for each message of each kind of grain
 // that `grant` allows.
 Json openapi_document(const Kinds& kinds, const node::MessageTypes& types,
-                      const admin::Grant& grant);
+                      const rest::Grant& grant);
 
 }  // namespace goakt::api

@@ -1,6 +1,6 @@
 #include "goakt/api/route.h"
 
-#include "goakt/admin/router.h"
+#include "goakt/rest/router.h"
 
 #include <string>
 #include <utility>
@@ -51,7 +51,7 @@ std::optional<PathValues> match(std::string_view pattern, std::string_view path)
     std::string& value = expected == "{kind}"   ? values.kind.emplace()
                          : expected == "{name}" ? values.name
                                                 : values.type;
-    if (!admin::percent_decode(given, value)) return std::nullopt;
+    if (!rest::percent_decode(given, value)) return std::nullopt;
   }
   if (!pattern.empty() || !path.empty()) return std::nullopt;
   return values;

@@ -1,15 +1,15 @@
 #include "goakt/api/service.h"
 
-#include "goakt/admin/api/readiness.h"
-#include "goakt/admin/auth/request_guard.h"
-#include "goakt/admin/http/listen_address.h"
-#include "goakt/admin/http/tls.h"
-#include "goakt/admin/router.h"
 #include "goakt/api/openapi.h"
 #include "goakt/base/host_port.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/exposition.h"
+#include "goakt/rest/auth/request_guard.h"
+#include "goakt/rest/gateway/readiness.h"
+#include "goakt/rest/listen_address.h"
+#include "goakt/rest/router.h"
+#include "goakt/rest/tls.h"
 
 #include <algorithm>
 #include <chrono>
@@ -17,9 +17,9 @@
 
 namespace goakt::api {
 
-using admin::problem;
-using admin::ProblemDetails;
-using admin::Role;
+using rest::problem;
+using rest::ProblemDetails;
+using rest::Role;
 
 namespace {
 
@@ -52,7 +52,7 @@ bool trusts_loopback(const config::Settings& settings) {
 // Returns the response that refuses a caller with this grant, if any.
 std::optional<httpd::Response> check_route(const httpd::Request& head,
                                            const std::optional<Route>& route,
-                                           const admin::Grant& grant) {
+                                           const rest::Grant& grant) {
   if (!route)
     return problem_response(
         ProblemDetails(Problem::not_found, "no resource " + std::string(head.path()))
@@ -95,11 +95,11 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
                                                  node::Node& node) {
   if (settings.text("api.listen").empty()) return nullptr;
   std::unique_ptr<Service> service(new Service(settings, node));
-  GOAKT_TRY(service->access_, admin::Access::open(settings));
+  GOAKT_TRY(service->access_, rest::Access::open(settings));
   if (!settings.text("admin.tls.cert").empty()) {
-    GOAKT_TRY(service->tls_, admin::open_tls(settings));
+    GOAKT_TRY(service->tls_, rest::open_tls(settings));
   }
-  GOAKT_TRY(const net::Endpoint at, admin::parse_listen_address(settings.text("api.listen")));
+  GOAKT_TRY(const net::Endpoint at, rest::parse_listen_address(settings.text("api.listen")));
   service->is_loopback_ = is_loopback(at.ip());
   auto socket = net::ServerSocket::tcp(at);
   if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
@@ -122,7 +122,7 @@ Result<node::PreparedReload> Service::prepare_reload(const config::Settings& fre
   // The admin API reports that TLS cannot be turned on or off without a restart.
   std::shared_ptr<net::TlsContext> certificates;
   if (tls_ && !fresh.text("admin.tls.cert").empty()) {
-    GOAKT_TRY(certificates, admin::open_tls(fresh));
+    GOAKT_TRY(certificates, rest::open_tls(fresh));
   }
   GOAKT_TRY(auto apply_access, access_->prepare_reload(fresh));
   return node::PreparedReload{{},
@@ -137,7 +137,7 @@ httpd::Server::Admission Service::admit(const httpd::Request& head) {
   using enum Route::Resource;
   auto route = find_route(head.path());
   const bool is_public = route && (route->resource == liveness || route->resource == readiness);
-  auto grant = is_public ? OrProblem<admin::Grant>() : authorize(head);
+  auto grant = is_public ? OrProblem<rest::Grant>() : authorize(head);
   auto refusal = grant ? check_route(head, route, *grant) : problem_response(grant.error(), head);
   if (refusal) {
     counters_->requests.count(route ? route->pattern : "none", refusal->status, {});
@@ -150,10 +150,10 @@ httpd::Server::Admission Service::admit(const httpd::Request& head) {
 }
 
 // Credentials decide if there are any, so that a limited token is limited on loopback, too.
-OrProblem<admin::Grant> Service::authorize(const httpd::Request& request) const {
+OrProblem<rest::Grant> Service::authorize(const httpd::Request& request) const {
   const std::string_view authorization = request.header("authorization");
   auto grant = access_->grant_of(authorization, request.certificate);
-  if (!grant && is_loopback_ && trusts_loopback_) grant = admin::Grant{Role::caller};
+  if (!grant && is_loopback_ && trusts_loopback_) grant = rest::Grant{Role::caller};
   if (!grant || grant->role == Role::none)
     return problem(ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
                        .with_hint("send Authorization: Bearer TOKEN, with a token of the role "
@@ -162,12 +162,12 @@ OrProblem<admin::Grant> Service::authorize(const httpd::Request& request) const 
     return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
   // A web page can use the address and the certificate of a browser, but it has no token.
   if (authorization.empty())
-    if (auto refusal = admin::check_site(request, tls_ != nullptr, names_))
+    if (auto refusal = rest::check_site(request, tls_ != nullptr, names_))
       return problem(*std::move(refusal));
   return *std::move(grant);
 }
 
-void Service::serve(Exchange exchange, const Route& route, admin::Grant grant) {
+void Service::serve(Exchange exchange, const Route& route, rest::Grant grant) {
   exchange.route = route.pattern;
   if (const Phase phase = phase_;
       phase != Phase::open && route.resource != Route::Resource::liveness)
@@ -181,7 +181,7 @@ void Service::serve(Exchange exchange, const Route& route, admin::Grant grant) {
       return feed_.serve(std::move(exchange), std::move(grant));
     case Route::Resource::openapi:
       return answer_later(std::move(exchange), [this, grant = std::move(grant)] {
-        return response_with(admin::kJsonType,
+        return response_with(rest::kJsonType,
                              openapi_document(node_.kinds(), *node_.types(), grant).dump(2) + "\n");
       });
     case Route::Resource::readiness:
@@ -189,7 +189,7 @@ void Service::serve(Exchange exchange, const Route& route, admin::Grant grant) {
     case Route::Resource::liveness:
       if (node_.has_failed())
         return exchange.fail({Problem::stopping, "the actor system has failed"});
-      return exchange.respond(response_with(admin::kTextType, "ok\n"));
+      return exchange.respond(response_with(rest::kTextType, "ok\n"));
   }
 }
 
@@ -204,10 +204,10 @@ void Service::answer_later(Exchange exchange, std::function<OrProblem<httpd::Res
 
 // The details are left to the admin API, because anybody can ask.
 OrProblem<httpd::Response> Service::check_readiness() const {
-  for (const admin::Check& check : admin::check_readiness(node_))
+  for (const rest::Check& check : rest::check_readiness(node_))
     if (!check.ok)
       return problem(check.problem, "the check \"" + std::string(check.name) + "\" fails");
-  return response_with(admin::kTextType, "ok\n");
+  return response_with(rest::kTextType, "ok\n");
 }
 
 void Service::write_metrics(observe::Exposition& out) const {

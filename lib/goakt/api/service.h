@@ -1,6 +1,5 @@
 #pragma once
 
-#include "goakt/admin/auth/access.h"
 #include "goakt/api/calls.h"
 #include "goakt/api/exchange.h"
 #include "goakt/api/feed.h"
@@ -8,6 +7,7 @@
 #include "goakt/base/result.h"
 #include "goakt/httpd/server.h"
 #include "goakt/net/loop.h"
+#include "goakt/rest/auth/access.h"
 
 #include <atomic>
 #include <cstdint>
@@ -58,8 +58,8 @@ class Service {
 
   // These run on the threads of the server.
   httpd::Server::Admission admit(const httpd::Request& head);
-  OrProblem<admin::Grant> authorize(const httpd::Request& request) const;
-  void serve(Exchange exchange, const Route& route, admin::Grant grant);
+  OrProblem<rest::Grant> authorize(const httpd::Request& request) const;
+  void serve(Exchange exchange, const Route& route, rest::Grant grant);
   void answer_later(Exchange exchange, std::function<OrProblem<httpd::Response>()> make);
   OrProblem<httpd::Response> check_readiness() const;
 
@@ -68,7 +68,7 @@ class Service {
   bool is_loopback_ = false;
   std::atomic<bool> trusts_loopback_;
   std::atomic<Phase> phase_ = Phase::starting;
-  std::unique_ptr<admin::Access> access_;
+  std::unique_ptr<rest::Access> access_;
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_ = std::make_shared<Counters>();
   Calls calls_;

@@ -20,7 +20,7 @@ std::string time_stamp() {
   return {text, size};
 }
 
-Status make_file(node::Operation& operation, node::Node& node, const admin::Router& router,
+Status make_file(node::Operation& operation, node::Node& node, const rest::Router& router,
                  const std::string& directory, const std::string& path) {
   GOAKT_CHECK(prepare_data_directory(directory));
   GOAKT_TRY(const std::string bytes, admin::make_bundle(operation, router, node));
@@ -30,7 +30,7 @@ Status make_file(node::Operation& operation, node::Node& node, const admin::Rout
 
 }  // namespace
 
-Status write_bundle(node::Node& node, const admin::Router& router, const std::string& directory,
+Status write_bundle(node::Node& node, const rest::Router& router, const std::string& directory,
                     const Logger& log) {
   node::OperationRequest spec{"debug.bundle", node.id(), "signal", ""};
   auto operation = node.operations().start(

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/admin/router.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/router.h"
 
 #include <string>
 
@@ -11,7 +11,7 @@ namespace goakt::daemon {
 
 // Starts an operation that writes a debug bundle into a directory, with mode 0600. Logs the path,
 // or the error, when it has finished. Error: too many operations are running.
-[[nodiscard]] Status write_bundle(node::Node& node, const admin::Router& router,
+[[nodiscard]] Status write_bundle(node::Node& node, const rest::Router& router,
                                   const std::string& directory, const Logger& log);
 
 }  // namespace goakt::daemon

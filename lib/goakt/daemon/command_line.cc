@@ -1,12 +1,12 @@
 #include "goakt/daemon/command_line.h"
 
-#include "goakt/admin/http/listen_address.h"
 #include "goakt/base/text.h"
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"
 #include "goakt/daemon/exit_codes.h"
 #include "goakt/node/application.h"
 #include "goakt/node/settings_check.h"
+#include "goakt/rest/listen_address.h"
 
 #include <CLI/CLI.hpp>
 
@@ -75,7 +75,7 @@ void add_dev_cluster(int number, CommandLine& line) {
 // Those that the user has configured take precedence.
 void add_dev_node(int number, CommandLine& line) {
   const std::string name = "dev-" + std::to_string(number);
-  const auto folder = std::filesystem::path(admin::default_socket_path()).parent_path();
+  const auto folder = std::filesystem::path(rest::default_socket_path()).parent_path();
   line.presets = {
       {"admin.listen", "127.0.0.1:" + std::to_string(kAdminPort + 100 * number)},
       {"admin.socket", folder / ("admin-" + name + ".sock")},

@@ -1,6 +1,6 @@
 #include "goakt/daemon/initial_actors.h"
 
-#include "goakt/admin/api/spawn_body.h"
+#include "goakt/admin/resources/spawn_body.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
@@ -88,11 +88,11 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
   for (const std::string& request : config::spawn_requests(settings.text("actors"))) {
     const auto json = Json::parse(request);
     if (!json) continue;  // spawn_requests() returns valid JSON.
-    admin::Fields fields(*json);
+    rest::Fields fields(*json);
     SpawnRequest actor = admin::read_actor(fields, kinds);
     // A start hook, or another member of the cluster, may have started the actor already.
     actor.if_absent = true;
-    for (const admin::FieldError& wrong : fields.finish())
+    for (const rest::FieldError& wrong : fields.finish())
       actors.errors.push_back(actor_error(actor, wrong.pointer.substr(1) + " " + wrong.detail));
     if (kinds.find(actor.kind) == nullptr) actors.errors.push_back(unknown_kind(actor, kinds));
     actors.requests.push_back(std::move(actor));

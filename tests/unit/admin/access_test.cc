@@ -1,5 +1,6 @@
-#include "goakt/admin/auth/access.h"
+#include "goakt/rest/auth/access.h"
 
+#include "goakt/admin/rest.h"
 #include "goakt/admin/settings_check.h"
 #include "goakt/base/text.h"
 #include "tests/unit/admin/running_node.h"

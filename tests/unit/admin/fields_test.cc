@@ -1,6 +1,4 @@
-#include "goakt/admin/fields.h"
-
-#include "goakt/admin/problem_details.h"
+#include "goakt/admin/rest.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
-#include "goakt/admin/http/http_server.h"
-
+#include "goakt/admin/rest.h"
+#include "goakt/rest/server.h"
 #include "tests/unit/admin/support.h"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
-#include "goakt/admin/api/actor_filter.h"
-#include "goakt/admin/api/cursor.h"
+#include "goakt/admin/resources/actor_filter.h"
+#include "goakt/admin/resources/cursor.h"
 #include "tests/unit/admin/running_node.h"
 
 namespace lists_test {

@@ -1,4 +1,4 @@
-#include "goakt/admin/api/rates.h"
+#include "goakt/admin/resources/rates.h"
 
 #include "tests/unit/admin/running_node.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/admin/http/http_server.h"
-#include "goakt/admin/http/listen_address.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 #include "goakt/backend/http/client.h"
+#include "goakt/rest/listen_address.h"
+#include "goakt/rest/server.h"
 
 #include <csignal>
 #include <filesystem>

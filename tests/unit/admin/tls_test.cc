@@ -1,7 +1,8 @@
-#include "goakt/admin/http/tls.h"
+#include "goakt/rest/tls.h"
 
-#include "goakt/admin/auth/tokens.h"
+#include "goakt/admin/rest.h"
 #include "goakt/node/remoting.h"
+#include "goakt/rest/auth/tokens.h"
 #include "tests/unit/admin/running_node.h"
 
 #include <httplib.h>

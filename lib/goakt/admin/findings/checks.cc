@@ -2,8 +2,8 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/readiness.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/errors.h"
@@ -20,6 +20,7 @@
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
+#include "goakt/rest/gateway/readiness.h"
 #include "goakt/state/client.h"
 #include "goakt/wire/member_requests.h"
 

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/admin/api/grain_json.h"
-#include "goakt/admin/api/member_request.h"
-#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/resources/grain_json.h"
+#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/go/go_requests.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/findings/finding.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 #include "goakt/cluster/members/io/membership.h"
 
 #include <vector>

@@ -1,6 +1,6 @@
 #include "goakt/admin/pipeline/datacenter_routing.h"
 
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/address.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/selection.h"

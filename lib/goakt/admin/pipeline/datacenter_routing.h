@@ -1,7 +1,6 @@
 #pragma once
 
-#include "goakt/admin/http/message.h"
-#include "goakt/admin/problem_details.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/result.h"
 
 #include <optional>

@@ -1,7 +1,8 @@
 #pragma once
 
-#include "goakt/admin/http/worker_pool.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/async/quota.h"
+#include "goakt/rest/worker_pool.h"
 
 #include <cstddef>
 

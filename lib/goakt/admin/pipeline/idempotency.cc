@@ -1,7 +1,8 @@
 #include "goakt/admin/pipeline/idempotency.h"
 
-#include "goakt/admin/auth/access.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/limits.h"
+#include "goakt/rest/auth/access.h"
 
 #include <algorithm>
 #include <charconv>

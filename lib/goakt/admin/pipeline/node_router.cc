@@ -1,8 +1,8 @@
 #include "goakt/admin/pipeline/node_router.h"
 
-#include "goakt/admin/api/member_request.h"
-#include "goakt/admin/api/query_values.h"
 #include "goakt/admin/pipeline/datacenter_routing.h"
+#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/member_routes.h"
 #include "goakt/admin/routes/members.h"

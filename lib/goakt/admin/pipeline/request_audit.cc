@@ -1,8 +1,9 @@
 #include "goakt/admin/pipeline/request_audit.h"
 
-#include "goakt/admin/auth/tokens.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/text.h"
 #include "goakt/node/audit_log.h"
+#include "goakt/rest/auth/tokens.h"
 
 #include <chrono>
 #include <string_view>

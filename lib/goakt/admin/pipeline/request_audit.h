@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/admin/http/message.h"
 #include "goakt/admin/pipeline/rate_limit.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/clock.h"
 
 #include <atomic>

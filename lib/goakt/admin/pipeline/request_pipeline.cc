@@ -1,8 +1,8 @@
 #include "goakt/admin/pipeline/request_pipeline.h"
 
-#include "goakt/admin/api/query_values.h"
 #include "goakt/admin/console/console.h"
 #include "goakt/admin/pipeline/watch.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"

@@ -1,14 +1,14 @@
 #pragma once
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/auth/access.h"
 #include "goakt/admin/pipeline/idempotency.h"
 #include "goakt/admin/pipeline/node_router.h"
 #include "goakt/admin/pipeline/rate_limit.h"
 #include "goakt/admin/pipeline/request_audit.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/rest/auth/access.h"
 
 #include <atomic>
 #include <functional>

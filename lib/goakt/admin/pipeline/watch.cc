@@ -1,7 +1,7 @@
 #include "goakt/admin/pipeline/watch.h"
 
-#include "goakt/admin/api/object_stream.h"
-#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/resources/object_stream.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/base/formats/volatile_members.h"
 
 #include <map>

@@ -2,7 +2,7 @@
 
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/pipeline/node_router.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 
 namespace goakt::admin {
 

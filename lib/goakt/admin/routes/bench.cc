@@ -1,10 +1,11 @@
 #include "goakt/node/bench.h"
 
-#include "goakt/admin/api/message_body.h"
-#include "goakt/admin/api/operation_json.h"
+#include "goakt/admin/resources/operation_json.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/message_body.h"
 
 namespace goakt::admin {
 

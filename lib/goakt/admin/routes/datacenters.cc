@@ -1,6 +1,6 @@
 #include "goakt/admin/routes/datacenters.h"
 
-#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/selection.h"

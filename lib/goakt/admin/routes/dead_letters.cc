@@ -3,13 +3,13 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote.h"
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/actor_selector.h"
-#include "goakt/admin/api/commit.h"
-#include "goakt/admin/api/object_stream.h"
-#include "goakt/admin/api/operation_json.h"
-#include "goakt/admin/api/selection.h"
-#include "goakt/admin/auth/access.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/actor_selector.h"
+#include "goakt/admin/resources/commit.h"
+#include "goakt/admin/resources/object_stream.h"
+#include "goakt/admin/resources/operation_json.h"
+#include "goakt/admin/resources/selection.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/async/pending_call.h"
@@ -20,6 +20,7 @@
 #include "goakt/base/uuid.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/auth/access.h"
 
 #include <functional>
 #include <map>

@@ -1,4 +1,4 @@
-#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/node/node.h"

@@ -1,5 +1,5 @@
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/admin/api/move_requests.h"
+#include "goakt/admin/resources/move_requests.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/maintenance.h"

@@ -1,7 +1,7 @@
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/actor_selector.h"
-#include "goakt/admin/api/object_stream.h"
-#include "goakt/admin/api/selection.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/actor_selector.h"
+#include "goakt/admin/resources/object_stream.h"
+#include "goakt/admin/resources/selection.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 

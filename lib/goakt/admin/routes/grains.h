@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/store/actor_record.h"
 

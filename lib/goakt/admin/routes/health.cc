@@ -1,9 +1,10 @@
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/admin/api/query_values.h"
-#include "goakt/admin/api/readiness.h"
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/readiness.h"
 
 #include <chrono>
 #include <map>

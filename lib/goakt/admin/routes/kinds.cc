@@ -1,5 +1,5 @@
-#include "goakt/admin/api/member_request.h"
-#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/type_names.h"
 #include "goakt/node/message_types.h"

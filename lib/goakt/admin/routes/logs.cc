@@ -1,5 +1,5 @@
-#include "goakt/admin/api/object_stream.h"
-#include "goakt/admin/api/selection.h"
+#include "goakt/admin/resources/object_stream.h"
+#include "goakt/admin/resources/selection.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
 

@@ -1,8 +1,8 @@
 #include "goakt/admin/routes/members.h"
 
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/query_values.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/base/host_port.h"
 #include "goakt/node/maintenance.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/admin/problem_details.h"
+#include "goakt/admin/rest.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 
@@ -14,8 +14,6 @@ class Node;
 }
 
 namespace goakt::admin {
-
-struct Request;
 
 // The state of a member as the API writes it: "active", "suspect", "dead" or "left".
 std::string_view state_word(gossip::State state);

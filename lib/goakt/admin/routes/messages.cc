@@ -2,17 +2,18 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/api/commit.h"
-#include "goakt/admin/api/message_body.h"
-#include "goakt/admin/api/query_values.h"
-#include "goakt/admin/api/tell_and_ask.h"
-#include "goakt/admin/ask_problem.h"
+#include "goakt/admin/resources/commit.h"
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/resources/tell_and_ask.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/address.h"
 #include "goakt/base/text.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/ask_problem.h"
+#include "goakt/rest/gateway/message_body.h"
 
 #include <algorithm>
 #include <deque>

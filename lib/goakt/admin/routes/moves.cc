@@ -1,4 +1,4 @@
-#include "goakt/admin/api/move_requests.h"
+#include "goakt/admin/resources/move_requests.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/errors.h"

@@ -1,16 +1,17 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/each_actor.h"
-#include "goakt/admin/api/member_request.h"
-#include "goakt/admin/api/query_values.h"
-#include "goakt/admin/api/readiness.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/each_actor.h"
+#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/readiness.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "goakt/admin/api/query_values.h"
+#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/map_store.h"

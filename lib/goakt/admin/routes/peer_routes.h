@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/admin/api/peer_actor.h"
-#include "goakt/admin/router.h"
+#include "goakt/admin/resources/peer_actor.h"
+#include "goakt/admin/rest.h"
 
 #include <chrono>
 

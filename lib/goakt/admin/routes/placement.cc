@@ -1,4 +1,4 @@
-#include "goakt/admin/api/move_requests.h"
+#include "goakt/admin/resources/move_requests.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"

@@ -1,4 +1,4 @@
-#include "goakt/admin/api/actor_json.h"
+#include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/node.h"

@@ -1,7 +1,7 @@
 #include "goakt/admin/routes/routes.h"
 
-#include "goakt/admin/api/rates.h"
 #include "goakt/admin/findings/monitor.h"
+#include "goakt/admin/resources/rates.h"
 #include "goakt/admin/routes/grains.h"
 
 #include <memory>

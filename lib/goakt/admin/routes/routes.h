@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/admin/router.h"
+#include "goakt/admin/rest.h"
 
 #include <memory>
 

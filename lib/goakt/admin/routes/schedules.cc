@@ -1,9 +1,10 @@
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/actor_selector.h"
-#include "goakt/admin/api/message_body.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/actor_selector.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/message_body.h"
 
 namespace goakt::admin {
 

@@ -1,8 +1,9 @@
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/object_stream.h"
-#include "goakt/admin/api/query_values.h"
-#include "goakt/admin/api/state_store.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/object_stream.h"
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/rest/gateway/state_store.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
 

@@ -1,10 +1,11 @@
 #include "goakt/actor/topics/topic_tail.h"
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/message_body.h"
-#include "goakt/admin/api/object_stream.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/object_stream.h"
+#include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/message_body.h"
 
 #include <memory>
 #include <string>

@@ -1,6 +1,6 @@
 #include "goakt/actor/inspection/tap.h"
-#include "goakt/admin/api/actor_json.h"
-#include "goakt/admin/api/object_stream.h"
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/message_json.h"

@@ -1,0 +1,160 @@
+#include "goakt/admin/resources/member_request.h"
+
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/base/errors.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/client.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::chrono::seconds kSuspectTimeout{1};
+constexpr std::chrono::seconds kChangeTimeout{60};
+// The limit of one body, so that it fits into a frame of remoting.
+constexpr std::size_t kMaxBody = std::size_t{8} << 20;
+
+Duration timeout_of(const Request& request, const cluster::MemberInfo& member,
+                    Duration read_timeout) {
+  if (request.method != "GET") return time_for_peer(request, kChangeTimeout);
+  if (member.state == gossip::State::suspect)
+    read_timeout = std::min<Duration>(read_timeout, kSuspectTimeout);
+  // Some requests measure for this time before they respond.
+  const auto window = query_number(request, "windowMs", 1'000, 0, 10'000);
+  return time_for_peer(request, read_timeout + std::chrono::milliseconds(window.value_or(0)));
+}
+
+remoting::AdminRequest forwarded(const Request& request, std::size_t max_response) {
+  remoting::AdminRequest copy{.method = request.method,
+                              .path = request.path,
+                              .query = request.query,
+                              .body = request.body,
+                              .caller = request.caller,
+                              .role = std::string(role_name(request.role)),
+                              .request_id = request.request_id,
+                              .max_response = max_response};
+  // It may have been a member of the body, from which it has been removed.
+  if (request.dry_run) copy.query["dryRun"] = "true";
+  for (const char* const name : {"accept", "idempotency-key", "if-match"})
+    if (const auto value = request.header(name); !value.empty()) copy.headers[name] = value;
+  return copy;
+}
+
+using Pending = std::future<Result<remoting::AdminResponse>>;
+
+// The result is not valid if the member does not support forwarded requests.
+Pending send_to(const cluster::MemberInfo& member, const remoting::AdminRequest& request,
+                Duration timeout, node::Node& node) {
+  if (!is_goaktd(member)) return {};
+  return node.remoting()->client().call(member.node->remoting_address(), request, timeout).start();
+}
+
+Response wait_for(Pending pending, const cluster::MemberInfo& member, const Request& request) {
+  if (!pending.valid()) {
+    return ProblemDetails(Problem::peer_unsupported,
+                          member.id + " runs GoAkt (Go), which does not support this request")
+        .to_response(request);
+  }
+  auto received = pending.get();
+  if (!received) return no_response(member.id, received.error()).to_response(request);
+  Response response;
+  response.status = received->status;
+  response.content_type = std::move(received->content_type);
+  response.body = std::move(received->body);
+  return response;
+}
+
+// The request as another node should get it, without the parameters that choose the node.
+Request without_target(Request request) {
+  if (request.method == "HEAD") request.method = "GET";
+  for (const char* const key : {"node", "nodes"}) request.query.erase(key);
+  return request;
+}
+
+}  // namespace
+
+ProblemDetails no_response(const std::string& node, const Error& error) {
+  if (error.is(ErrorCode::request_timeout))
+    return {Problem::node_timeout, "no response from " + node + " in time"};
+  ProblemDetails details(Problem::node_unreachable,
+                         node + ": " + errors::in_one_line(error.message()));
+  // The node has responded, and the hint says why it refuses.
+  if (error.is(ErrorCode::remote_send_failure))
+    return std::move(details).with_hint(std::string(error.hint()));
+  if (error.is(ErrorCode::unreachable))
+    return std::move(details).with_hint(
+        "check that the node runs, and that remoting is enabled on it (remoting.enabled)");
+  return std::move(details).with_hint(
+      "check that both nodes have the same version and the same remoting.protocol, "
+      "remoting.compression and tls settings");
+}
+
+bool is_goaktd(const cluster::MemberInfo& member) {
+  return member.is_present() && member.node && member.node->goaktd &&
+         member.node->remoting_port != 0;
+}
+
+std::vector<cluster::MemberInfo> known_members(node::Node& node) {
+  if (node.cluster() == nullptr) return {};
+  auto members = node.cluster()->members();
+  const auto address = [](const cluster::MemberInfo& member) {
+    return net::Endpoint::parse(member.id).value_or(member.gossip);
+  };
+  std::sort(members.begin(), members.end(),
+            [&](const auto& a, const auto& b) { return address(a) < address(b); });
+  return members;
+}
+
+std::vector<cluster::MemberInfo> present_members(node::Node& node) {
+  if (node.cluster() == nullptr) {
+    cluster::MemberInfo self;
+    self.id = node.id();
+    self.self = true;
+    return {std::move(self)};
+  }
+  auto members = known_members(node);
+  std::erase_if(members, [](const cluster::MemberInfo& member) { return !member.is_present(); });
+  return members;
+}
+
+std::optional<cluster::MemberInfo> find_goaktd(node::Node& node,
+                                               std::string_view remoting_address) {
+  for (auto& member : present_members(node))
+    if (is_goaktd(member) && member.node->remoting_address().text() == remoting_address)
+      return std::move(member);
+  return std::nullopt;
+}
+
+Response ask_member(const Request& request, const cluster::MemberInfo& member, node::Node& node) {
+  const Request copy = without_target(request);
+  return wait_for(
+      send_to(member, forwarded(copy, kMaxBody), timeout_of(copy, member, kReadTimeout), node),
+      member, copy);
+}
+
+MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
+                                 const Router& here, node::Node& node, Duration read_timeout)
+    : request_(without_target(std::move(request))), members_(std::move(members)) {
+  const auto copy = forwarded(
+      request_, std::min(kMaxBody, kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
+  for (const cluster::MemberInfo& member : members_)
+    pending_.push_back(
+        member.self ? Pending()
+                    : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
+  // While the others are on their way. After the wait for a silent member, it would be too late.
+  if (std::ranges::any_of(members_, &cluster::MemberInfo::self)) own_ = here.dispatch(request_);
+}
+
+Response MemberResponses::next() {
+  const cluster::MemberInfo& member = members_.at(next_);
+  auto& pending = pending_[next_++];
+  return member.self ? std::move(own_) : wait_for(std::move(pending), member, request_);
+}
+
+}  // namespace goakt::admin

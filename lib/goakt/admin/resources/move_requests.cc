@@ -1,0 +1,81 @@
+#include "goakt/admin/resources/move_requests.h"
+
+#include "goakt/admin/resources/operation_json.h"
+#include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/routes.h"
+#include "goakt/node/node.h"
+
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+// The plan must fit into a response that another member forwards.
+constexpr std::size_t kMaxPlannedActors = 10'000;
+
+}  // namespace
+
+tl::unexpected<ProblemDetails> problem(const node::Refusal& refusal) {
+  return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
+}
+
+std::optional<ProblemDetails> check_maintenance(const node::Node& node) {
+  if (node.maintenance() != nullptr) return std::nullopt;
+  if (node.cluster() == nullptr) return not_clustered();
+  return ProblemDetails(Problem::feature_disabled, "this needs a cluster with an actor registry")
+      .with_hint("set cluster.store to map or etcd");
+}
+
+Preparer with_maintenance(node::Node& node, MaintenancePreparer prepare) {
+  return [&node, prepare](const Request& request) -> Prepared {
+    if (auto missing = check_maintenance(node)) return problem(*std::move(missing));
+    if (const std::string_view id = request.param("node"); !id.empty())
+      if (const auto self = check_is_this_node(id, node); !self) return problem(self.error());
+    const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
+    if (!body) return problem(body.error());
+    Fields fields(*body);
+    return prepare(request, fields, node);
+  };
+}
+
+tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
+                                                            node::Node& node) {
+  if (text.starts_with("node/")) text.remove_prefix(text.find('/') + 1);  // from goaktctl -o name
+  if (check_is_this_node(text, node)) return node.id();
+  if (const auto member = find_member(node, text); member && member->is_present())
+    return member->id;
+  return problem(ProblemDetails(Problem::node_not_found,
+                                "\"" + std::string(text) + "\" is not a present member")
+                     .with_hint("goaktctl members"));
+}
+
+void describe_plan(const cluster::MovePlan& plan, PlannedChange& change) {
+  change.summary = "would move " + std::to_string(plan.moves.size()) +
+                   (plan.moves.size() == 1 ? " actor" : " actors");
+  if (!plan.blocked.empty())
+    change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
+  if (!plan.staying.empty())
+    change.summary += "; " + std::to_string(plan.staying.size()) + " would stay";
+
+  Json actors = Json::array();
+  std::size_t total = 0;
+  for (const auto* list : {&plan.blocked, &plan.staying, &plan.moves}) {
+    for (const cluster::PlannedMove& move : *list) {
+      if (++total > kMaxPlannedActors) continue;
+      Json actor;
+      actor.set("name", move.name).set("from", move.from);
+      if (!move.to.empty()) actor.set("to", move.to);
+      actors.push_back(std::move(actor.set("reason", move.reason)));
+    }
+  }
+  const std::size_t truncated = total - actors.items().size();
+  change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
+}
+
+HandlerResult operation_response(const node::OrRefusal<node::OperationPtr>& started) {
+  if (!started) return problem(started.error());
+  return accepted_response(**started);
+}
+
+}  // namespace goakt::admin

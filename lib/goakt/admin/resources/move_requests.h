@@ -1,0 +1,40 @@
+#pragma once
+
+#include "goakt/admin/rest.h"
+#include "goakt/cluster/placement/move_plan.h"
+#include "goakt/node/operations.h"
+#include "goakt/node/refusal.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::node {
+class Node;
+}
+
+// What the routes have in common that take nodes out of service and move actors.
+
+namespace goakt::admin {
+
+tl::unexpected<ProblemDetails> problem(const node::Refusal& refusal);
+
+// Returns why Node::maintenance() is null, if it is.
+std::optional<ProblemDetails> check_maintenance(const node::Node& node);
+
+// Returns the function of a route that calls `prepare` with the members of the body, which may be
+// absent, if the node has a Maintenance.
+using MaintenancePreparer = Prepared (*)(const Request&, Fields&, node::Node&);
+Preparer with_maintenance(node::Node& node, MaintenancePreparer prepare);
+
+// Returns the id of the present member that "self", "leader", an id or its beginning means.
+tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
+                                                            node::Node& node);
+
+// Describes the plan in the summary and the detail of the change.
+void describe_plan(const cluster::MovePlan& plan, PlannedChange& change);
+
+// The response to a request that starts an operation.
+HandlerResult operation_response(const node::OrRefusal<node::OperationPtr>& started);
+
+}  // namespace goakt::admin

@@ -1,0 +1,102 @@
+#include "goakt/admin/resources/query_values.h"
+
+#include "goakt/base/formats/timestamp.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/text.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace goakt::admin {
+
+std::optional<std::int64_t> parse_integer(std::string_view text) {
+  std::int64_t number = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+tl::expected<std::int64_t, ProblemDetails> query_number(const Request& request,
+                                                        std::string_view key,
+                                                        std::int64_t otherwise, std::int64_t min,
+                                                        std::int64_t max) {
+  const std::string_view text = request.query_value(key);
+  if (text.empty()) return otherwise;
+  if (const auto number = parse_integer(text); number && *number >= min && *number <= max)
+    return *number;
+  return problem(Problem::invalid_argument, std::string(key) + " must be a whole number from " +
+                                                std::to_string(min) + " to " + std::to_string(max));
+}
+
+bool query_flag(const Request& request, std::string_view key) {
+  const std::string_view text = request.query_value(key);
+  return text == "true" || text == "1" || (text.empty() && request.has_query(key));
+}
+
+tl::expected<std::optional<WallTime>, ProblemDetails> query_time(const Request& request,
+                                                                 std::string_view key) {
+  const std::string text(request.query_value(key));
+  if (text.empty()) return std::nullopt;
+  std::chrono::milliseconds ago{};
+  if (parse_duration(text, ago)) return SystemClock::instance().wall() - ago;
+  if (const auto time = parse_timestamp(text)) return time;
+  return problem(Problem::invalid_argument,
+                 std::string(key) +
+                     " must be a duration such as 10m, or a time such as "
+                     "2026-01-02T03:04:05Z");
+}
+
+Duration time_for_peer(const Request& request, Duration usual) {
+  const double limit = parse_real(request.header("request-timeout")).value_or(0);
+  if (!(limit >= 1 && limit < 1e9)) return usual;
+  // The rest is for the response to arrive.
+  return std::min<Duration>(usual,
+                            std::chrono::milliseconds(static_cast<std::int64_t>(limit)) * 4 / 5);
+}
+
+tl::expected<std::int64_t, ProblemDetails> ping_count(const Request& request) {
+  constexpr std::int64_t kDefault = 5;
+  if (request.body.empty()) return kDefault;
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const auto count = fields.integer("count", 1, 1000).value_or(kDefault);
+  fields.integer("payloadBytes", 0, 1 << 20);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  return count;
+}
+
+bool means_this_node(std::string_view node, std::string_view own_id) {
+  if (node == "self" || node == "leader" || node == own_id) return true;
+  // A whole address is not a short form: port 332 is not port 3320.
+  return !node.empty() && own_id.starts_with(node) && !parse_host_port(node);
+}
+
+std::optional<ProblemDetails> read_dry_run(Request& request) {
+  if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
+    return std::nullopt;
+  for (const auto& [name, value] : request.query) {
+    std::string letters;
+    for (const char c : name)
+      if (c != '-' && c != '_') letters += c;
+    if (!equal_ignoring_case(letters, "dryrun")) continue;
+    const bool on = value.empty() || value == "true" || value == "1";
+    if (name != "dryRun" || !(on || value == "false" || value == "0"))
+      return ProblemDetails(Problem::invalid_argument,
+                            "the parameter is called dryRun and must be true or false");
+    request.dry_run = on;
+  }
+  if (request.body.find("dryRun") == std::string::npos) return std::nullopt;
+  auto body = Json::parse(request.body);
+  if (!body) return std::nullopt;  // the route reports the error
+  if (const Json* flag = body->find("dryRun"); flag != nullptr && flag->is_bool()) {
+    request.dry_run = request.dry_run || flag->is_true();
+    body->erase("dryRun");
+    request.body = body->dump();
+  }
+  if (body->text("dryRun").empty()) return std::nullopt;
+  return ProblemDetails(Problem::invalid_argument, "dryRun must be true or false");
+}
+
+}  // namespace goakt::admin

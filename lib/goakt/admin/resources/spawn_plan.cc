@@ -1,0 +1,83 @@
+#include "goakt/admin/resources/spawn_plan.h"
+
+#include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/peer_actor.h"
+#include "goakt/admin/resources/spawn_body.h"
+#include "goakt/base/address.h"
+#include "goakt/datacenter/selection.h"
+#include "goakt/node/maintenance.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/client.h"
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::chrono::seconds kMemberTimeout{5};
+
+// The response to a spawn. The new actor may run on another member of the cluster.
+HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::Node& node) {
+  const std::string parent = parent_name(pid);
+  std::string location = "/v1/actors/" + (parent.empty() ? "" : parent + "%2F");
+  location += pid.name();
+  Json document;
+  if (pid.is_local()) {
+    document = actor_document(pid, node);
+  } else {
+    const Address address = Address::parse(pid.path()).value_or(Address());
+    const Peer peer{node.remoting()->client(), wire::node_of(address), kMemberTimeout};
+    auto received = remote_actor_document(request, peer, address, node);
+    if (!received) return problem(received.error());
+    document = *std::move(received);
+    location += "?node=" + std::string(address.host_port());
+  }
+  Response response = json_response(document, 201);
+  response.set_header("Location", location);
+  return response;
+}
+
+// " on 10.0.0.4:3320", or nothing for this node.
+std::string place_text(const node::SpawnRequest& spawn, const node::Node& node) {
+  if (!spawn.datacenter.empty())
+    return " in a datacenter with " + datacenter::describe(spawn.datacenter);
+  if (!spawn.node.empty()) return " on " + node.member_id(spawn.node);
+  if (spawn.placement == Placement::local) return {};
+  if (node.maintenance() != nullptr) {
+    const auto rules = node.maintenance()->rules()->cached();
+    if (rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name))
+      return " on a node chosen by the placement rules";
+  }
+  return " on a node chosen by " + std::string(placement_word(spawn.placement));
+}
+
+tl::expected<std::string, ProblemDetails> summary_of(const node::SpawnRequest& spawn,
+                                                     node::Node& node) {
+  const auto existing = node.try_spawn(spawn);
+  if (!existing) return problem(existing.error());
+  if (*existing) return "would do nothing: " + spawn.full_name() + " exists";
+  return "would start " + spawn.full_name() + " of kind " + spawn.kind + place_text(spawn, node);
+}
+
+}  // namespace
+
+Prepared plan_spawn(const Request& request, node::SpawnRequest spawn, node::Node& node) {
+  PlannedChange change{"actor.spawn", spawn.name, {}, {}};
+  if (request.dry_run) {
+    auto summary = summary_of(spawn, node);
+    if (!summary) return problem(std::move(summary).error());
+    change.summary = *std::move(summary);
+  }
+  change.run = [&request, spawn = std::move(spawn), &node]() -> HandlerResult {
+    const auto pid = node.spawn(spawn);
+    if (!pid) return problem(pid.error());
+    return describe_new_actor(request, *pid, node);
+  };
+  return change;
+}
+
+}  // namespace goakt::admin

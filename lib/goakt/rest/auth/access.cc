@@ -1,0 +1,161 @@
+#include "goakt/rest/auth/access.h"
+
+#include "goakt/config/settings.h"
+
+#include <openssl/crypto.h>
+
+#include <algorithm>
+
+namespace goakt::rest {
+
+namespace {
+
+// Matches in at most quadratic time. One position to return to is enough, because a later '*' can
+// match whatever an earlier one could.
+bool matches_wildcard(std::string_view pattern, std::string_view text) {
+  std::size_t p = 0;
+  std::size_t t = 0;
+  std::size_t star = std::string_view::npos;
+  std::size_t after_star = 0;
+  while (t < text.size()) {
+    if (p < pattern.size() && pattern[p] == '*') {
+      star = p++;
+      after_star = t;
+    } else if (p < pattern.size() && pattern[p] == text[t]) {
+      ++p;
+      ++t;
+    } else if (star != std::string_view::npos) {
+      p = star + 1;
+      t = ++after_star;
+    } else {
+      return false;
+    }
+  }
+  while (p < pattern.size() && pattern[p] == '*') ++p;
+  return p == pattern.size();
+}
+
+// Returns "alice" for "CN=alice,O=ops".
+std::string common_name(const std::string& subject) {
+  const auto at = subject.find("CN=");
+  if (at == std::string::npos) return subject;
+  return subject.substr(at + 3, subject.find(',', at) - at - 3);
+}
+
+}  // namespace
+
+std::vector<Access::CertificateRule> Access::parse_rules(const config::Settings& settings,
+                                                         std::vector<std::string>& problems) {
+  std::vector<CertificateRule> rules;
+  for (const std::string& rule : settings.list("admin.tls.roles")) {
+    const auto colon = rule.rfind(':');
+    const auto grant = Grant::parse(rule.substr(colon + 1));
+    if (colon == std::string::npos || !grant)
+      problems.push_back("\"" + rule + "\" is not a rule such as CN=ops-*:operator");
+    else
+      rules.push_back({rule.substr(0, colon), *grant});
+  }
+  return rules;
+}
+
+std::vector<std::string> Access::rule_problems(const config::Settings& settings) {
+  std::vector<std::string> problems;
+  parse_rules(settings, problems);
+  return problems;
+}
+
+Result<Access::Rules> Access::read(const config::Settings& settings) {
+  Rules rules;
+  parse_role(settings.text("admin.loopback-role"), rules.loopback);
+  std::vector<std::string> problems;
+  rules.certificates = parse_rules(settings, problems);
+  if (!problems.empty())
+    return fail(ErrorCode::invalid_argument, "admin.tls.roles: " + problems.front());
+  const std::string& file = settings.text("admin.token-file");
+  if (file.empty()) return rules;
+  GOAKT_TRY(rules.tokens, read_tokens(file));
+  return rules;
+}
+
+Result<std::unique_ptr<Access>> Access::open(const config::Settings& settings) {
+  auto access = std::make_unique<Access>();
+  GOAKT_TRY(const auto apply, access->prepare_reload(settings));
+  apply();
+  return access;
+}
+
+Result<std::function<void()>> Access::prepare_reload(const config::Settings& settings) {
+  GOAKT_TRY(Rules fresh, read(settings));
+  return [this, fresh = std::make_shared<const Rules>(std::move(fresh))] {
+    MutexLock lock(mutex_);
+    rules_ = fresh;
+  };
+}
+
+std::shared_ptr<const Access::Rules> Access::rules() const {
+  MutexLock lock(mutex_);
+  return rules_;
+}
+
+void Access::identify(Request& request) const {
+  const auto rules = this->rules();
+  switch (request.listener) {
+    case ListenerKind::socket:
+      request.caller = "socket";
+      request.role = Role::admin;
+      break;
+    case ListenerKind::loopback:
+      request.caller = "loopback";
+      request.role = rules->loopback;
+      break;
+    case ListenerKind::network:
+      request.caller = request.peer;
+      request.role = Role::none;
+      break;
+  }
+  const auto raise = [&](Role role, std::string name) {
+    request.role = std::max(request.role, role);
+    request.caller = std::move(name);
+  };
+  const CertificateRule* const rule = rules->find_rule(request.certificate);
+  if (rule != nullptr && rule->grant.role != Role::caller)
+    raise(rule->grant.role, "cert:" + common_name(request.certificate));
+  const std::string_view given = request.header("authorization");
+  if (given.empty()) return;
+  const Token* const token = rules->find_token(given);
+  if (token != nullptr) raise(token->grant.role, "token:" + token->name);
+  if (token == nullptr || token->grant.role == Role::caller) request.role = Role::none;
+}
+
+std::optional<Grant> Access::grant_of(std::string_view authorization,
+                                      std::string_view certificate) const {
+  if (authorization.empty() && certificate.empty()) return std::nullopt;
+  const auto rules = this->rules();
+  if (!authorization.empty()) {
+    const Token* const token = rules->find_token(authorization);
+    return token != nullptr ? token->grant : Grant();
+  }
+  const CertificateRule* const rule = rules->find_rule(certificate);
+  return rule != nullptr ? std::optional(rule->grant) : std::nullopt;
+}
+
+const Token* Access::Rules::find_token(std::string_view authorization) const {
+  constexpr std::string_view kScheme = "Bearer ";
+  const std::string digest =
+      sha256(authorization.starts_with(kScheme) ? authorization.substr(kScheme.size())
+                                                : std::string_view());
+  // All tokens are compared, so that the duration reveals nothing about them.
+  const Token* found = nullptr;
+  for (const Token& token : tokens)
+    if (CRYPTO_memcmp(token.sha256.data(), digest.data(), digest.size()) == 0) found = &token;
+  return found;
+}
+
+// The first match counts.
+const Access::CertificateRule* Access::Rules::find_rule(std::string_view certificate) const {
+  for (const CertificateRule& rule : certificates)
+    if (!certificate.empty() && matches_wildcard(rule.pattern, certificate)) return &rule;
+  return nullptr;
+}
+
+}  // namespace goakt::rest

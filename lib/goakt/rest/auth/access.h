@@ -1,0 +1,69 @@
+#pragma once
+
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/rest/auth/tokens.h"
+#include "goakt/rest/message.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::config {
+class Settings;
+}
+
+namespace goakt::rest {
+
+// Determines the identity and the role of a caller from the listener, the bearer token and the
+// client certificate. The highest role counts. Thread-safe.
+class Access {
+ public:
+  // Error: invalid_argument for an invalid rule in admin.tls.roles, and for a token file that
+  // cannot be read or has an invalid line.
+  [[nodiscard]] static Result<std::unique_ptr<Access>> open(const config::Settings& settings);
+
+  // Describes each invalid rule in admin.tls.roles.
+  static std::vector<std::string> rule_problems(const config::Settings& settings);
+
+  // Reads and checks the rules and the token file of a new configuration without using them. The
+  // returned function applies them; it cannot fail. Errors: those of open().
+  [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
+
+  // Sets the request's caller and role. The role is none if the request has an unknown token or
+  // that of an application.
+  void identify(Request& request) const;
+
+  // For the API for applications. Returns what the header Authorization grants, which is the role
+  // none if it is invalid; without it, what the subject of the certificate grants, if anything.
+  std::optional<Grant> grant_of(std::string_view authorization, std::string_view certificate) const;
+
+ private:
+  struct CertificateRule {
+    std::string pattern;  // '*' matches any text
+    Grant grant;
+  };
+
+  struct Rules {
+    Role loopback = Role::viewer;
+    std::vector<Token> tokens;
+    std::vector<CertificateRule> certificates;
+
+    // Both return null if there is none.
+    const Token* find_token(std::string_view authorization) const;
+    const CertificateRule* find_rule(std::string_view certificate) const;
+  };
+
+  static std::vector<CertificateRule> parse_rules(const config::Settings& settings,
+                                                  std::vector<std::string>& problems);
+  [[nodiscard]] static Result<Rules> read(const config::Settings& settings);
+  std::shared_ptr<const Rules> rules() const;
+
+  mutable Mutex mutex_;
+  std::shared_ptr<const Rules> rules_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::rest

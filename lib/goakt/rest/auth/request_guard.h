@@ -1,0 +1,24 @@
+#pragma once
+
+#include "goakt/httpd/message.h"
+#include "goakt/rest/problem_details.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::rest {
+
+// Checks the head of a request. Returns the problem, or nothing if it is accepted.
+//
+// This protects against web pages that make a browser send requests to this port (DNS rebinding and
+// cross-site requests). Host must be an IP address, localhost or one of `names`. Origin, if
+// present, must be that of this server. Bodies must be JSON, which a browser sends to another site
+// only after asking that site.
+std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
+                                         const std::vector<std::string>& names);
+// The checks of Host and Origin alone.
+std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
+                                         const std::vector<std::string>& names);
+
+}  // namespace goakt::rest

@@ -1,0 +1,34 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/rest/auth/role.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::rest {
+
+// A bearer token as nodes store it: the hash instead of the secret.
+struct Token {
+  Grant grant;
+  std::string name;
+  std::string sha256;  // 32 bytes, not hexadecimal
+};
+
+// Parses a line of a token file, "operator:ci:9f86d0...". Returns nothing if it is invalid.
+std::optional<Token> parse_token(std::string_view line);
+std::string token_line(const Token& token);
+
+// Reads the tokens of a file, in its order. Empty lines and lines that begin with # are skipped.
+// Error: invalid_argument if the file cannot be read or has an invalid line.
+[[nodiscard]] Result<std::vector<Token>> read_tokens(const std::string& file);
+
+// Reads the valid lines of a readable file, and describes each invalid one in `problems`.
+std::vector<Token> scan_tokens(const std::string& file, std::vector<std::string>& problems);
+
+// The SHA-256 hash: 32 bytes.
+std::string sha256(std::string_view bytes);
+
+}  // namespace goakt::rest

@@ -1,0 +1,64 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::rest {
+
+// An invalid member of a request.
+struct FieldError {
+  std::string pointer;  // JSON pointer, "/kind"
+  std::string detail;
+};
+
+// Reads the members of a JSON object and collects all errors, so that a client learns of all
+// mistakes at once. Members that no function asked for are errors, too.
+//
+// Each function returns nothing if the member is missing, null or invalid. The object must outlive
+// this reader.
+class Fields {
+ public:
+  explicit Fields(const Json& object) : object_(object) {}
+
+  std::optional<std::string> text(std::string_view key);
+  std::optional<bool> flag(std::string_view key);
+  std::optional<std::int64_t> integer(std::string_view key, std::int64_t min, std::int64_t max);
+  std::optional<std::vector<std::string>> texts(std::string_view key);
+  // An object whose members are all strings.
+  std::optional<std::map<std::string, std::string, std::less<>>> text_map(std::string_view key);
+  // A member of any type, as JSON text.
+  std::optional<std::string> raw(std::string_view key);
+  // The elements of an array, each as JSON text.
+  std::optional<std::vector<std::string>> raws(std::string_view key);
+  // A string that must be one of the words in `of`.
+  std::optional<std::string> word(std::string_view key, std::initializer_list<std::string_view> of);
+
+  // A string that must be present and not empty.
+  std::string required_text(std::string_view key);
+
+  void add_error(std::string_view key, std::string detail);
+  // Returns all errors, including those about unknown members. Call it once, after reading.
+  std::vector<FieldError> finish();
+
+ private:
+  // Notes that the member is known. Returns a null pointer if it is missing or null.
+  const Json* ask(std::string_view key);
+
+  const Json& object_;
+  std::vector<std::string> asked_;
+  std::vector<FieldError> errors_;
+};
+
+// Reduces an object, or of a list each of its `items`, to the members at the dotted paths,
+// "name,metrics.mailbox". Missing members are omitted.
+void select_fields(Json& json, std::string_view paths);
+
+}  // namespace goakt::rest

@@ -1,0 +1,60 @@
+#include "goakt/rest/gateway/ask_problem.h"
+
+#include "goakt/base/handler_error.h"
+#include "goakt/problem/ask_outcome.h"
+
+#include <string>
+
+namespace goakt::rest {
+
+namespace {
+
+Problem problem_of_answer(const Error& error) {
+  // The request was valid, so invalid_message is about the reply.
+  if (is_handler_error(error) || error.code() == ErrorCode::invalid_message)
+    return Problem::actor_error;
+  return problem_of(error.code());
+}
+
+Problem problem_of_refusal(const Error& error) {
+  using enum ErrorCode;
+  switch (error.code()) {
+    case grain_not_registered:
+      return Problem::kind_not_found;
+    case remote_send_failure:
+      return Problem::mailbox_full;
+    case permission_denied:
+      return Problem::forbidden;
+    case relocation_in_progress:
+    case peer_not_found:
+      return Problem::cluster_unavailable;
+    case state_unreadable:
+    case init_failure:
+    case grain_activation_failure:
+      if (error.is(state_unavailable) || error.is(state_outcome_unknown) ||
+          error.is(state_conflict) || error.is(state_unreadable))
+        return Problem::state_unavailable;
+      return Problem::cluster_unavailable;
+    default:
+      return problem_of(error.code());
+  }
+}
+
+Problem classify_ask(const Error& error) {
+  const AskOutcome outcome = outcome_of(error);
+  if (outcome == AskOutcome::answered) return problem_of_answer(error);
+  if (outcome == AskOutcome::refused) return problem_of_refusal(error);
+  if (outcome == AskOutcome::undelivered) return Problem::cluster_unavailable;
+  const Problem usual = problem_of(error.code());
+  return http_status(usual) == 504 ? usual : Problem::node_timeout;
+}
+
+}  // namespace
+
+ProblemDetails problem_of_ask(const Error& error) {
+  const Problem problem = classify_ask(error);
+  if (problem == problem_of(error.code())) return ProblemDetails::from_error(error);
+  return ProblemDetails(problem, error.message()).with_hint(std::string(error.hint()));
+}
+
+}  // namespace goakt::rest

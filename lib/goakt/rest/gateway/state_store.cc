@@ -1,0 +1,67 @@
+#include "goakt/rest/gateway/state_store.h"
+
+#include "goakt/actor/durability/state_access.h"
+#include "goakt/admin/resources/query_values.h"
+#include "goakt/base/text.h"
+#include "goakt/node/message_json.h"
+#include "goakt/node/node.h"
+#include "goakt/state/client.h"
+
+#include <utility>
+
+namespace goakt::rest {
+
+namespace {
+
+tl::expected<StateStore, ProblemDetails> connect_store(node::Node& node, std::string_view system) {
+  const state::Client* const client = state_client(node.system());
+  if (client == nullptr || !client->options().engine)
+    return problem(
+        ProblemDetails(Problem::feature_disabled, "this node has no store of durable state")
+            .with_hint("only a node whose plugins have a durable kind opens one; choose "
+                       "such a node with --node"));
+  auto connection = client->options().engine->connect(system);
+  if (const auto& admit = client->options().admit)
+    if (const Status admitted = admit(*connection); !admitted) return problem(admitted.error());
+  return StateStore{node, std::move(connection)};
+}
+
+}  // namespace
+
+tl::expected<StateStore, ProblemDetails> StateStore::of(node::Node& node) {
+  return connect_store(node, node.system().name());
+}
+
+tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(node::Node& node) {
+  return connect_store(node, {});
+}
+
+std::string StateStore::json_of(const state::Value& value) const {
+  return node::json_from_message(*node.types(),
+                                 Message::make<UnknownMessage>(value.type, value.bytes));
+}
+
+tl::unexpected<ProblemDetails> read_problem(const Error& error) {
+  return state::is_rejection(error) ? problem(error)
+                                    : problem(Problem::state_unavailable, error.message());
+}
+
+tl::expected<IdPage, ProblemDetails> IdPage::of(const Request& request) {
+  const auto limit = admin::query_number(request, "limit", 100, 1, 1'000);
+  if (!limit) return problem(limit.error());
+  auto after = hex_decode(request.query_value("page"));
+  if (!after) return invalid();
+  return IdPage{static_cast<std::size_t>(*limit), *std::move(after)};
+}
+
+tl::unexpected<ProblemDetails> IdPage::invalid() {
+  return problem(Problem::invalid_argument,
+                 "page must be the value of next in an earlier response");
+}
+
+Response IdPage::respond(std::vector<Json> items, std::string_view key) const {
+  std::string next = items.size() < limit ? "" : hex_encode(items.back().text(key));
+  return json_response(list_json(std::move(items), std::move(next)));
+}
+
+}  // namespace goakt::rest

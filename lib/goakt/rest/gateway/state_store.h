@@ -1,0 +1,61 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/rest/router.h"
+#include "goakt/state/engine.h"
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::node {
+class Node;
+}
+
+// What the routes under /v1/state share.
+namespace goakt::rest {
+
+// The store of durable actors as one request uses it.
+struct StateStore {
+  node::Node& node;
+  // Belongs to the request, so that no actor waits for an operator's query.
+  std::shared_ptr<state::Connection> database;
+
+  // Errors: feature_disabled, and state_unavailable if the node refuses its database.
+  static tl::expected<StateStore, ProblemDetails> of(node::Node& node);
+  // The same, but its requests also succeed if the store belongs to another actor system.
+  static tl::expected<StateStore, ProblemDetails> of_any_system(node::Node& node);
+
+  // The JSON form of a value, or {"@type", "@raw"} if its type is unknown or its bytes are corrupt.
+  std::string json_of(const state::Value& value) const;
+};
+
+// Turns a function of a request and the store into a Handler or a Preparer.
+template <class F>
+auto with_store(node::Node& node, F function) {
+  return [&node, function](const Request& request) {
+    const auto store = StateStore::of(node);
+    return store ? function(request, *store) : problem(store.error());
+  };
+}
+
+// The problem of a request to the database that only reads, and therefore has no unknown outcome.
+tl::unexpected<ProblemDetails> read_problem(const Error& error);
+
+// The parameters `limit` and `page` of a list that is ordered by the ids of its items. A page
+// begins after an id, so its token does not expire and is valid on all nodes.
+struct IdPage {
+  std::size_t limit = 0;
+  std::string after;  // empty for the first page
+
+  // Error: invalid_argument.
+  static tl::expected<IdPage, ProblemDetails> of(const Request& request);
+  static tl::unexpected<ProblemDetails> invalid();
+
+  // Responds with the items, whose ids are their members `key`.
+  Response respond(std::vector<Json> items, std::string_view key = "id") const;
+};
+
+}  // namespace goakt::rest

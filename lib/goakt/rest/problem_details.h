@@ -1,0 +1,51 @@
+#pragma once
+
+#include "goakt/base/error.h"
+#include "goakt/problem/problem.h"
+#include "goakt/rest/fields.h"
+#include "goakt/rest/message.h"
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::rest {
+
+// Why a request failed, as a problem document (RFC 9457). The code, one of problem/problem.h,
+// decides the HTTP status and the exit code of goaktctl; the detail describes the case.
+class ProblemDetails {
+ public:
+  ProblemDetails(Problem code, std::string detail) : code_(code), detail_(std::move(detail)) {}
+
+  // Converts an error of the runtime.
+  static ProblemDetails from_error(const Error& error);
+  // Invalid members of a request's body.
+  static ProblemDetails invalid(std::vector<FieldError> errors);
+
+  // Adds a remedy.
+  ProblemDetails with_hint(std::string hint) &&;
+  // Sets Retry-After, in seconds. Responses with status 429 have it anyway, with 1.
+  ProblemDetails with_retry_after(std::string seconds) &&;
+
+  Problem code() const { return code_; }
+
+  const std::string& detail() const { return detail_; }
+
+  const std::string& hint() const { return hint_; }
+
+  Json to_json(std::string_view instance, std::string_view request_id) const;
+  // The short form, for a part of a response: code, status, detail and hint.
+  Json to_json() const;
+  Response to_response(const Request& request) const;
+
+ private:
+  Problem code_;
+  std::string detail_;
+  std::string hint_;
+  std::string error_type_;  // of an error that an actor has defined
+  std::string retry_after_;
+  std::vector<FieldError> errors_;
+};
+
+}  // namespace goakt::rest

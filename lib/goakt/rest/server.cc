@@ -1,0 +1,174 @@
+#include "goakt/rest/server.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/base/uuid.h"
+#include "goakt/rest/auth/request_guard.h"
+#include "goakt/rest/problem_details.h"
+#include "goakt/rest/router.h"
+
+#include <algorithm>
+#include <exception>
+#include <future>
+
+namespace goakt::rest {
+
+namespace {
+
+constexpr std::string_view kHeadersRead[] = {"accept",          "authorization",  "idempotency-age",
+                                             "idempotency-key", "if-match",       "if-none-match",
+                                             "last-event-id",   "request-timeout"};
+
+// Parses "a=b&c". Text with an invalid escape stays as it is.
+void read_query(std::string_view text, StringMap& query) {
+  const auto decoded = [](std::string_view part) {
+    std::string spaced(part);
+    std::replace(spaced.begin(), spaced.end(), '+', ' ');
+    std::string out;
+    return percent_decode(spaced, out) ? out : spaced;
+  };
+  while (!text.empty()) {
+    const auto end = text.find('&');
+    const std::string_view pair = text.substr(0, end);
+    const auto equals = pair.find('=');
+    if (!pair.empty())
+      query.emplace(decoded(pair.substr(0, equals)),
+                    equals == std::string_view::npos ? "" : decoded(pair.substr(equals + 1)));
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+  }
+}
+
+httpd::Response to_httpd(Response& response, const Request& request) {
+  httpd::Response out{.status = response.status};
+  for (const auto& [name, value] : response.headers) out.add_header(name, value);
+  out.add_header("X-Request-Id", request.request_id);
+  if (!response.stream) out.body = std::move(response.body);
+  if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
+  return out;
+}
+
+httpd::Response rejection(const httpd::InvalidRequest& invalid, const httpd::Limits& limits) {
+  ProblemDetails details(Problem::invalid_argument, "invalid HTTP request: " + invalid.reason);
+  if (invalid.status == 413)
+    details = ProblemDetails(Problem::body_too_large,
+                             "the body is larger than " + std::to_string(limits.body) + " bytes");
+  else if (invalid.status != 400)
+    details = ProblemDetails(Problem::invalid_argument, "the head of the request is larger than " +
+                                                            std::to_string(limits.head) + " bytes");
+  Request request;
+  request.request_id = make_ulid();
+  Response response = details.to_response(request);
+  response.status = invalid.status;
+  return to_httpd(response, request);
+}
+
+// Blocks until the client can take more, or has gone.
+void write_and_wait(httpd::Stream& stream, std::string text) {
+  std::promise<void> ready;
+  const std::future<void> done = ready.get_future();
+  stream.write(std::move(text), [ready = std::move(ready)]() mutable { ready.set_value(); });
+  done.wait();
+}
+
+}  // namespace
+
+HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
+    : kind_(kind),
+      options_(std::move(options)),
+      handle_(std::move(handle)),
+      pool_(options_.threads) {}
+
+Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
+                                                      Handle handle) {
+  httpd::ServerOptions served{.name = "goakt-admin", .limits = options.limits, .tls = options.tls};
+  // stop() waits for the workers in any case, so their responses can as well be sent.
+  served.limits.stop = std::chrono::hours(24);
+  served.reject = [limits = options.limits](const httpd::InvalidRequest& invalid) {
+    return rejection(invalid, limits);
+  };
+  const ListenerKind kind = socket.is_unix()                   ? ListenerKind::socket
+                            : is_loopback(socket.local().ip()) ? ListenerKind::loopback
+                                                               : ListenerKind::network;
+  std::unique_ptr<HttpServer> self(new HttpServer(kind, std::move(options), std::move(handle)));
+  const auto admit = [self = self.get()](const httpd::Request& head) { return self->admit(head); };
+  GOAKT_TRY(self->server_, httpd::Server::start(std::move(socket), std::move(served), admit));
+  return self;
+}
+
+HttpServer::~HttpServer() {
+  stop();
+}
+
+void HttpServer::stop() {
+  is_stopping_ = true;  // streams notice it within a second, send their closing text and end
+  if (server_) server_->stop();
+  pool_.shutdown();
+}
+
+httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
+  Request request = request_of(head);
+  std::optional<Response> refusal;
+  if (const auto details =
+          check_head(head, kind_ == ListenerKind::socket, options_.tls != nullptr, options_.names))
+    refusal = details->to_response(request);
+  else if (options_.admit)
+    refusal = options_.admit(request);
+  if (refusal) return tl::unexpected<httpd::Response>(to_httpd(*refusal, request));
+  return httpd::Server::Handler([this, request = std::move(request)](
+                                    httpd::Request&& received, httpd::Responder responder) mutable {
+    request.body = std::move(received.body);
+    Quota::Share share = in_pool_.take_request(request.body.size());
+    if (!share) {
+      Response busy = ProblemDetails(Problem::rate_limited, "too many requests wait for this node")
+                          .to_response(request);
+      return responder.send(to_httpd(busy, request));
+    }
+    pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
+                  share = std::move(share)]() mutable { serve(admitted, responder); });
+  });
+}
+
+void HttpServer::serve(Request& request, httpd::Responder& responder) const {
+  Response response = answer(request);
+  httpd::Response head = to_httpd(response, request);
+  if (!response.stream) return responder.send(std::move(head));
+  httpd::Stream stream = responder.stream(std::move(head));
+  if (request.method != "HEAD") send_body(*response.stream, stream);
+  // Released first, because the client's next request may need its place among the streams.
+  response.stream.reset();
+  stream.end();
+}
+
+Request HttpServer::request_of(const httpd::Request& received) const {
+  Request request;
+  request.method = received.method;
+  request.path = received.path();
+  read_query(received.query(), request.query);
+  request.peer = received.peer;
+  request.certificate = received.certificate;
+  request.listener = kind_;
+  request.role = options_.role;
+  request.request_id = received.header("x-request-id").substr(0, 128);
+  if (request.request_id.empty()) request.request_id = make_ulid();
+  for (const std::string_view name : kHeadersRead)
+    if (received.count(name) != 0) request.headers.emplace(name, received.header(name));
+  return request;
+}
+
+Response HttpServer::answer(Request& request) const {
+  try {
+    return handle_(request);
+  } catch (const std::exception& error) {
+    return ProblemDetails(Problem::internal, error.what()).to_response(request);
+  }
+}
+
+void HttpServer::send_body(BodyStream& body, httpd::Stream& stream) const {
+  while (!is_stopping_ && !stream.is_canceled()) {
+    BodyStream::Chunk chunk = body.next();
+    if (!chunk.text.empty()) write_and_wait(stream, std::move(chunk.text));
+    if (chunk.end) return;
+  }
+  if (is_stopping_) stream.write(body.closing_text());
+}
+
+}  // namespace goakt::rest

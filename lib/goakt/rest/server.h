@@ -1,0 +1,71 @@
+#pragma once
+
+#include "goakt/base/async/quota.h"
+#include "goakt/httpd/server.h"
+#include "goakt/rest/message.h"
+#include "goakt/rest/worker_pool.h"
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::rest {
+
+// Runs the handlers of the admin API, which block, behind an httpd::Server. A worker thread is
+// occupied only while a request is handled or a stream is open. The handler is called by several
+// workers at the same time.
+class HttpServer {
+ public:
+  struct Options {
+    Role role = Role::none;  // of every caller, before credentials are checked
+    std::size_t threads = 64;
+    // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
+    std::size_t max_request_bytes = Quota::kRequestBytes;
+    httpd::Limits limits = {};
+    std::vector<std::string> names;  // accepted in Host, in addition to IP addresses and localhost
+    std::shared_ptr<net::TlsContext> tls;  // null for plain HTTP
+    // Gets each request before its body, and returns the response if it refuses the request. Its
+    // changes to the request reach the handler. It runs on the event loop and must not block.
+    std::function<std::optional<Response>(Request&)> admit;
+  };
+
+  using Handle = std::function<Response(Request&)>;
+
+  // Errors: those of httpd::Server::start().
+  [[nodiscard]] static Result<std::unique_ptr<HttpServer>> start(net::ServerSocket socket,
+                                                                 Options options, Handle handle);
+  ~HttpServer();
+
+  // Refuses new connections, ends streams and idle connections, and waits for running requests.
+  void stop();
+
+  const net::ServerSocket& socket() const { return server_->socket(); }
+
+  std::string url() const { return server_->url(); }
+
+  // The current number of workers, for tests.
+  std::size_t threads() const { return pool_.threads(); }
+
+ private:
+  HttpServer(ListenerKind kind, Options options, Handle handle);
+
+  httpd::Server::Admission admit(const httpd::Request& head);
+  void serve(Request& request, httpd::Responder& responder) const;
+  Request request_of(const httpd::Request& received) const;
+  Response answer(Request& request) const;
+  void send_body(BodyStream& body, httpd::Stream& stream) const;
+
+  const ListenerKind kind_;
+  const Options options_;
+  const Handle handle_;
+  std::atomic<bool> is_stopping_ = false;
+  // A request stays in the pool after its client has gone, so connections do not limit it.
+  Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
+  WorkerPool pool_;
+  std::unique_ptr<httpd::Server> server_;
+};
+
+}  // namespace goakt::rest
