@@ -6,7 +6,7 @@
 #include "bench/net/free_port.h"
 #include "goakt/actor/system.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <google/protobuf/wrappers.pb.h>
 

@@ -8,7 +8,7 @@
 #include "bench/net/second_process.h"
 #include "goakt/actor/system.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <atomic>
 #include <csignal>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 namespace goaktd {
 

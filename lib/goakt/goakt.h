@@ -24,6 +24,6 @@
 #include "goakt/base/log.h"
 #include "goakt/base/logging/log_output.h"
 #include "goakt/base/result.h"
-#include "goakt/node/plugin.h"
 #include "goakt/observe/metrics.h"
+#include "goakt/plugin/plugin.h"
 #include "goakt/remoting/remote_nodes.h"

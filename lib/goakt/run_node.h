@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <functional>
 #include <string>

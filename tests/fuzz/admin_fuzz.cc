@@ -8,7 +8,7 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 #include "goakt/rest/router.h"
 #include "tests/fuzz/driver.h"
 

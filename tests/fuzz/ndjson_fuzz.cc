@@ -4,7 +4,7 @@
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 #include "goakt/rest/router.h"
 #include "tests/fuzz/driver.h"
 

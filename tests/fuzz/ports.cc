@@ -5,7 +5,7 @@
 #include "goakt/base/text.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 #include "goakt/rest/auth/tokens.h"
 #include "tests/fuzz/amplify.h"
 #include "tests/fuzz/budget.h"

@@ -2,8 +2,8 @@
 
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
-#include "goakt/node/message_json.h"
 #include "goakt/rest/router.h"
+#include "goakt/schema/message_json.h"
 
 #include <algorithm>
 #include <string>

@@ -2,8 +2,8 @@
 
 #include "goakt/api/exchange.h"
 #include "goakt/message/envelope.h"
-#include "goakt/node/kinds.h"
-#include "goakt/node/message_types.h"
+#include "goakt/plugin/kinds.h"
+#include "goakt/schema/message_types.h"
 
 #include <cstdint>
 #include <string_view>

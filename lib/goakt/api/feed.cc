@@ -4,8 +4,8 @@
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/base/limits.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
+#include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
 

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
-#include "goakt/node/kinds.h"
-#include "goakt/node/message_types.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/rest/auth/role.h"
+#include "goakt/schema/message_types.h"
 
 namespace goakt::api {
 

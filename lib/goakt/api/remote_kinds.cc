@@ -3,8 +3,8 @@
 #include "goakt/base/limits.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/actor_record.h"
+#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 
 #include <utility>

@@ -4,7 +4,6 @@
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"
 #include "goakt/daemon/exit_codes.h"
-#include "goakt/node/application.h"
 #include "goakt/node/settings_check.h"
 #include "goakt/rest/listen_address.h"
 

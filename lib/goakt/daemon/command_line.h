@@ -2,7 +2,7 @@
 
 #include "goakt/admin/settings_check.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/kinds.h"
+#include "goakt/plugin/kinds.h"
 
 #include <optional>
 #include <string>

@@ -23,10 +23,10 @@
 #include "goakt/daemon/signals.h"
 #include "goakt/daemon/stop_request.h"
 #include "goakt/daemon/token_commands.h"
-#include "goakt/node/application.h"
-#include "goakt/node/audit_log.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
+#include "goakt/observe/audit_log.h"
+#include "goakt/plugin/application.h"
 
 #include <google/protobuf/stubs/logging.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/node/adapters.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/adapters.h"
+#include "goakt/plugin/plugin.h"
 
 #include <functional>
 #include <string>

@@ -4,7 +4,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
-#include "goakt/node/application.h"
+#include "goakt/plugin/application.h"
 
 #include <set>
 #include <string>

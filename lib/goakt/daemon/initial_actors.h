@@ -4,8 +4,8 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/kinds.h"
 #include "goakt/node/node.h"
+#include "goakt/plugin/kinds.h"
 
 #include <vector>
 

@@ -1,7 +1,7 @@
 #include "goakt/daemon/registration.h"
 
 #include "goakt/daemon/plugin_loader.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <set>
 #include <string>

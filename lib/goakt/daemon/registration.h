@@ -3,8 +3,8 @@
 #include "goakt/config/settings.h"
 #include "goakt/daemon/command_line.h"
 #include "goakt/daemon/daemon.h"
-#include "goakt/node/kinds.h"
-#include "goakt/node/message_types.h"
+#include "goakt/plugin/kinds.h"
+#include "goakt/schema/message_types.h"
 
 #include <memory>
 

@@ -1,3 +1,7 @@
+# Also the folders that lie between the cluster and the node, because each target is compiled apart.
 find_package(Protobuf REQUIRED)
-goakt_component(NAME node DEPENDS base config state/sqlite state/postgres actor observe net remoting cluster discovery datacenter
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc ../plugin/*.cc ../schema/*.cc ../manage/*.cc
+     ../maintenance/*.cc)
+goakt_component(NAME node SOURCES ${sources}
+                DEPENDS base config state/sqlite state/postgres actor observe net remoting cluster discovery datacenter
                 EXTERNAL protobuf::libprotobuf)

@@ -18,9 +18,9 @@
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
-#include "goakt/node/hosting.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
+#include "goakt/plugin/hosting.h"
 
 #include <algorithm>
 #include <chrono>

@@ -10,9 +10,9 @@
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/event_log.h"
 #include "goakt/node/keep_waiting.h"
-#include "goakt/node/kinds.h"
+#include "goakt/observe/event_log.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/remoting/service.h"
 
 #include <atomic>

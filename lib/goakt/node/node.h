@@ -6,14 +6,14 @@
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/event_log.h"
-#include "goakt/node/kinds.h"
-#include "goakt/node/log_level.h"
-#include "goakt/node/message_types.h"
-#include "goakt/node/operations.h"
-#include "goakt/node/reload.h"
+#include "goakt/manage/operations.h"
+#include "goakt/observe/event_log.h"
+#include "goakt/observe/log_level.h"
 #include "goakt/observe/log_ring.h"
+#include "goakt/plugin/kinds.h"
+#include "goakt/schema/message_types.h"
 
 #include <atomic>
 #include <chrono>

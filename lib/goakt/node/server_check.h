@@ -3,7 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/adapters.h"
+#include "goakt/plugin/adapters.h"
 
 #include <vector>
 

@@ -4,7 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/kinds.h"
+#include "goakt/plugin/kinds.h"
 
 #include <functional>
 #include <memory>

@@ -1,5 +1,5 @@
 // A plugin that says when its code runs, and has a memory error on request.
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <cstdio>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "goakt/node/bench.h"
+#include "goakt/manage/bench.h"
 #include "goakt/observe/stacks.h"
 #include "tests/unit/admin/running_node.h"
 

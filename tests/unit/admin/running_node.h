@@ -4,7 +4,7 @@
 #include "goakt/admin/service.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 #include "tests/unit/admin/support.h"
 
 #include <doctest/doctest.h>

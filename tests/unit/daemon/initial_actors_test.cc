@@ -1,6 +1,6 @@
 #include "goakt/daemon/initial_actors.h"
 
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>
 

@@ -1,9 +1,9 @@
-#include "goakt/node/adapters.h"
+#include "goakt/plugin/adapters.h"
 
 #include "examples/discovery/file_provider.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
 #include "goakt/node/server_check.h"
+#include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/json.h"
-#include "goakt/node/message_json.h"
-#include "goakt/node/message_types.h"
+#include "goakt/schema/message_json.h"
+#include "goakt/schema/message_types.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/descriptor.pb.h>

@@ -1,4 +1,4 @@
-#include "goakt/node/message_json.h"
+#include "goakt/schema/message_json.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/duration.pb.h>

@@ -1,6 +1,6 @@
-#include "goakt/node/message_types.h"
+#include "goakt/schema/message_types.h"
 
-#include "goakt/node/message_json.h"
+#include "goakt/schema/message_json.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/any.pb.h>

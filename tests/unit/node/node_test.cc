@@ -2,7 +2,7 @@
 
 #include "goakt/actor/messages.h"
 #include "goakt/base/logging/log_format.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>
 

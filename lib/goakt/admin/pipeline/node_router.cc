@@ -11,8 +11,8 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/node/maintenance.h"
 #include "goakt/node/node.h"
 #include "goakt/wire/member_requests.h"
 

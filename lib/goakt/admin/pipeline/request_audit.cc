@@ -2,7 +2,7 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/base/text.h"
-#include "goakt/node/audit_log.h"
+#include "goakt/observe/audit_log.h"
 #include "goakt/rest/auth/tokens.h"
 
 #include <chrono>

@@ -2,8 +2,8 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/cluster/placement/move_plan.h"
-#include "goakt/node/operations.h"
-#include "goakt/node/refusal.h"
+#include "goakt/manage/operations.h"
+#include "goakt/manage/refusal.h"
 
 #include <optional>
 #include <string>

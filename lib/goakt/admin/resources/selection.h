@@ -2,7 +2,7 @@
 
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
-#include "goakt/node/event_log.h"
+#include "goakt/observe/event_log.h"
 
 #include <algorithm>
 #include <cstdint>

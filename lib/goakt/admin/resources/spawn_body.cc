@@ -7,7 +7,7 @@
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/text.h"
 #include "goakt/datacenter/selection.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 
 #include <memory>
 #include <optional>

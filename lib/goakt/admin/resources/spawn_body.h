@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/admin/rest.h"
-#include "goakt/node/kinds.h"
 #include "goakt/node/node.h"
+#include "goakt/plugin/kinds.h"
 
 namespace goakt::admin {
 

@@ -5,7 +5,7 @@
 #include "goakt/admin/resources/spawn_body.h"
 #include "goakt/base/address.h"
 #include "goakt/datacenter/selection.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/node/bench.h"
+#include "goakt/manage/bench.h"
 
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/rest.h"

@@ -18,7 +18,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/auth/access.h"
 

@@ -2,7 +2,7 @@
 #include "goakt/admin/resources/move_requests.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
 
 #include <utility>

@@ -11,8 +11,8 @@
 #include "goakt/admin/rest.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/node/metered_store.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/state_store.h"
 

@@ -2,8 +2,8 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/message_types.h"
 #include "goakt/node/node.h"
+#include "goakt/schema/message_types.h"
 
 #include <chrono>
 #include <optional>

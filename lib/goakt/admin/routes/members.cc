@@ -5,7 +5,7 @@
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/base/host_port.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 

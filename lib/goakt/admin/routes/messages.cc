@@ -10,7 +10,6 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/address.h"
 #include "goakt/base/text.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/message_body.h"

@@ -1,7 +1,7 @@
 #include "goakt/admin/routes/openapi.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/node/node.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 
 #include <sys/utsname.h>
 

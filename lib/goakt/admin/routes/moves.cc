@@ -4,7 +4,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>

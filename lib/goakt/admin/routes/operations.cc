@@ -4,8 +4,8 @@
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/maintenance.h"
-#include "goakt/node/move_operation.h"
+#include "goakt/maintenance/maintenance.h"
+#include "goakt/maintenance/move_operation.h"
 #include "goakt/node/node.h"
 
 #include <thread>

@@ -3,7 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
 
 #include <functional>

@@ -5,7 +5,6 @@
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/state/client.h"

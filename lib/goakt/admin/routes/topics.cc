@@ -3,7 +3,6 @@
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/message_body.h"
 

@@ -3,8 +3,8 @@
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
+#include "goakt/schema/message_json.h"
 
 namespace goakt::admin {
 

@@ -8,10 +8,10 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"
-#include "goakt/node/adapters.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/keep_waiting.h"
 #include "goakt/node/remoting.h"
+#include "goakt/plugin/adapters.h"
 
 #include <cstdint>
 #include <memory>

@@ -3,10 +3,10 @@
 #include "goakt/actor/cluster/placer.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
 #include "goakt/controlplane/control_plane.h"
-#include "goakt/node/adapters.h"
-#include "goakt/node/reload.h"
+#include "goakt/plugin/adapters.h"
 
 #include <memory>
 #include <string>

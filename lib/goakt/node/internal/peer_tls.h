@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/result.h"
+#include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/tls.h"
-#include "goakt/node/reload.h"
 
 #include <memory>
 

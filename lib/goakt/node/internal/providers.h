@@ -5,7 +5,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/controlplane/control_plane.h"
 #include "goakt/discovery/provider.h"
-#include "goakt/node/adapters.h"
+#include "goakt/plugin/adapters.h"
 
 #include <memory>
 #include <string>

@@ -3,8 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/metered_store.h"
 #include "goakt/node/remoting.h"
 
 #include <functional>

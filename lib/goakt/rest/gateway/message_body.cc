@@ -3,10 +3,10 @@
 #include "goakt/admin/resources/peer_actor.h"
 #include "goakt/base/address.h"
 #include "goakt/base/text.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
+#include "goakt/schema/message_json.h"
 
 #include <chrono>
 

@@ -3,9 +3,9 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/node/application.h"
-#include "goakt/node/maintenance.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
+#include "goakt/plugin/application.h"
 #include "goakt/state/client.h"
 
 #include <algorithm>

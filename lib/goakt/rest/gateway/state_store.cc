@@ -3,8 +3,8 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/base/text.h"
-#include "goakt/node/message_json.h"
 #include "goakt/node/node.h"
+#include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
 
 #include <utility>

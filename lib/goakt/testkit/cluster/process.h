@@ -3,7 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/kinds.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/testkit/cluster/members.h"
 #include "goakt/testkit/cluster/servers.h"
 #include "goakt/testkit/cluster/sockets.h"

@@ -5,7 +5,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/random.h"
-#include "goakt/node/plugin.h"
+#include "goakt/plugin/plugin.h"
 #include "goakt/testkit/testkit.h"
 
 #include <cstddef>

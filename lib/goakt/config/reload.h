@@ -1,0 +1,93 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/config/settings.h"
+#include "goakt/schema/message_types.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::node {
+
+// The keys whose values a reload changed, or would change.
+struct ReloadReport {
+  std::vector<std::string> changed;        // in effect
+  std::vector<std::string> needs_restart;  // without effect until the node restarts
+};
+
+// One participant's part of a reload, after everything that it needs has been read and checked.
+struct PreparedReload {
+  // Keys whose change the participant cannot apply while it runs.
+  std::vector<std::string> needs_restart = {};
+  // Applies the change; must not fail. It is not called in a dry run, nor if another participant
+  // rejects the configuration. An empty function does nothing.
+  std::function<void()> apply = {};
+};
+
+// Reads and checks what a participant takes from a new configuration, without changing anything.
+using ReloadHook = std::function<Result<PreparedReload>(const config::Settings&)>;
+
+// The effective configuration of a node, and its replacement while the node runs.
+//
+// A reload has two phases. The first one reads and checks everything: the settings, the descriptor
+// sets, and what each participant needs. Only if all of it is valid does the second one apply the
+// changes. A dry run is the first phase alone. Thread-safe; one reload runs at a time.
+class GOAKT_API Reloader {
+ public:
+  struct Options {
+    // Reads the configuration again. If empty, the settings stay and a reload reads only the files
+    // that they name.
+    std::function<Result<config::Settings>()> load_settings = {};
+    // Called before and after each reload, but not for a dry run, on the thread that reloads.
+    std::function<void()> before = {};
+    std::function<void(const config::Settings& before, const config::Settings& now,
+                       const Result<ReloadReport>& report)>
+        after = {};
+  };
+
+  Reloader(config::Settings settings, std::shared_ptr<const MessageTypes> types, Options options);
+
+  config::Settings settings() const;
+  std::shared_ptr<const MessageTypes> types() const;
+
+  // Adds the participant of that name or replaces its hook; a null hook removes it. Waits for a
+  // running reload, so a removed hook is never called again.
+  void set_hook(std::string name, ReloadHook hook);
+
+  // Errors: those of load_settings, of the descriptor sets and of the hooks. Nothing has changed
+  // then.
+  [[nodiscard]] Result<ReloadReport> reload();
+  // A dry run: the report and errors that reload() would give.
+  [[nodiscard]] Result<ReloadReport> try_reload();
+
+ private:
+  struct Plan {
+    config::Settings settings;  // keys that need a restart have their current values
+    std::shared_ptr<const MessageTypes> types;
+    std::vector<std::function<void()>> steps;
+    ReloadReport report;
+  };
+
+  [[nodiscard]] Result<Plan> prepare(const config::Settings& before) GOAKT_REQUIRES(reload_mutex_);
+  [[nodiscard]] Result<ReloadReport> apply(const config::Settings& before)
+      GOAKT_REQUIRES(reload_mutex_);
+
+  const Options options_;
+  Mutex reload_mutex_;  // held for a whole reload
+  std::vector<std::pair<std::string, ReloadHook>> hooks_ GOAKT_GUARDED_BY(reload_mutex_);
+  mutable Mutex mutex_;
+  config::Settings settings_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<const MessageTypes> types_ GOAKT_GUARDED_BY(mutex_);
+};
+
+// The message types of the descriptor sets in plugins.proto-dir. The default folder may be missing,
+// a configured one must exist. Error: invalid_argument.
+[[nodiscard]] Result<std::shared_ptr<const MessageTypes>> load_message_types(
+    const config::Settings& settings);
+
+}  // namespace goakt::node

@@ -1,0 +1,419 @@
+#include "goakt/maintenance/drainer.h"
+
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/formats/json.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/actor_mover.h"
+#include "goakt/cluster/placement/io/grain_placer.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/maintenance/internal/waiting_tells.h"
+#include "goakt/node/node.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace goakt::node {
+
+using cluster::NodeState;
+
+namespace {
+
+// A drain that is faster than the store would fill its queues, so that the claims of the next
+// activations time out.
+bool is_store_behind(ActorSystem& system) {
+  constexpr std::size_t kMaxReleasing = 128;
+  const auto placer = RemoteAccess(system).ports().grains;
+  return placer && static_cast<const cluster::GrainPlacer&>(*placer).releasing() > kMaxReleasing;
+}
+
+// Grains need no plan: their next message activates them on another node. One that does not end
+// must not keep the actors from moving.
+void deactivate_grains(Operation& operation, ActorSystem& system, const MoveLimits& limits) {
+  // For post_stop and the last commit.
+  constexpr std::chrono::seconds kStopTimeout{10};
+  const GrainAccess grains(system);
+  auto& clock = SystemClock::instance();
+  const TimePoint deadline = clock.now() + limits.deadline;
+  operation.set_phase("deactivating-grains");
+  TimePoint last_progress;
+  for (std::size_t fewest = SIZE_MAX; !operation.is_cancelled();) {
+    const std::size_t active = grains.count();
+    const TimePoint now = clock.now();
+    if (active < fewest) {
+      fewest = active;
+      last_progress = now;
+    }
+    if (active == 0 || now >= std::min(deadline, last_progress + limits.grace + kStopTimeout))
+      return;
+    if (!is_store_behind(system)) grains.evacuate_some(limits.grace);
+    clock.sleep_for(std::chrono::milliseconds(5));
+  }
+}
+
+// Completes the result of the moves. The node has had `before` grains.
+void report_grains(Operation& operation, const GrainAccess& grains, std::size_t before) {
+  Json result = Json::parse(operation.status().result).value_or(Json::object());
+  operation.set_result(result.set("grains", before - std::min(before, grains.count())).dump());
+  if (operation.is_cancelled()) return;
+  for (const GrainKindMetric& kind : grains.metrics())
+    if (kind.active != 0)
+      operation.item_failed(
+          {kind.kind, "grain", problem_of(ErrorCode::request_timeout),
+           "grains of this kind that are still active: " + std::to_string(kind.active)});
+}
+
+// Returns the number of tells that still depend on the node, which is also in the result.
+std::uint64_t deliver_tells(Operation& operation, Node& node, TimePoint deadline) {
+  std::uint64_t reported = 0;
+  const auto report = [&](std::uint64_t waiting) {
+    if (std::exchange(reported, waiting) == waiting) return;
+    Json result = Json::parse(operation.status().result).value_or(Json::object());
+    operation.set_result(result.set("waitingTells", waiting).dump());
+  };
+  operation.set_phase("delivering-tells");
+  const std::uint64_t left = await_waiting_tells(node, [&](std::uint64_t waiting) {
+    report(waiting);
+    return !operation.is_cancelled() && SystemClock::instance().now() < deadline;
+  });
+  report(left);
+  operation.set_phase("");
+  return left;
+}
+
+}  // namespace
+
+Drainer::Drainer(Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules,
+                 Logger log, std::function<void()> on_leave)
+    : node_(node),
+      placement_(placement),
+      rules_(rules),
+      log_(std::move(log)),
+      on_leave_(std::move(on_leave)) {}
+
+OrRefusal<> Drainer::check_idle() const {
+  MutexLock lock(mutex_);
+  return check_idle_locked();
+}
+
+OrRefusal<> Drainer::check_idle_locked() const {
+  if (has_decided_to_leave_ || is_shutting_down_)
+    return refuse(Problem::wrong_state, node_.id() + " is leaving the cluster");
+  if (operation_ && !operation_->has_finished())
+    return refuse(Problem::drain_in_progress,
+                  node_.id() + " is being drained by " + operation_->id(),
+                  "wait for the operation, or end it: goaktctl node drain-cancel " + node_.id());
+  return {};
+}
+
+void Drainer::set_state(NodeState state, const Cause& cause) {
+  if (placement_.states()->own().state == state) return;
+  const WallTime now = SystemClock::instance().wall();
+  placement_.states()->change_own([&](cluster::MemberStatus& status) {
+    if (status.state == NodeState::active || !cause.reason.empty()) {
+      status.reason = cause.reason;
+      status.by = cause.by;
+      status.since = now.time_since_epoch().count();
+    }
+    status.state = state;
+  });
+  node_.attributes_changed();
+  const std::string word(to_string(state));
+  node_.events().add({0, now, "node.state", node_.id(), word});
+  log_.info("node state changed", {{"state", word}, {"by", cause.by}, {"reason", cause.reason}});
+}
+
+OrRefusal<> Drainer::cordon(const Cause& cause) {
+  {
+    MutexLock lock(mutex_);
+    if (auto idle = check_idle_locked(); !idle) return idle;
+    if (placement_.accepts_actors()) set_state(NodeState::cordoned, cause);
+  }
+  placement_.announce();
+  return {};
+}
+
+OrRefusal<> Drainer::uncordon(const Cause& cause) {
+  {
+    MutexLock lock(mutex_);
+    if (auto idle = check_idle_locked(); !idle) return idle;
+    set_state(NodeState::active, cause);
+  }
+  placement_.announce();
+  return {};
+}
+
+std::size_t Drainer::count_active_others() const {
+  return static_cast<std::size_t>(
+      std::ranges::count(placement_.others(), NodeState::active, &cluster::MemberStatus::state));
+}
+
+OrRefusal<> Drainer::check_survivors() const {
+  const std::size_t active = count_active_others();
+  const std::size_t quorum = node_.cluster()->quorum();
+  if (active >= quorum) return {};
+  return refuse(Problem::no_eligible_node,
+                active == 0 ? "no other member is active"
+                            : "the number of active members would be " + std::to_string(active) +
+                                  "; cluster.minimum-peers-quorum is " + std::to_string(quorum),
+                "add or uncordon a member first, or use goaktctl drain --force");
+}
+
+std::vector<cluster::PlacedActor> Drainer::local_actors() const {
+  const bool relocates = node_.settings().flag("system.relocation");
+  const std::string id = node_.id();
+  std::vector<cluster::PlacedActor> actors;
+  for (const Pid& actor : node_.system().actors()) {
+    // Children stop with their parent, which creates them again.
+    if (const Pid parent = actor.parent(); !parent || !parent.is_system()) continue;
+    const std::string kind = actor.kind();
+    actors.push_back({.name = std::string(actor.name()),
+                      .kind = kind,
+                      .node = id,
+                      .role = RemoteAccess::role_of(actor),
+                      .is_relocatable = relocates && actor.is_relocatable() &&
+                                        node_.kinds().find(kind) != nullptr,
+                      .is_singleton = actor.is_singleton()});
+  }
+  std::ranges::sort(actors, {}, &cluster::PlacedActor::name);
+  return actors;
+}
+
+std::size_t Drainer::count_movable_actors() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(local_actors(), [](const cluster::PlacedActor& actor) {
+        return actor.is_relocatable && !actor.is_singleton;
+      }));
+}
+
+cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& actors,
+                                    const DrainRequest& request) const {
+  if (actors.empty()) return {};
+  return cluster::plan_evacuation(actors, placement_.survey(), *rules_.cached(),
+                                  {.to = request.to,
+                                   .moves_pinned = request.is_forced,
+                                   .moves_singletons = request.leaves,
+                                   .may_break_rules = request.leaves && request.is_forced});
+}
+
+OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
+  if (auto idle = check_idle(); !idle) return tl::unexpected(idle.error());
+  if (!request.moves_actors) return cluster::MovePlan();
+  if (request.is_forced) return plan_for(local_actors(), request);
+  if (auto enough = check_survivors(); !enough) return tl::unexpected(enough.error());
+  GOAKT_CHECK(rules_.read());
+  cluster::MovePlan plan = plan_for(local_actors(), request);
+  for (const cluster::PlannedMove& actor : plan.blocked)
+    if (actor.problem == Problem::kind_not_registered)
+      return refuse(
+          actor.problem, actor.name + " cannot move: " + actor.reason,
+          "start a member that has the kind, or move the other actors: goaktctl drain --force");
+  return plan;
+}
+
+OrRefusal<OperationPtr> Drainer::start(DrainRequest request) {
+  MutexLock lock(mutex_);
+  if (auto idle = check_idle_locked(); !idle) return tl::unexpected(idle.error());
+  GOAKT_TRY(OperationPtr operation, start_locked(std::move(request)));
+  return operation;
+}
+
+Result<OperationPtr> Drainer::start_locked(DrainRequest request) {
+  const OperationRequest description{
+      request.moves_actors ? "node.drain" : "node.leave", node_.id(), request.cause.by,
+      request.cause.request_id,
+      std::chrono::ceil<std::chrono::milliseconds>(request.limits.deadline)};
+  const auto work = [this, request = std::move(request)](Operation& operation) {
+    return run(operation, request);
+  };
+  GOAKT_TRY(operation_, node_.operations().start(description, work));
+  return operation_;
+}
+
+Status Drainer::drain(Operation& operation, const DrainRequest& request) {
+  // Actors that were accepted before the cordon belong to the plan.
+  auto& clock = SystemClock::instance();
+  const TimePoint began = clock.now();
+  while (placement_.is_starting_actors() && !operation.is_cancelled() &&
+         clock.now() - began < request.limits.grace)
+    clock.sleep_for(std::chrono::milliseconds(5));
+  const GrainAccess grains(node_.system());
+  const std::size_t active_grains = grains.count();
+  MoveLimits limits = request.limits;
+  if (active_grains != 0) {
+    deactivate_grains(operation, node_.system(), limits);
+    limits.deadline -= clock.now() - began;
+  }
+  const auto make_plan = [&](const cluster::MoveProgress& progress) {
+    return plan_for(progress.remaining(local_actors()), request);
+  };
+  const auto has_left = [this](const std::string& name) {
+    return !RemoteAccess(node_.system()).find({}, name);
+  };
+  std::uint64_t tells = 0;
+  const auto finish = [&]() -> Status {
+    tells = deliver_tells(operation, node_, time_after(began, request.limits.deadline));
+    if (tells == 0) return {};
+    return unexpected(
+        Error(ErrorCode::request_timeout, "the actors have moved, but " + std::to_string(tells) +
+                                              " tells would be lost if the node stopped now")
+            .with_hint("drain the node again; goaktctl cluster check names full mailboxes"));
+  };
+  Status ended =
+      run_moves(operation, placement_,
+                {.plan = make_plan, .limits = limits, .has_left = has_left, .finish = finish});
+  if (active_grains != 0) report_grains(operation, grains, active_grains);
+  const OperationStatus status = operation.status();
+  for (const OperationFailure& failure : status.failures)
+    log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
+  if (tells != 0) {
+    log_.warn("the drain has ended before all tells were delivered",
+              {{"moved", status.done}, {"tells", tells}});
+  } else if (ended && status.failed == 0 && !operation.is_cancelled()) {
+    log_.info("drain finished", {{"moved", status.done}, {"skipped", status.skipped}});
+  } else {
+    const char* const why =
+        operation.is_cancelled() ? "it has timed out or was cancelled" : "moves have failed";
+    warn_of_remaining_actors(status, ended ? why : ended.error().message());
+  }
+  return ended;
+}
+
+void Drainer::warn_of_remaining_actors(const OperationStatus& status,
+                                       const std::string& reason) const {
+  log_.warn("the drain has ended before all actors have moved",
+            {{"moved", status.done}, {"remaining", count_movable_actors()}, {"reason", reason}});
+}
+
+Status Drainer::run(Operation& operation, const DrainRequest& request) {
+  const auto enter = [&](NodeState state) {
+    set_state(state, request.cause);
+    placement_.announce();
+  };
+  Status ended;
+  if (request.moves_actors) {
+    const NodeState before = placement_.states()->own().state;
+    enter(NodeState::draining);
+    // Of two members that begin at the same time, at least one now knows of the other.
+    if (const auto enough = check_survivors(); !enough && !request.is_forced) {
+      enter(before);
+      return fail(ErrorCode::cluster_quorum, enough.error().detail);
+    }
+    ended = drain(operation, request);
+  }
+
+  const bool is_complete = ended && operation.status().failed == 0;
+  const bool leaves = request.leaves && (is_complete || request.is_forced);
+  if (!(is_complete || leaves) || !operation.commit()) {
+    enter(request.keeps_cordoned ? NodeState::cordoned : NodeState::active);
+  } else if (!leaves) {
+    enter(NodeState::drained);
+  } else {
+    enter(NodeState::leaving);
+    MutexLock lock(mutex_);
+    has_decided_to_leave_ = true;
+    if (on_leave_ && !is_shutting_down_) on_leave_();
+  }
+  return ended;
+}
+
+bool Drainer::has_decided_to_leave() const {
+  MutexLock lock(mutex_);
+  return has_decided_to_leave_;
+}
+
+void Drainer::drain_for_shutdown(const Cause& cause) {
+  const config::Settings settings = node_.settings();
+  if (!settings.flag("shutdown.drain") || !node_.system().is_running() ||
+      node_.cluster()->size() == 1)
+    return;
+  if (node_.is_paused() || !node_.cluster()->has_quorum() || count_active_others() == 0) {
+    if (node_.system().num_actors() != 0)
+      log_.warn("the node stops without a drain, because no member can take its actors now",
+                {{"remaining", count_movable_actors()}});
+    return;
+  }
+  const MoveLimits limits{.grace = settings.duration("shutdown.actor-grace"),
+                          .deadline = settings.duration("shutdown.drain-timeout")};
+  const bool has_succeeded = run_forced_drain(cause, limits);
+  // If all other members stop too, there was no place for the actors.
+  is_drain_incomplete_ =
+      !has_succeeded && count_active_others() != 0 && count_movable_actors() != 0;
+}
+
+bool Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
+  MutexLock lock(mutex_);
+  if (is_hurried_) return false;
+  const auto operation =
+      start_locked({.cause = cause, .limits = limits, .leaves = true, .is_forced = true});
+  lock.unlock();
+  if (!operation) {
+    log_.log(LogLevel::warn, "the node stops without a drain", operation.error());
+    return false;
+  }
+  (*operation)->wait(limits.deadline);
+  node_.operations().abort(**operation);
+  const OperationStatus status = (*operation)->status();
+  if (!status.started) warn_of_remaining_actors(status, "it has timed out before it began");
+  return status.state == OperationState::succeeded;
+}
+
+void Drainer::shut_down() {
+  MutexLock lock(mutex_);
+  if (std::exchange(is_shutting_down_, true)) return;
+  shutdown_began_ = SystemClock::instance().now();
+  const OperationPtr replaced = has_decided_to_leave_ ? nullptr : operation_;
+  lock.unlock();
+  if (replaced) node_.operations().abort(*replaced);
+
+  const Cause cause{.by = "shutdown"};
+  const bool was_requested = has_decided_to_leave();
+  const GrainAccess grains(node_.system());
+  const bool had_grains = grains.count() != 0;
+  if (!was_requested) drain_for_shutdown(cause);
+  // Other members send to the former grains of this node until it has forwarded a message of
+  // theirs.
+  const bool has_drained_grains = had_grains && grains.count() == 0;
+  set_state(NodeState::leaving, cause);
+  placement_.announce();
+
+  // Clients need time to finish their requests, and to fetch the result of the operation.
+  const Duration linger = node_.settings().duration("shutdown.linger");
+  lock.lock();
+  if (was_requested || has_drained_grains || placement_.is_forwarding())
+    hurried_.wait_for(lock, linger, [this]() GOAKT_REQUIRES(mutex_) { return is_hurried_; });
+}
+
+void Drainer::finish_forwarding(cluster::ActorMover& mover) {
+  const bool is_quiet = mover.close(cluster::kForwardingTimeout);
+  const Duration timeout = node_.settings().duration("shutdown.drain-timeout");
+  const std::uint64_t tells = await_waiting_tells(node_, [&](std::uint64_t) {
+    const bool is_running = node_.system().is_running();
+    MutexLock lock(mutex_);
+    return is_running && !is_hurried_ && SystemClock::instance().now() - shutdown_began_ < timeout;
+  });
+  if (tells != 0) {
+    log_.warn("the node stops before all tells were delivered; they may be lost",
+              {{"tells", tells}});
+    if (node_.cluster()->size() != 1) is_drain_incomplete_ = true;
+  } else if (!is_quiet && !mover.close(2 * cluster::kForwardingQuietPeriod)) {
+    log_.warn("this node still forwards messages to actors that have moved; some may be lost");
+  }
+  MutexLock lock(mutex_);
+  is_hurried_ = true;  // nothing is left to skip
+}
+
+bool Drainer::hurry() {
+  MutexLock lock(mutex_);
+  if (std::exchange(is_hurried_, true)) return false;
+  if (operation_) node_.operations().cancel(*operation_);
+  hurried_.notify_all();
+  return true;
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/maintenance/drainer.h"
+#include "goakt/maintenance/rebalancer.h"
+
+#include <functional>
+#include <memory>
+#include <thread>
+
+namespace goakt::node {
+
+// The parts with which operators take a member out of service and decide where actors run. A thread
+// of its own keeps states and rules current. Thread-safe, except for shut_down().
+class GOAKT_API Maintenance {
+ public:
+  // Reads the rules and the states of the members. `placement` must be open; it and the node must
+  // outlive this object. For `on_leave`, see Drainer.
+  Maintenance(Node& node, cluster::PlacementService& placement,
+              std::shared_ptr<cluster::SharedRules> rules, Logger log,
+              std::function<void()> on_leave);
+  ~Maintenance();
+  Maintenance(const Maintenance&) = delete;
+  Maintenance& operator=(const Maintenance&) = delete;
+
+  cluster::PlacementService& placement() { return placement_; }
+
+  const std::shared_ptr<cluster::SharedRules>& rules() { return rules_; }
+
+  Drainer& drainer() { return drainer_; }
+
+  Rebalancer& rebalancer() { return rebalancer_; }
+
+  // Blocks until the other members know the weight, for a second at most.
+  void set_weight(int weight);
+  // Drains the node (Drainer::shut_down), and ends all other work. Blocks.
+  void shut_down();
+
+ private:
+  void run();
+  void close();
+
+  cluster::PlacementService& placement_;
+  const std::shared_ptr<cluster::SharedRules> rules_;
+  Drainer drainer_;
+  Rebalancer rebalancer_;
+
+  Mutex mutex_;
+  CondVar closed_;
+  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::thread thread_;
+};
+
+}  // namespace goakt::node

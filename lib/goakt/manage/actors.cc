@@ -1,0 +1,215 @@
+#include "goakt/actor/remote/prepared_spawn.h"
+#include "goakt/base/address.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
+#include "goakt/base/type_names.h"
+#include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/store/cluster_name.h"
+#include "goakt/datacenter/datacenters.h"
+#include "goakt/node/cluster_services.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/plugin/hosting.h"
+#include "goakt/remoting/actor_calls.h"
+#include "goakt/remoting/client.h"
+#include "goakt/wire/member_requests.h"
+
+#include <thread>
+
+// The part of Node that spawns, finds and stops actors for operators.
+
+namespace goakt::node {
+
+namespace {
+
+// For a question to another node about one of its actors.
+constexpr std::chrono::seconds kPeerTimeout{5};
+// How long a spawn waits for the name of an actor that has just stopped.
+constexpr std::chrono::milliseconds kNameReleaseTimeout{1'000};
+
+// Returns true if another node has not responded, instead of responding with an error.
+bool is_no_response(const Error& error) {
+  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::connection_lost) ||
+         error.is(ErrorCode::request_timeout);
+}
+
+Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
+  const Kind* const kind = kinds.find(request.kind);
+  if (kind == nullptr || !kind->grain) return {};
+  return unexpected(Error(ErrorCode::invalid_argument,
+                          "\"" + kind->name + "\" is a kind of grain, which cannot be spawned")
+                        .with_hint("its first message activates a grain: goaktctl grain ask " +
+                                   kind->name + "/" + request.name));
+}
+
+// Returns true if only this node can run the actor.
+bool is_bound_here(const SpawnRequest& request) {
+  if (request.options.singleton || !request.datacenter.empty()) return false;
+  return !request.parent.empty() || (request.placement == Placement::local &&
+                                     request.node.empty() && request.options.role.empty());
+}
+
+SpawnOnOptions choice_of(const SpawnRequest& request) {
+  return {.placement = request.placement,
+          .node = request.node,
+          .actor = request.options,
+          .datacenter = request.datacenter};
+}
+
+// Returns true if an existing actor decides the result of a spawn that has failed with that error.
+bool may_exist(const SpawnRequest& request, const Error& error) {
+  return error.is(ErrorCode::actor_already_exists) ||
+         (request.if_absent && error.is(ErrorCode::no_eligible_node));
+}
+
+}  // namespace
+
+Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
+  GOAKT_CHECK(check_is_no_grain(*kinds_, request));
+  GOAKT_CHECK(names::check_user_actor(request.name));
+  if (services_->has_names() && request.parent.empty())
+    GOAKT_CHECK(cluster::check_cluster_name(request.name));
+  if (is_bound_here(request)) GOAKT_CHECK(find_kind(*kinds_, request.kind));
+  Status has_place =
+      is_bound_here(request) ? Status() : services_->placer()->check(choice_of(request));
+  if (!has_place && !may_exist(request, has_place.error()))
+    return unexpected(std::move(has_place).error());
+  if (!request.parent.empty()) GOAKT_CHECK(find(request.parent));
+  auto existing = find_existing(request);
+  if (existing) {
+    existing = accept_existing(request, *existing);
+    if (existing) return std::optional<Pid>(*existing);
+    if (!existing.error().is(ErrorCode::actor_not_found))
+      return unexpected(existing.error().clone());
+  }
+  GOAKT_CHECK(std::move(has_place));
+  if (existing.error().is(ErrorCode::actor_not_found)) return std::optional<Pid>();
+  return unexpected(existing.error().clone());
+}
+
+Result<Pid> Node::spawn_here(const SpawnRequest& request) {
+  GOAKT_TRY(PreparedSpawn spawn, prepare_actor(*kinds_, request.kind, request.options));
+  auto& [recipe, options] = spawn;
+  if (request.parent.empty())
+    return system_->spawn_recipe(request.name, std::move(recipe), std::move(options));
+  GOAKT_TRY(const Pid parent, find(request.parent));
+  if (auto child = parent.child(request.name); child && child->is_running())
+    return unexpected(errors::actor_already_exists(request.name));
+  return internal::spawn_child(parent, request.name, std::move(recipe), std::move(options));
+}
+
+Result<Pid> Node::spawn(const SpawnRequest& request) {
+  GOAKT_CHECK(check_is_no_grain(*kinds_, request));
+  // An actor releases its name in the cluster shortly after it has stopped.
+  const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
+  for (;; std::this_thread::sleep_for(kNameReleaseTimeout / 100)) {
+    auto pid = is_bound_here(request)
+                   ? spawn_here(request)
+                   : system_->spawn_on(request.name, request.kind, choice_of(request));
+    // Another member may have the kind. If this one does not either, it says which one is similar.
+    if (!pid && pid.error().is(ErrorCode::type_not_registered))
+      GOAKT_CHECK(find_kind(*kinds_, request.kind));
+    // Checked after the attempt, because another request may spawn the same name at the same time.
+    if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
+    auto existing = find_existing(request);
+    if (!existing && !existing.error().is(ErrorCode::actor_not_found)) return pid;
+    if (existing) existing = accept_existing(request, *existing);
+    if (existing || !existing.error().is(ErrorCode::actor_not_found)) return existing;
+    if (!services_->has_names() || !pid.error().is(ErrorCode::actor_already_exists) ||
+        SystemClock::instance().now() >= deadline)
+      return pid;
+  }
+}
+
+Result<Pid> Node::find_existing(const SpawnRequest& request) {
+  if (datacenters_ && !request.datacenter.empty()) {
+    auto places = datacenters_->choose(request.datacenter, request.name);
+    // A datacenter that is drained keeps its actors.
+    if (!places && places.error().is(ErrorCode::no_eligible_node) &&
+        !request.datacenter.name.empty())
+      return system_->actor_of(request.name + "@" + request.datacenter.name);
+    if (!places) return unexpected(std::move(places).error());
+    return system_->actor_of(request.name + "@" + places->front().id);
+  }
+  auto here = find(request.full_name());
+  if (here || !services_->has_names() || !request.parent.empty() ||
+      !here.error().is(ErrorCode::actor_not_found))
+    return here;
+  return services_->resolve(request.name, ask_timeout_);
+}
+
+Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existing) const {
+  std::string kind = existing.kind();
+  bool is_singleton = existing.is_singleton();
+  std::string text = "the actor " + request.full_name() + " exists";
+  if (!existing.is_local()) {
+    GOAKT_TRY(const Address address, Address::parse(existing.path()));
+    const auto ask = [&](auto query) {
+      return remoting_->client().call(wire::node_of(address), std::move(query), kPeerTimeout).get();
+    };
+    text += " on " + member_id(address.host_port());
+    auto known = ask(remoting::GetKind{request.name});
+    if (!known && is_no_response(known.error()))
+      return unexpected(
+          Error(ErrorCode::unreachable,
+                text + ", which does not respond: " + known.error().message())
+              .with_hint("try again: if that node has failed, the name becomes free 10 s after its "
+                         "last contact with the store of names"));
+    if (!known && !ask(wire::HasActor{request.name}).value_or(true))
+      return unexpected(errors::actor_not_found(request.name));
+    kind = std::move(known).value_or("");  // not known while the actor starts
+    is_singleton =
+        request.options.singleton &&
+        ask(remoting::IsInState{request.name, remoting::RemoteState::singleton}).value_or(false);
+  }
+  const bool is_same_kind = names::is_same_type(kind, request.kind);
+  if (is_same_kind && (request.options.singleton ? is_singleton : request.if_absent))
+    return existing;
+  return fail(ErrorCode::actor_already_exists,
+              is_same_kind || kind.empty() ? text : text + " and is of kind " + kind);
+}
+
+Result<Pid> Node::find(std::string_view name, NameMatch match) {
+  auto pid = find_actor(*system_, name, match);
+  if (pid || !pid.error().is(ErrorCode::actor_not_found) || !pid.error().hint().empty()) return pid;
+  return unexpected(std::move(pid).error().with_hint("names are case sensitive: goaktctl ls " +
+                                                     std::string(name.substr(0, 3))));
+}
+
+Result<std::optional<std::string>> Node::find_other_node(std::string_view actor) {
+  if (!services_->has_names() || names::is_reserved(actor) || find(actor)) return std::nullopt;
+  if (!system_->is_running()) return fail(ErrorCode::actor_system_not_started);
+  auto found = services_->resolve(actor, ask_timeout_);
+  if (!found && found.error().is(ErrorCode::actor_not_found)) return std::nullopt;
+  if (!found)
+    return unexpected(std::move(found).error().while_doing("finding the node of the actor"));
+  const Pid pid = *std::move(found);
+  if (pid.is_local()) return std::nullopt;
+  GOAKT_TRY(const Address address, Address::parse(pid.path()));
+  return std::string(address.host_port());
+}
+
+Result<Pid> Node::find_on_any_node(std::string_view name) {
+  auto here = find(name);
+  if (here || !here.error().is(ErrorCode::actor_not_found)) return here;
+  const std::string_view top = name.substr(0, name.find('/'));
+  GOAKT_TRY(const auto other, find_other_node(top));
+  if (name == top && (other || datacenters_)) return system_->actor_of(name);
+  if (!other) return find(name);  // it may have arrived meanwhile
+  // The names of children are known to their own node only.
+  const HostPort address = parse_host_port(*other).value_or(HostPort());
+  const auto child =
+      remoting_->client().call(address, wire::FindActor{std::string(name)}, kPeerTimeout).get();
+  if (child) return remoting_->client().pid_of(*child);
+  if (child.error().is(ErrorCode::address_not_found)) return here;
+  return unexpected(child.error().clone());
+}
+
+Status Node::kill(std::string_view name) {
+  GOAKT_TRY(const Pid pid, find(name));
+  if (pid.is_system()) return fail(ErrorCode::shutdown_forbidden);
+  return pid.stop_blocking();
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,152 @@
+#pragma once
+
+#include "goakt/actor/extension.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/config/settings.h"
+#include "goakt/observe/metrics.h"
+#include "goakt/plugin/adapters.h"
+#include "goakt/wire/payload_type.h"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <typeinfo>
+#include <utility>
+#include <vector>
+
+namespace goakt {
+
+namespace wire {
+class Serializers;
+}
+
+// A class of actors that operators and other nodes can spawn by name, or a class of grains.
+struct Kind {
+  std::string name;  // as in `goaktctl spawn --kind`, for example "bank.office"
+  std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
+  std::vector<const MessageType*> accepts;  // the handled message types; empty: any type
+  SpawnOptions defaults;                    // for options that a spawn request does not set
+  // Prepares the construction of one actor. Plugin::actor sets it.
+  std::function<internal::ActorRecipe(const SpawnOptions&)> make;
+  const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
+  std::optional<internal::DurableKind> durable = {};  // set if the class derives from Durable
+  std::optional<internal::GrainRecipe> grain = {};    // set if messages activate its actors
+};
+
+// A class of dependencies that can be created from its marshalled form, for spawn requests of
+// operators and other nodes.
+struct DependencyType {
+  std::string name;                                   // Dependency::type_name()
+  std::string from;                                   // as in Kind
+  std::function<std::shared_ptr<Dependency>()> make;  // creates one without data
+};
+
+// When a node calls a hook; see Plugin::on_start and the functions after it.
+enum class HookTime : std::uint8_t { start, reload, before_drain, after_actors };
+
+// A function of a plugin that the node calls.
+struct Hook {
+  std::string from;                         // as in Kind
+  HookTime time;                            // when it is called
+  std::function<Status(ActorSystem&)> run;  // may block and throw
+};
+
+// See Plugin::readiness_check.
+struct ReadinessCheck {
+  std::string name;                         // as /readyz shows it
+  std::function<Status(ActorSystem&)> run;  // may block and throw
+};
+
+// See Plugin::extension.
+struct ExtensionFactory {
+  std::string from;                                          // as in Kind
+  std::function<Result<std::shared_ptr<Extension>>()> make;  // may block and throw
+};
+
+// The settings of a plugin, without the type of their struct; see Plugin::settings.
+struct SettingsSection {
+  std::string name;                   // of the table in configuration files
+  std::vector<std::string> required;  // the keys that must not be empty
+  // Reads and checks the values. Returns the function that puts them into effect.
+  std::function<Result<std::function<void()>>(const config::Settings&)> read;
+};
+
+// What plugins and programs have registered with a node: kinds, dependency types, serializers,
+// settings, extensions, hooks, metrics and adapters. Fill it before the node starts; after that,
+// all threads may read it.
+class GOAKT_API Kinds {
+ public:
+  // Without adapters.
+  Kinds() : Kinds(Adapters()) {}
+
+  // A member of a cluster needs at least one discovery provider.
+  explicit Kinds(Adapters adapters);
+
+  // Registers a kind. Error: invalid_argument if the name is already registered or is not valid.
+  [[nodiscard]] Status add(Kind kind);
+  // Registers a dependency type. Error: invalid_argument if the name is already registered.
+  [[nodiscard]] Status add_dependency(DependencyType type);
+  // Returns all registered dependency types, ordered by name.
+  std::vector<const DependencyType*> dependencies() const;
+  // Creates a dependency from its marshalled form. Errors: dependency_type_not_registered,
+  // instance_not_dependency, and those of Dependency::unmarshal.
+  [[nodiscard]] Result<std::shared_ptr<Dependency>> make_dependency(std::string_view type,
+                                                                    std::string_view bytes) const;
+  // Null if no kind of that name is registered.
+  const Kind* find(std::string_view name) const;
+  // Returns all registered kinds, ordered by name.
+  std::vector<const Kind*> all() const;
+  // Returns the names of all registered kinds in ascending order.
+  std::vector<std::string> names() const;
+
+  // Registers a type that is not a protobuf message. Error: invalid_argument if its name is empty,
+  // or if the name or the type is already registered.
+  [[nodiscard]] Status add_message(const wire::PayloadType& type);
+
+  // Returns what encodes and decodes the messages of other nodes.
+  std::shared_ptr<const wire::Serializers> serializers() const { return serializers_; }
+
+  // Registers settings, whose names begin with that of the section. Error: invalid_argument if a
+  // name is not valid or is already in use, or if a default is not valid.
+  [[nodiscard]] Status add_settings(SettingsSection section, std::span<const config::Key> keys);
+
+  // Returns the keys of the node and those of add_settings().
+  const config::KeyTable& keys() const { return keys_; }
+
+  // Returns the sections in the order of their registration.
+  const std::vector<SettingsSection>& sections() const { return sections_; }
+
+  // Registers a metric. Error: invalid_argument if it is not valid or its name is already in use.
+  [[nodiscard]] Status add_metric(const goakt::metrics::Metric& metric);
+
+  // Returns the metrics in the order of their registration.
+  const std::vector<goakt::metrics::Metric>& metrics() const { return metrics_; }
+
+  std::vector<ExtensionFactory> extensions = {};      // in the order of their registration
+  std::vector<Hook> hooks = {};                       // the same
+  std::vector<ReadinessCheck> readiness_checks = {};  // the same
+
+  // Registers a discovery provider. Error: invalid_argument if the name is already registered.
+  [[nodiscard]] Status add_discovery_provider(const std::string& name, discovery::Factory factory);
+
+  // Returns the factories of the constructor and those of add_discovery_provider().
+  const Adapters& adapters() const { return adapters_; }
+
+ private:
+  std::map<std::string, Kind, std::less<>> by_name_;
+  std::map<std::string, DependencyType, std::less<>> dependencies_;
+  std::shared_ptr<const wire::Serializers> serializers_;
+  config::KeyTable keys_;
+  std::vector<SettingsSection> sections_;
+  std::vector<goakt::metrics::Metric> metrics_;
+  std::vector<wire::PayloadType> messages_;
+  Adapters adapters_;
+};
+
+}  // namespace goakt

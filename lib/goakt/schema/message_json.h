@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
+#include "goakt/schema/message_types.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace goakt {
+struct Kind;
+}
+
+// Conversion of messages from and to protobuf's JSON mapping, for both HTTP ports. Time and memory
+// are linear in the input.
+namespace goakt::node {
+
+// Creates a message of the type from JSON. A type without a C++ class in this process, known from a
+// descriptor set, is sent as bytes. `receiver` is the kind of the actor that will get the message,
+// if it is known. Errors: unhandled, before any parsing, if that kind has no handler for the type;
+// invalid_message with the path of the mistake, or if the type is unknown.
+[[nodiscard]] GOAKT_API Result<Message> message_from_json(const MessageTypes& types,
+                                                          std::string_view type,
+                                                          std::string_view json,
+                                                          const Kind* receiver = nullptr);
+// The same for protobuf's text format.
+[[nodiscard]] GOAKT_API Result<Message> message_from_text(const MessageTypes& types,
+                                                          std::string_view type,
+                                                          std::string_view text,
+                                                          const Kind* receiver = nullptr);
+// The same for serialized bytes. The type may be unknown: the bytes are then sent as they are.
+[[nodiscard]] GOAKT_API Result<Message> message_from_bytes(std::string_view type,
+                                                           std::string_view bytes,
+                                                           const Kind* receiver = nullptr);
+
+// Whether JSON has the scalar, repeated and map fields whose values are the defaults.
+enum class Defaults : std::uint8_t { omitted, printed };
+
+// Converts a message to JSON. A message that has no JSON form, because its type or one that it
+// contains is unknown, becomes {"@type": name, "@raw": base64}; a C++ type without a wire format
+// becomes {"@type": name}.
+[[nodiscard]] GOAKT_API std::string json_from_message(const MessageTypes& types,
+                                                      const Message& message,
+                                                      Defaults defaults = Defaults::omitted);
+
+}  // namespace goakt::node
