@@ -41,7 +41,7 @@ struct Target {
     require(made.has_value());
     node = *std::move(made);
     require(node->start().has_value());
-    goakt::node::SpawnRequest spawn;
+    goakt::manage::SpawnRequest spawn;
     spawn.name = "a";
     spawn.kind = "sink";
     require(node->spawn(spawn).has_value());

@@ -91,7 +91,7 @@ class ServedNode {
                                                {}));
     node_ = required(goakt::node::Node::create(settings_, std::move(kinds)));
     require(node_->start().has_value());
-    goakt::node::SpawnRequest spawn;
+    goakt::manage::SpawnRequest spawn;
     spawn.name = "a";
     spawn.kind = "echo";
     required(node_->spawn(spawn));

@@ -21,7 +21,7 @@ set(examples ${CMAKE_CURRENT_BINARY_DIR}/examples.cc)
 add_custom_command(OUTPUT ${examples} DEPENDS ${page} ${compile_docs}
                    COMMAND Python3::Interpreter ${compile_docs} ${page} -o ${examples})
 
-unit_tests(test_unit FOLDERS base config datacenter dmap observe wire node testkit
+unit_tests(test_unit FOLDERS base config datacenter dmap observe wire schema node testkit
            SOURCES ${examples} LINK node testkit/cluster protobuf::libprotobuf)
 goakt_doctest(NAME unit.testkit.examples PROGRAM test_unit FILES ${page})
 

@@ -5,10 +5,13 @@
 
 #include <string>
 
+namespace goakt::manage {
+class Operation;
+}
+
 namespace goakt::node {
 class Node;
-class Operation;
-}  // namespace goakt::node
+}
 
 namespace goakt::admin {
 
@@ -20,7 +23,7 @@ struct BundleOptions {
 // Collects diagnostic data of the node in a tar.zst archive: the responses of its read-only routes,
 // without the contents of messages and with secrets masked, and the stacks of all threads. Reports
 // progress to the operation. Returns an empty text if the operation was cancelled.
-[[nodiscard]] Result<std::string> make_bundle(node::Operation& operation, const Router& router,
+[[nodiscard]] Result<std::string> make_bundle(manage::Operation& operation, const Router& router,
                                               node::Node& node, const BundleOptions& options = {});
 
 }  // namespace goakt::admin

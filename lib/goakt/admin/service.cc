@@ -50,10 +50,10 @@ Service::~Service() {
   node_.operations().drain();
 }
 
-Result<node::PreparedReload> Service::prepare_reload(const config::Settings& fresh) {
+Result<config::PreparedReload> Service::prepare_reload(const config::Settings& fresh) {
   if (const auto findings = check_settings(fresh, CheckPhase::reload); !findings.empty())
     return fail(ErrorCode::invalid_argument, config::to_text(findings));
-  node::PreparedReload prepared;
+  config::PreparedReload prepared;
   std::shared_ptr<net::TlsContext> certificates;
   // An open listener cannot change between HTTP and HTTPS.
   if (fresh.text("admin.tls.cert").empty() != (tls_ == nullptr)) {

@@ -19,10 +19,13 @@ namespace goakt::net {
 class TlsContext;
 }
 
+namespace goakt::config {
+struct PreparedReload;
+}
+
 namespace goakt::node {
 class Node;
-struct PreparedReload;
-}  // namespace goakt::node
+}
 
 namespace goakt::admin {
 
@@ -63,7 +66,7 @@ class Service {
  private:
   Service(const config::Settings& settings, node::Node& node);
 
-  [[nodiscard]] Result<node::PreparedReload> prepare_reload(const config::Settings& fresh);
+  [[nodiscard]] Result<config::PreparedReload> prepare_reload(const config::Settings& fresh);
   [[nodiscard]] Status serve(net::ServerSocket listener, const config::Settings& settings);
 
   node::Node& node_;

@@ -33,7 +33,7 @@ std::string_view unquoted(std::string_view text) {
 
 // The runtime's own messages have other names, so callers cannot send them.
 bool is_protobuf_name(std::string_view type) {
-  return !type.empty() && type.size() <= node::MessageTypes::kMaxName &&
+  return !type.empty() && type.size() <= schema::MessageTypes::kMaxName &&
          std::ranges::all_of(type,
                              [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_'; });
 }
@@ -114,7 +114,7 @@ std::string_view type_parameter(std::string_view content_type) {
 }  // namespace
 
 OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
-                          const Kind* receiver, const node::MessageTypes& types) {
+                          const Kind* receiver, const schema::MessageTypes& types) {
   if (request.count("content-encoding") != 0)
     return problem(Problem::unsupported_media, "compressed bodies are not supported");
   const std::string_view content_type = request.header("content-type");
@@ -142,14 +142,14 @@ OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
     return problem(Problem::invalid_message, "the type is not the name of a protobuf message");
   const std::string_view json = body.message.empty() ? "{}" : body.message;
   auto message = format == Format::protobuf
-                     ? node::message_from_bytes(body.type, body.message, receiver)
-                     : node::message_from_json(types, body.type, json, receiver);
+                     ? schema::message_from_bytes(body.type, body.message, receiver)
+                     : schema::message_from_json(types, body.type, json, receiver);
   if (!message) return problem(message.error());
   return Body{format, *std::move(message)};
 }
 
 OrProblem<httpd::Response> write_reply(const Message& reply, Format format,
-                                       const node::MessageTypes& types) {
+                                       const schema::MessageTypes& types) {
   const std::string_view type = reply.type_name();
   const auto unsendable = [type] {
     return problem(Problem::actor_error, "the message was handled, but its reply " +
@@ -163,7 +163,7 @@ OrProblem<httpd::Response> write_reply(const Message& reply, Format format,
     return response_with(std::string(kProtobufType).append("; type=").append(type),
                          *std::move(bytes));
   }
-  std::string json = node::json_from_message(types, reply, node::Defaults::printed);
+  std::string json = schema::json_from_message(types, reply, schema::Defaults::printed);
   if (format == Format::wrapped_json)
     json = std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
   json += '\n';

@@ -26,10 +26,10 @@ struct Body {
 // `type` is that of the path, or empty. `receiver` is null if this node does not know the kind.
 // Problems: unsupported_media, invalid_argument, invalid_message, unhandled_message.
 OrProblem<Body> read_body(const httpd::Request& request, std::string_view type,
-                          const Kind* receiver, const node::MessageTypes& types);
+                          const Kind* receiver, const schema::MessageTypes& types);
 
 // Problem: actor_error if the reply is no protobuf message.
 OrProblem<httpd::Response> write_reply(const Message& reply, Format format,
-                                       const node::MessageTypes& types);
+                                       const schema::MessageTypes& types);
 
 }  // namespace goakt::api

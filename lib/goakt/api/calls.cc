@@ -102,7 +102,7 @@ OrProblem<CallHeaders> read_headers(const httpd::Request& request) {
 
 // A request until its response. Once its message has been sent, the ask owns it.
 struct Calls::Call final : RemoteAskHandler {
-  Call(Exchange of_call, Target to, std::shared_ptr<const node::MessageTypes> known)
+  Call(Exchange of_call, Target to, std::shared_ptr<const schema::MessageTypes> known)
       : exchange(std::move(of_call)),
         in_flight(std::in_place, exchange.counters(), exchange.request.body.size()),
         target(std::move(to)),
@@ -137,7 +137,7 @@ struct Calls::Call final : RemoteAskHandler {
   Exchange exchange;
   std::optional<InFlight> in_flight;
   const Target target;
-  const std::shared_ptr<const node::MessageTypes> types;
+  const std::shared_ptr<const schema::MessageTypes> types;
   CallHeaders headers;
   TimePoint deadline;
   Format format = Format::wrapped_json;

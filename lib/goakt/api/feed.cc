@@ -150,9 +150,9 @@ Feed::Event Feed::describe(const state::EventRow& row) const {
   std::string json = head.dump();
   json.back() = ',';
   json.append(R"("message":)")
-      .append(node::json_from_message(
+      .append(schema::json_from_message(
           *node_.types(), Message::make<UnknownMessage>(row.event.type, row.event.bytes),
-          node::Defaults::printed))
+          schema::Defaults::printed))
       .append("}");
   return {row.position, std::move(kind), std::move(json)};
 }

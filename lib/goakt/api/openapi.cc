@@ -145,7 +145,7 @@ void add_untyped_calls(Json& paths, const std::string& receiver, const std::stri
 }
 
 // Returns nothing unless the type is a protobuf message.
-std::optional<Json> schema_of(const MessageType* type, const node::MessageTypes& types,
+std::optional<Json> schema_of(const MessageType* type, const schema::MessageTypes& types,
                               JsonSchemas& schemas) {
   const auto* const known = type != nullptr ? types.find(type->name) : nullptr;
   return known != nullptr ? std::optional(schemas.of(*known)) : std::nullopt;
@@ -155,7 +155,7 @@ std::string without_package(const MessageType& type) {
   return type.name.substr(type.name.rfind('.') + 1);
 }
 
-void add_typed_calls(Json& paths, const Kind& kind, const node::MessageTypes& types,
+void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& types,
                      JsonSchemas& schemas) {
   const auto& handlers = kind.grain->make().behaviour->entries;
   for (const Behaviour::Entry& handler : handlers) {
@@ -178,7 +178,7 @@ void add_typed_calls(Json& paths, const Kind& kind, const node::MessageTypes& ty
 
 }  // namespace
 
-Json openapi_document(const Kinds& kinds, const node::MessageTypes& types,
+Json openapi_document(const Kinds& kinds, const schema::MessageTypes& types,
                       const rest::Grant& grant) {
   Json document = json_constant(kDocument);
   document["info"].set("version", GOAKT_VERSION);

@@ -9,7 +9,7 @@ namespace goakt::api {
 
 // Returns the OpenAPI document of the API, with an operation for each message of each kind of grain
 // that `grant` allows.
-Json openapi_document(const Kinds& kinds, const node::MessageTypes& types,
+Json openapi_document(const Kinds& kinds, const schema::MessageTypes& types,
                       const rest::Grant& grant);
 
 }  // namespace goakt::api

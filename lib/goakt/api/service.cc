@@ -118,19 +118,19 @@ void Service::stop() {
   if (server_) server_->stop();
 }
 
-Result<node::PreparedReload> Service::prepare_reload(const config::Settings& fresh) {
+Result<config::PreparedReload> Service::prepare_reload(const config::Settings& fresh) {
   // The admin API reports that TLS cannot be turned on or off without a restart.
   std::shared_ptr<net::TlsContext> certificates;
   if (tls_ && !fresh.text("admin.tls.cert").empty()) {
     GOAKT_TRY(certificates, rest::open_tls(fresh));
   }
   GOAKT_TRY(auto apply_access, access_->prepare_reload(fresh));
-  return node::PreparedReload{{},
-                              [this, certificates, apply_access, trusts = trusts_loopback(fresh)] {
-                                if (certificates) tls_->replace(*certificates);
-                                apply_access();
-                                trusts_loopback_ = trusts;
-                              }};
+  return config::PreparedReload{
+      {}, [this, certificates, apply_access, trusts = trusts_loopback(fresh)] {
+        if (certificates) tls_->replace(*certificates);
+        apply_access();
+        trusts_loopback_ = trusts;
+      }};
 }
 
 httpd::Server::Admission Service::admit(const httpd::Request& head) {

@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::config {
 struct PreparedReload;
 }
 
@@ -54,7 +54,7 @@ class Service {
 
   Service(const config::Settings& settings, node::Node& node);
 
-  [[nodiscard]] Result<node::PreparedReload> prepare_reload(const config::Settings& fresh);
+  [[nodiscard]] Result<config::PreparedReload> prepare_reload(const config::Settings& fresh);
 
   // These run on the threads of the server.
   httpd::Server::Admission admit(const httpd::Request& head);

@@ -2,23 +2,23 @@
 
 #include <algorithm>
 
-namespace goakt::node {
+namespace goakt::config {
 
-Result<std::shared_ptr<const MessageTypes>> load_message_types(const config::Settings& settings) {
-  return MessageTypes::load(settings.text("plugins.proto-dir"),
-                            !settings.is_default("plugins.proto-dir"));
+Result<std::shared_ptr<const schema::MessageTypes>> load_message_types(const Settings& settings) {
+  return schema::MessageTypes::load(settings.text("plugins.proto-dir"),
+                                    !settings.is_default("plugins.proto-dir"));
 }
 
-Reloader::Reloader(config::Settings settings, std::shared_ptr<const MessageTypes> types,
+Reloader::Reloader(Settings settings, std::shared_ptr<const schema::MessageTypes> types,
                    Options options)
     : options_(std::move(options)), settings_(std::move(settings)), types_(std::move(types)) {}
 
-config::Settings Reloader::settings() const {
+Settings Reloader::settings() const {
   MutexLock lock(mutex_);
   return settings_;
 }
 
-std::shared_ptr<const MessageTypes> Reloader::types() const {
+std::shared_ptr<const schema::MessageTypes> Reloader::types() const {
   MutexLock lock(mutex_);
   return types_;
 }
@@ -31,7 +31,7 @@ void Reloader::set_hook(std::string name, ReloadHook hook) {
 
 Result<ReloadReport> Reloader::reload() {
   MutexLock lock(reload_mutex_);
-  const config::Settings before = settings();
+  const Settings before = settings();
   if (options_.before) options_.before();
   auto report = apply(before);
   if (options_.after) options_.after(before, settings(), report);
@@ -44,9 +44,8 @@ Result<ReloadReport> Reloader::try_reload() {
   return std::move(plan.report);
 }
 
-Result<Reloader::Plan> Reloader::prepare(const config::Settings& before) {
-  auto loaded =
-      options_.load_settings ? options_.load_settings() : Result<config::Settings>(before);
+Result<Reloader::Plan> Reloader::prepare(const Settings& before) {
+  auto loaded = options_.load_settings ? options_.load_settings() : Result<Settings>(before);
   if (!loaded) return unexpected(std::move(loaded).error());
   Plan plan{*std::move(loaded), {}, {}, {}};
   GOAKT_TRY(plan.types, load_message_types(plan.settings));
@@ -56,7 +55,7 @@ Result<Reloader::Plan> Reloader::prepare(const config::Settings& before) {
     fixed.insert(fixed.end(), prepared.needs_restart.begin(), prepared.needs_restart.end());
     if (prepared.apply) plan.steps.push_back(std::move(prepared.apply));
   }
-  for (const config::Key& key : before.keys()) {
+  for (const Key& key : before.keys()) {
     if (plan.settings.text(key.name) == before.text(key.name)) continue;
     if (key.reload && std::find(fixed.begin(), fixed.end(), key.name) == fixed.end()) {
       plan.report.changed.emplace_back(key.name);
@@ -68,7 +67,7 @@ Result<Reloader::Plan> Reloader::prepare(const config::Settings& before) {
   return plan;
 }
 
-Result<ReloadReport> Reloader::apply(const config::Settings& before) {
+Result<ReloadReport> Reloader::apply(const Settings& before) {
   GOAKT_TRY(Plan plan, prepare(before));
   for (const auto& step : plan.steps) step();
   MutexLock lock(mutex_);
@@ -77,4 +76,4 @@ Result<ReloadReport> Reloader::apply(const config::Settings& before) {
   return std::move(plan.report);
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::config

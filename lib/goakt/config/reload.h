@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::config {
 
 // The keys whose values a reload changed, or would change.
 struct ReloadReport {
@@ -30,7 +30,7 @@ struct PreparedReload {
 };
 
 // Reads and checks what a participant takes from a new configuration, without changing anything.
-using ReloadHook = std::function<Result<PreparedReload>(const config::Settings&)>;
+using ReloadHook = std::function<Result<PreparedReload>(const Settings&)>;
 
 // The effective configuration of a node, and its replacement while the node runs.
 //
@@ -42,18 +42,18 @@ class GOAKT_API Reloader {
   struct Options {
     // Reads the configuration again. If empty, the settings stay and a reload reads only the files
     // that they name.
-    std::function<Result<config::Settings>()> load_settings = {};
+    std::function<Result<Settings>()> load_settings = {};
     // Called before and after each reload, but not for a dry run, on the thread that reloads.
     std::function<void()> before = {};
-    std::function<void(const config::Settings& before, const config::Settings& now,
+    std::function<void(const Settings& before, const Settings& now,
                        const Result<ReloadReport>& report)>
         after = {};
   };
 
-  Reloader(config::Settings settings, std::shared_ptr<const MessageTypes> types, Options options);
+  Reloader(Settings settings, std::shared_ptr<const schema::MessageTypes> types, Options options);
 
-  config::Settings settings() const;
-  std::shared_ptr<const MessageTypes> types() const;
+  Settings settings() const;
+  std::shared_ptr<const schema::MessageTypes> types() const;
 
   // Adds the participant of that name or replaces its hook; a null hook removes it. Waits for a
   // running reload, so a removed hook is never called again.
@@ -67,27 +67,26 @@ class GOAKT_API Reloader {
 
  private:
   struct Plan {
-    config::Settings settings;  // keys that need a restart have their current values
-    std::shared_ptr<const MessageTypes> types;
+    Settings settings;  // keys that need a restart have their current values
+    std::shared_ptr<const schema::MessageTypes> types;
     std::vector<std::function<void()>> steps;
     ReloadReport report;
   };
 
-  [[nodiscard]] Result<Plan> prepare(const config::Settings& before) GOAKT_REQUIRES(reload_mutex_);
-  [[nodiscard]] Result<ReloadReport> apply(const config::Settings& before)
-      GOAKT_REQUIRES(reload_mutex_);
+  [[nodiscard]] Result<Plan> prepare(const Settings& before) GOAKT_REQUIRES(reload_mutex_);
+  [[nodiscard]] Result<ReloadReport> apply(const Settings& before) GOAKT_REQUIRES(reload_mutex_);
 
   const Options options_;
   Mutex reload_mutex_;  // held for a whole reload
   std::vector<std::pair<std::string, ReloadHook>> hooks_ GOAKT_GUARDED_BY(reload_mutex_);
   mutable Mutex mutex_;
-  config::Settings settings_ GOAKT_GUARDED_BY(mutex_);
-  std::shared_ptr<const MessageTypes> types_ GOAKT_GUARDED_BY(mutex_);
+  Settings settings_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<const schema::MessageTypes> types_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // The message types of the descriptor sets in plugins.proto-dir. The default folder may be missing,
 // a configured one must exist. Error: invalid_argument.
-[[nodiscard]] Result<std::shared_ptr<const MessageTypes>> load_message_types(
-    const config::Settings& settings);
+[[nodiscard]] Result<std::shared_ptr<const schema::MessageTypes>> load_message_types(
+    const Settings& settings);
 
-}  // namespace goakt::node
+}  // namespace goakt::config

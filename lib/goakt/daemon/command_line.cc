@@ -344,7 +344,7 @@ config::Sources sources_of(const CommandLine& line, const Kinds& kinds, admin::C
   sources.extra_checks = [phase, kinds](const config::Settings& settings) {
     return combined(
         combined(node::check_settings(settings), admin::check_settings(settings, phase)),
-        node::check_application_settings(kinds, settings));
+        plugin::check_application_settings(kinds, settings));
   };
   sources.extra_warnings = [](const config::Settings& settings) {
     return combined(node::find_warnings(settings), admin::find_warnings(settings));

@@ -69,7 +69,7 @@ void set_reload_hooks(node::NodeOptions& options, const NodeLog& log,
     log.output->reopen();
   };
   options.after_reload = [&](const config::Settings& before, const config::Settings& now,
-                             const Result<node::ReloadReport>& report) {
+                             const Result<config::ReloadReport>& report) {
     if (report) {
       log.set_levels(before, now);
       log.logger.info("configuration reloaded", {{"changed", joined(report->changed)},
@@ -118,7 +118,7 @@ StopCause serve(const Running& running, admin::Service& admin) {
     interval = std::min(interval.value_or(QuorumLoss::kInterval), QuorumLoss::kInterval);
   for (;;) {
     if (running.node.has_failed()) return StopCause::failure;
-    node::Maintenance* const maintenance = running.node.maintenance();
+    maintenance::Maintenance* const maintenance = running.node.maintenance();
     if (maintenance != nullptr && maintenance->drainer().has_decided_to_leave())
       return StopCause::leave;
     if (quorum_loss &&
@@ -176,7 +176,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
     if (ends_node(signal) && request.is_hurried(SystemClock::instance().now())) {
-      node::Maintenance* const maintenance = running.node.maintenance();
+      maintenance::Maintenance* const maintenance = running.node.maintenance();
       if (maintenance != nullptr && maintenance->drainer().hurry()) {
         request = StopRequest(SystemClock::instance().now());
         continue;
@@ -221,7 +221,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
 // Runs the start hooks and spawns `actors`. Uses another thread, so that this one can handle
 // signals. If the node should not become ready, stops it and returns the exit code.
 std::optional<int> start_actors(const Running& running,
-                                const std::vector<node::SpawnRequest>& actors) {
+                                const std::vector<manage::SpawnRequest>& actors) {
   Status started;
   std::atomic<bool> done = false;
   std::thread starter([&] {
@@ -257,7 +257,7 @@ std::optional<int> start_actors(const Running& running,
     exit_uncleanly(
         is_cancelled ? kNotClean : kFailed, running,
         stopped ? stopped->error().message() : "a second signal ended the wait for actors");
-  node::Application& application = running.node.application();
+  plugin::Application& application = running.node.application();
   if (is_cancelled) {
     starter.join();
     // The start hook that was running may have succeeded, and made further stop hooks due.
@@ -265,7 +265,7 @@ std::optional<int> start_actors(const Running& running,
       if (const Status late = application.stop(time, running.node.system()); !late)
         exit_uncleanly(kNotClean, running, late.error().message());
   }
-  if (node::has_abandoned_calls())
+  if (plugin::has_abandoned_calls())
     exit_uncleanly(is_cancelled ? kNotClean : kFailed, running, "a start hook has not returned");
   if (!is_cancelled) return kFailed;
   running.log.logger.info("goaktd stopped before it was ready");
@@ -325,8 +325,8 @@ void raise_open_file_limit() {
 }
 
 int run_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
-             const std::vector<node::SpawnRequest>& actors,
-             std::shared_ptr<const node::MessageTypes> types, Clock::time_point begin) {
+             const std::vector<manage::SpawnRequest>& actors,
+             std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin) {
   raise_open_file_limit();
   const Signals signals;
   const auto log = NodeLog::open(settings);
@@ -358,7 +358,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     if (is_cancelled) log->logger.info("goaktd stopped before it was ready");
     const int exit =
         is_cancelled ? kOk : report_error(start_exit(node.error()), node.error(), &settings);
-    if (node::has_abandoned_calls()) exit_at_once(exit, *log);
+    if (plugin::has_abandoned_calls()) exit_at_once(exit, *log);
     return exit;
   }
   (*node)->register_log("node", log->output);
@@ -398,11 +398,11 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   admin->reset();
   events.reset();
   if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
-  if (node::has_abandoned_calls())
+  if (plugin::has_abandoned_calls())
     exit_uncleanly(kNotClean, running, "a reload hook has not returned");
   log->logger.info("goaktd stopped");
   if (cause == StopCause::quorum_lost) return kQuorumLost;
-  node::Maintenance* const maintenance = (*node)->maintenance();
+  maintenance::Maintenance* const maintenance = (*node)->maintenance();
   return maintenance != nullptr && maintenance->drainer().is_drain_incomplete() ? kNotDrained : kOk;
 }
 

@@ -14,7 +14,7 @@ namespace goakt::daemon {
 
 namespace {
 
-using node::SpawnRequest;
+using manage::SpawnRequest;
 
 // The message begins with the key, so that report_error() adds its location.
 Error actor_error(const SpawnRequest& actor, const std::string& why) {

@@ -16,7 +16,7 @@ namespace goakt::daemon {
 [[nodiscard]] Result<Kinds> register_kinds(const CommandLine& line, const Program& program);
 
 // Loads the message types in plugins.proto-dir, in addition to those that are compiled in.
-[[nodiscard]] Result<std::shared_ptr<const node::MessageTypes>> load_types(
+[[nodiscard]] Result<std::shared_ptr<const schema::MessageTypes>> load_types(
     const config::Settings& settings);
 
 }  // namespace goakt::daemon

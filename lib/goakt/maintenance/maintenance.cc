@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::maintenance {
 
 namespace {
 
@@ -12,7 +12,7 @@ constexpr std::chrono::seconds kMaintenanceInterval{1};
 
 }  // namespace
 
-Maintenance::Maintenance(Node& node, cluster::PlacementService& placement,
+Maintenance::Maintenance(node::Node& node, cluster::PlacementService& placement,
                          std::shared_ptr<cluster::SharedRules> rules, Logger log,
                          std::function<void()> on_leave)
     : placement_(placement),
@@ -64,4 +64,4 @@ void Maintenance::close() {
   if (thread_.joinable()) thread_.join();
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::maintenance

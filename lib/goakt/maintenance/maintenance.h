@@ -12,7 +12,7 @@
 #include <memory>
 #include <thread>
 
-namespace goakt::node {
+namespace goakt::maintenance {
 
 // The parts with which operators take a member out of service and decide where actors run. A thread
 // of its own keeps states and rules current. Thread-safe, except for shut_down().
@@ -20,7 +20,7 @@ class GOAKT_API Maintenance {
  public:
   // Reads the rules and the states of the members. `placement` must be open; it and the node must
   // outlive this object. For `on_leave`, see Drainer.
-  Maintenance(Node& node, cluster::PlacementService& placement,
+  Maintenance(node::Node& node, cluster::PlacementService& placement,
               std::shared_ptr<cluster::SharedRules> rules, Logger log,
               std::function<void()> on_leave);
   ~Maintenance();
@@ -55,4 +55,4 @@ class GOAKT_API Maintenance {
   std::thread thread_;
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::maintenance

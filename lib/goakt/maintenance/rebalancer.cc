@@ -13,7 +13,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::maintenance {
 
 using cluster::MemberHealth;
 using cluster::PlacementRules;
@@ -29,7 +29,7 @@ constexpr std::chrono::seconds kMapSettleTimeout{10};
 constexpr std::uint64_t kBusyMailboxDepth = 1'000;
 
 // While partitions move, a list of the actors may be incomplete.
-Status check_map_settled(const Node& node) {
+Status check_map_settled(const node::Node& node) {
   const auto is_moving = [](const auto& partition) { return partition.owners.size() > 1; };
   if (node.map() != nullptr && std::ranges::any_of(node.map()->status().partitions, is_moving))
     return fail(ErrorCode::relocation_in_progress, "partitions of the distributed map are moving");
@@ -38,7 +38,7 @@ Status check_map_settled(const Node& node) {
 
 }  // namespace
 
-Rebalancer::Rebalancer(Node& node, cluster::PlacementService& placement,
+Rebalancer::Rebalancer(node::Node& node, cluster::PlacementService& placement,
                        cluster::SharedRules& rules)
     : node_(node),
       placement_(placement),
@@ -98,21 +98,24 @@ std::optional<std::string> Rebalancer::find_draining() const {
   return std::nullopt;
 }
 
-OrRefusal<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
-                                          const std::string& request_id) {
+manage::OrRefusal<manage::OperationPtr> Rebalancer::start(const RebalanceOptions& options,
+                                                          const std::string& by,
+                                                          const std::string& request_id) {
   MutexLock lock(mutex_);
   if (is_stopped_) return fail(ErrorCode::system_shutting_down);
   if (operation_ && !operation_->has_finished())
-    return refuse(Problem::wrong_state, "a rebalance is running",
-                  "goaktctl op watch " + operation_->id());
+    return manage::refuse(Problem::wrong_state, "a rebalance is running",
+                          "goaktctl op watch " + operation_->id());
   return claim_and_start({.by = by, .options = options}, false, request_id);
 }
 
-OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted, bool resumes,
-                                                    const std::string& request_id) {
+manage::OrRefusal<manage::OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted,
+                                                                    bool resumes,
+                                                                    const std::string& request_id) {
   if (!node_.cluster()->has_quorum()) return fail(ErrorCode::cluster_quorum);
   if (const auto id = find_draining())
-    return refuse(Problem::drain_in_progress, *id + " is being drained", "try again afterwards");
+    return manage::refuse(Problem::drain_in_progress, *id + " is being drained",
+                          "try again afterwards");
   RebalanceClaim found;
   const auto claim = [&](PlacementRules& rules) {
     found = rules.rebalance;
@@ -123,9 +126,9 @@ OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted
   };
   GOAKT_TRY(const bool is_claimed, rules_.update(claim));
   if (!is_claimed)
-    return refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
-                  "goaktctl op list --running --node " + found.owner);
-  const auto work = [this, options = wanted.options](Operation& operation) {
+    return manage::refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
+                          "goaktctl op list --running --node " + found.owner);
+  const auto work = [this, options = wanted.options](manage::Operation& operation) {
     return run(operation, options);
   };
   GOAKT_TRY(operation_, node_.operations().start(
@@ -151,7 +154,7 @@ void Rebalancer::release_claim() {
       [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); }));
 }
 
-Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
+Status Rebalancer::run(manage::Operation& operation, const RebalanceOptions& options) {
   const TimePoint settle_deadline = SystemClock::instance().now() + kMapSettleTimeout;
   MoveWork work;
   work.limits.concurrency = options.concurrency;
@@ -192,4 +195,4 @@ void Rebalancer::stop() {
   if (operation_) node_.operations().abort(*operation_);
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::maintenance

@@ -18,8 +18,10 @@ class SharedRules;
 }  // namespace goakt::cluster
 
 namespace goakt::node {
-
 class Node;
+}
+
+namespace goakt::maintenance {
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
@@ -28,15 +30,16 @@ class Node;
 class GOAKT_API Rebalancer {
  public:
   // The references must outlive this object and its operations.
-  Rebalancer(Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules);
+  Rebalancer(node::Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules);
 
   // Returns what a rebalance would move now. Young and busy actors are spared, and are listed as
   // staying if no others move in their place. Errors: those of the store and of remoting.
   [[nodiscard]] Result<cluster::MovePlan> plan(const cluster::RebalanceOptions& options) const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,
   // drain_in_progress, errors of the store.
-  [[nodiscard]] OrRefusal<OperationPtr> start(const cluster::RebalanceOptions& options,
-                                              const std::string& by, const std::string& request_id);
+  [[nodiscard]] manage::OrRefusal<manage::OperationPtr> start(
+      const cluster::RebalanceOptions& options, const std::string& by,
+      const std::string& request_id);
 
   // Continues an abandoned rebalance, and starts that of cluster.rebalance-on-join. Call it
   // periodically.
@@ -56,14 +59,16 @@ class GOAKT_API Rebalancer {
   // Returns the id of a member that is being drained.
   std::optional<std::string> find_draining() const;
   // With `resumes`, `wanted` must still be the claim in the store.
-  OrRefusal<OperationPtr> claim_and_start(const cluster::RebalanceClaim& wanted, bool resumes,
-                                          const std::string& request_id) GOAKT_REQUIRES(mutex_);
-  Status run(Operation& operation, const cluster::RebalanceOptions& options);
+  manage::OrRefusal<manage::OperationPtr> claim_and_start(const cluster::RebalanceClaim& wanted,
+                                                          bool resumes,
+                                                          const std::string& request_id)
+      GOAKT_REQUIRES(mutex_);
+  Status run(manage::Operation& operation, const cluster::RebalanceOptions& options);
   // Checks that the rebalance may continue, and records how many moves a successor may make.
   Status renew_claim(std::uint64_t remaining_moves);
   void release_claim();
 
-  Node& node_;
+  node::Node& node_;
   cluster::PlacementService& placement_;
   cluster::SharedRules& rules_;
   std::atomic<bool> is_joining_;
@@ -71,11 +76,11 @@ class GOAKT_API Rebalancer {
   const TimePoint join_deadline_;
 
   Mutex mutex_;
-  OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);  // the last one
+  manage::OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);  // the last one
   // The claim of another member that is not working, and when this node has noticed that.
   cluster::RebalanceClaim abandoned_ GOAKT_GUARDED_BY(mutex_);
   TimePoint abandoned_at_ GOAKT_GUARDED_BY(mutex_){};
   bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::maintenance

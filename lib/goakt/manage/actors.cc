@@ -34,7 +34,7 @@ bool is_no_response(const Error& error) {
          error.is(ErrorCode::request_timeout);
 }
 
-Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
+Status check_is_no_grain(const Kinds& kinds, const manage::SpawnRequest& request) {
   const Kind* const kind = kinds.find(request.kind);
   if (kind == nullptr || !kind->grain) return {};
   return unexpected(Error(ErrorCode::invalid_argument,
@@ -44,13 +44,13 @@ Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
 }
 
 // Returns true if only this node can run the actor.
-bool is_bound_here(const SpawnRequest& request) {
+bool is_bound_here(const manage::SpawnRequest& request) {
   if (request.options.singleton || !request.datacenter.empty()) return false;
   return !request.parent.empty() || (request.placement == Placement::local &&
                                      request.node.empty() && request.options.role.empty());
 }
 
-SpawnOnOptions choice_of(const SpawnRequest& request) {
+SpawnOnOptions choice_of(const manage::SpawnRequest& request) {
   return {.placement = request.placement,
           .node = request.node,
           .actor = request.options,
@@ -58,19 +58,19 @@ SpawnOnOptions choice_of(const SpawnRequest& request) {
 }
 
 // Returns true if an existing actor decides the result of a spawn that has failed with that error.
-bool may_exist(const SpawnRequest& request, const Error& error) {
+bool may_exist(const manage::SpawnRequest& request, const Error& error) {
   return error.is(ErrorCode::actor_already_exists) ||
          (request.if_absent && error.is(ErrorCode::no_eligible_node));
 }
 
 }  // namespace
 
-Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
+Result<std::optional<Pid>> Node::try_spawn(const manage::SpawnRequest& request) {
   GOAKT_CHECK(check_is_no_grain(*kinds_, request));
   GOAKT_CHECK(names::check_user_actor(request.name));
   if (services_->has_names() && request.parent.empty())
     GOAKT_CHECK(cluster::check_cluster_name(request.name));
-  if (is_bound_here(request)) GOAKT_CHECK(find_kind(*kinds_, request.kind));
+  if (is_bound_here(request)) GOAKT_CHECK(plugin::find_kind(*kinds_, request.kind));
   Status has_place =
       is_bound_here(request) ? Status() : services_->placer()->check(choice_of(request));
   if (!has_place && !may_exist(request, has_place.error()))
@@ -88,8 +88,8 @@ Result<std::optional<Pid>> Node::try_spawn(const SpawnRequest& request) {
   return unexpected(existing.error().clone());
 }
 
-Result<Pid> Node::spawn_here(const SpawnRequest& request) {
-  GOAKT_TRY(PreparedSpawn spawn, prepare_actor(*kinds_, request.kind, request.options));
+Result<Pid> Node::spawn_here(const manage::SpawnRequest& request) {
+  GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(*kinds_, request.kind, request.options));
   auto& [recipe, options] = spawn;
   if (request.parent.empty())
     return system_->spawn_recipe(request.name, std::move(recipe), std::move(options));
@@ -99,7 +99,7 @@ Result<Pid> Node::spawn_here(const SpawnRequest& request) {
   return internal::spawn_child(parent, request.name, std::move(recipe), std::move(options));
 }
 
-Result<Pid> Node::spawn(const SpawnRequest& request) {
+Result<Pid> Node::spawn(const manage::SpawnRequest& request) {
   GOAKT_CHECK(check_is_no_grain(*kinds_, request));
   // An actor releases its name in the cluster shortly after it has stopped.
   const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
@@ -109,7 +109,7 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
                    : system_->spawn_on(request.name, request.kind, choice_of(request));
     // Another member may have the kind. If this one does not either, it says which one is similar.
     if (!pid && pid.error().is(ErrorCode::type_not_registered))
-      GOAKT_CHECK(find_kind(*kinds_, request.kind));
+      GOAKT_CHECK(plugin::find_kind(*kinds_, request.kind));
     // Checked after the attempt, because another request may spawn the same name at the same time.
     if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
     auto existing = find_existing(request);
@@ -122,7 +122,7 @@ Result<Pid> Node::spawn(const SpawnRequest& request) {
   }
 }
 
-Result<Pid> Node::find_existing(const SpawnRequest& request) {
+Result<Pid> Node::find_existing(const manage::SpawnRequest& request) {
   if (datacenters_ && !request.datacenter.empty()) {
     auto places = datacenters_->choose(request.datacenter, request.name);
     // A datacenter that is drained keeps its actors.
@@ -139,7 +139,7 @@ Result<Pid> Node::find_existing(const SpawnRequest& request) {
   return services_->resolve(request.name, ask_timeout_);
 }
 
-Result<Pid> Node::accept_existing(const SpawnRequest& request, const Pid& existing) const {
+Result<Pid> Node::accept_existing(const manage::SpawnRequest& request, const Pid& existing) const {
   std::string kind = existing.kind();
   bool is_singleton = existing.is_singleton();
   std::string text = "the actor " + request.full_name() + " exists";

@@ -16,7 +16,7 @@
 #include <thread>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::manage {
 
 namespace {
 
@@ -122,7 +122,7 @@ BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& 
   return result;
 }
 
-BenchResult spawn_many(Node& node, const std::string& prefix, const BenchRequest& request,
+BenchResult spawn_many(node::Node& node, const std::string& prefix, const BenchRequest& request,
                        MessageQuota& quota, Operation& operation) {
   BenchResult result;
   std::vector<Pid> spawned;
@@ -221,7 +221,7 @@ Result<Message> bench_message(const Kind* kind, std::size_t size) {
           .with_hint("choose a message: goaktctl bench --type NAME --json '{...}'"));
 }
 
-Status run_bench(Node& node, const BenchRequest& options, Operation& operation) {
+Status run_bench(node::Node& node, const BenchRequest& options, Operation& operation) {
   using Type = BenchRequest::Type;
   BenchRequest request = options;
   if (!request.message)
@@ -281,4 +281,4 @@ Status run_bench(Node& node, const BenchRequest& options, Operation& operation) 
   return {};
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::manage

@@ -16,8 +16,11 @@ struct Kind;
 }
 
 namespace goakt::node {
-
 class Node;
+}
+
+namespace goakt::manage {
+
 class Operation;
 
 // A benchmark of actors that runs inside the node, so that no client or network limits it.
@@ -44,7 +47,7 @@ struct BenchRequest {
 // Runs the benchmark and sets the operation's result, a JSON object. Blocks until it has finished.
 // Errors: those of Node::find, Node::spawn and Pid::ask; unhandled if the target did not handle all
 // messages.
-[[nodiscard]] GOAKT_API Status run_bench(Node& node, const BenchRequest& request,
+[[nodiscard]] GOAKT_API Status run_bench(node::Node& node, const BenchRequest& request,
                                          Operation& operation);
 
-}  // namespace goakt::node
+}  // namespace goakt::manage

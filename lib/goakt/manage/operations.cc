@@ -10,7 +10,7 @@
 #include <exception>
 #include <thread>
 
-namespace goakt::node {
+namespace goakt::manage {
 
 namespace {
 
@@ -325,4 +325,4 @@ std::vector<Operations::Count> Operations::counts() const {
   return counts_;
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::manage

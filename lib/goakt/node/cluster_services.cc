@@ -77,7 +77,7 @@ std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kin
   return std::make_shared<cluster::ActorPlacer>(
       [&system, &kinds](std::string_view name, std::string_view kind,
                         const KindOptions& options) -> Result<Pid> {
-        GOAKT_TRY(PreparedSpawn spawn, prepare_actor(kinds, std::string(kind), options));
+        GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(kinds, std::string(kind), options));
         return system.spawn_recipe(name, std::move(spawn.recipe), std::move(spawn.options));
       });
 }
@@ -102,7 +102,7 @@ ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds) {
 }
 
 ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
-                                 WallTime birthdate, Logger log, AddEvent add_event)
+                                 WallTime birthdate, Logger log, observe::AddEvent add_event)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       kinds_(kinds),
@@ -137,7 +137,7 @@ remoting::ServiceOptions ClusterServices::service_options() const {
   options.serializers = kinds_.serializers();
   options.protocols = client.protocols;
   options.max_frame_size = client.max_frame_size;
-  options.make_actor = std::bind_front(&make_actor, std::cref(kinds_));
+  options.make_actor = std::bind_front(&plugin::make_actor, std::cref(kinds_));
   if (RemoteAccess(system_).ports().topic_relay)  // as every member of a cluster has
     options.kinds = [&kinds = kinds_] { return kinds.names(); };
   if (!directory_) return options;

@@ -77,7 +77,7 @@ class GOAKT_API ClusterServices {
 
   // `system` has the cluster_ports(). It and `kinds` must outlive this object.
   ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
-                  WallTime birthdate, Logger log, AddEvent add_event);
+                  WallTime birthdate, Logger log, observe::AddEvent add_event);
   ~ClusterServices();
   ClusterServices(const ClusterServices&) = delete;
   ClusterServices& operator=(const ClusterServices&) = delete;
@@ -153,7 +153,7 @@ class GOAKT_API ClusterServices {
   const cluster::NodeMeta self_;
   const WallTime birthdate_;
   const Logger log_;
-  const AddEvent add_event_;
+  const observe::AddEvent add_event_;
   const std::shared_ptr<ActorPause> pause_;
   const std::shared_ptr<cluster::ActorPlacer> placer_;
   // These four are null without a registry.

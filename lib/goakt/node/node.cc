@@ -100,17 +100,17 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     GOAKT_TRY(system_options.state.engine,
               open_state_engine(settings, [url] { return url->get(); }));
   }
-  const auto agreement = std::make_shared<DatabaseAgreement>(options.log.named("cluster"));
+  const auto agreement = std::make_shared<cluster::DatabaseAgreement>(options.log.named("cluster"));
   const ClusterMode mode = cluster_mode(settings);
   if (mode == ClusterMode::registry)
-    system_options.state.admit = std::bind_front(&DatabaseAgreement::admit, agreement);
+    system_options.state.admit = std::bind_front(&cluster::DatabaseAgreement::admit, agreement);
   auto shutdown = std::make_shared<ShutdownState>();
   shutdown->on_failure = options.on_failure;
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
     system_options.shutdown_hooks.push_back(std::make_shared<ShutdownStateHook>(shutdown, phase));
   GOAKT_TRY(auto control_plane,
             make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
-  auto audit_log = std::make_unique<AuditLog>(options.logs);
+  auto audit_log = std::make_unique<observe::AuditLog>(options.logs);
   GOAKT_CHECK(audit_log->open(settings.text("admin.audit-file")));
   std::unique_ptr<Remoting> remoting;
   if (config::is_remoting_enabled(settings)) {
@@ -119,9 +119,9 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     system_options.port = remoting->port();
     system_options.extensions.push_back(remoting->extension());
   }
-  GOAKT_TRY(auto application, Application::create(kinds, settings,
-                                                  {.log = options.log.named("plugins"),
-                                                   .is_cancelled = options.is_cancelled}));
+  GOAKT_TRY(auto application, plugin::Application::create(kinds, settings,
+                                                          {.log = options.log.named("plugins"),
+                                                           .is_cancelled = options.is_cancelled}));
   std::ranges::copy(application->extensions(), std::back_inserter(system_options.extensions));
   GOAKT_TRY(const auto exporter,
             make_trace_exporter(settings,
@@ -140,21 +140,22 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   node->trace_exporter_ = exporter;
   if (exporter)
     node->set_reload_hook("tracing", [exporter](const config::Settings& fresh) {
-      return PreparedReload{{},
-                            std::bind_front(&observe::TraceExporter::set_sample_ratio, exporter,
-                                            fresh.real("tracing.sample-ratio"))};
+      return config::PreparedReload{{},
+                                    std::bind_front(&observe::TraceExporter::set_sample_ratio,
+                                                    exporter, fresh.real("tracing.sample-ratio"))};
     });
-  node->set_reload_hook("state", [url](const config::Settings& fresh) -> Result<PreparedReload> {
-    return PreparedReload{{}, [url, fresh] { url->set(fresh); }};
-  });
+  node->set_reload_hook("state",
+                        [url](const config::Settings& fresh) -> Result<config::PreparedReload> {
+                          return config::PreparedReload{{}, [url, fresh] { url->set(fresh); }};
+                        });
   return node;
 }
 
 Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
-           std::unique_ptr<Application> application, std::unique_ptr<ActorSystem> system,
+           std::unique_ptr<plugin::Application> application, std::unique_ptr<ActorSystem> system,
            std::unique_ptr<Remoting> remoting,
            std::unique_ptr<controlplane::ControlPlane> control_plane,
-           std::unique_ptr<AuditLog> audit_log, NodeOptions options,
+           std::unique_ptr<observe::AuditLog> audit_log, NodeOptions options,
            std::shared_ptr<ShutdownState> shutdown)
     : kinds_(std::move(kinds)),
       application_(std::move(application)),
@@ -167,7 +168,7 @@ Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
       birthdate_(SystemClock::instance().wall()),
       reloader_(settings, options_.types,
                 {options_.load_settings, options_.before_reload, options_.after_reload}) {
-  register_types(*system_, *kinds_);
+  plugin::register_types(*system_, *kinds_);
   services_ = std::make_unique<ClusterServices>(
       *system_, *kinds_, settings, birthdate_, options_.log.named("cluster"),
       [this](std::string_view type, std::string actor, std::string reason) {
@@ -176,9 +177,10 @@ Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
       });
   if (remoting_) {
     remoting_->serve(*system_, services_->service_options(), *audit_log_);
-    reloader_.set_hook("remoting", [this](const config::Settings&) -> Result<PreparedReload> {
-      return remoting_->tls().prepare_reload();
-    });
+    reloader_.set_hook("remoting",
+                       [this](const config::Settings&) -> Result<config::PreparedReload> {
+                         return remoting_->tls().prepare_reload();
+                       });
   }
   datacenters_ = set_up_datacenters(*this, std::move(control_plane), services_->placer(),
                                     options_.log.named("dc"));
@@ -190,38 +192,41 @@ Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
   const std::string name = settings.text("system.name");
   const std::string run = name + std::to_string(birthdate_.time_since_epoch().count());
   // An actor system accepts subscribers before it starts.
-  events_ = std::make_unique<EventLog>(
-      *system_->subscribe({.capacity = EventLog::kKept, .filter = is_worth_recording}),
+  events_ = std::make_unique<observe::EventLog>(
+      *system_->subscribe({.capacity = observe::EventLog::kKept, .filter = is_worth_recording}),
       stable_hash_text(run, 6));
-  log_level_ = std::make_unique<LogLevelControl>(
+  log_level_ = std::make_unique<observe::LogLevelControl>(
       options_.log, parse_log_level(settings.text("log.level")).value_or(LogLevel::info));
-  reloader_.set_hook("system", [this](const config::Settings& fresh) -> Result<PreparedReload> {
-    return PreparedReload{
-        {}, [this, fresh] {
-          tune_system(*system_, fresh);
-          log_level_->configure(parse_log_level(fresh.text("log.level")).value_or(LogLevel::info));
-        }};
-  });
+  reloader_.set_hook("system",
+                     [this](const config::Settings& fresh) -> Result<config::PreparedReload> {
+                       return config::PreparedReload{
+                           {}, [this, fresh] {
+                             tune_system(*system_, fresh);
+                             log_level_->configure(
+                                 parse_log_level(fresh.text("log.level")).value_or(LogLevel::info));
+                           }};
+                     });
   reloader_.set_hook("application", [this](const config::Settings& fresh) {
     return application_->prepare_reload(fresh, *system_);
   });
-  reloader_.set_hook("audit", [this](const config::Settings& fresh) -> Result<PreparedReload> {
-    const std::string path = fresh.text("admin.audit-file");
-    // Checked only: opening would create the file, which a dry run must not do.
-    GOAKT_CHECK(AuditLog::check(path));
-    return PreparedReload{{}, [this, path] {
-                            if (const Status opened = audit_log_->open(path); !opened)
-                              options_.log.log(
-                                  LogLevel::error,
-                                  "audit file not opened; the previous one stays in use",
-                                  opened.error());
-                          }};
-  });
+  reloader_.set_hook(
+      "audit", [this](const config::Settings& fresh) -> Result<config::PreparedReload> {
+        const std::string path = fresh.text("admin.audit-file");
+        // Checked only: opening would create the file, which a dry run must not do.
+        GOAKT_CHECK(observe::AuditLog::check(path));
+        return config::PreparedReload{
+            {}, [this, path] {
+              if (const Status opened = audit_log_->open(path); !opened)
+                options_.log.log(LogLevel::error,
+                                 "audit file not opened; the previous one stays in use",
+                                 opened.error());
+            }};
+      });
   const std::string tag =
       remoting_ && settings.flag("cluster.enabled")
-          ? Operations::member_tag(join_host_port(remoting_->host(), remoting_->port()))
+          ? manage::Operations::member_tag(join_host_port(remoting_->host(), remoting_->port()))
           : stable_hash_text(name, 4);
-  operations_ = std::make_unique<Operations>(tag, [this](const OperationStatus& s) {
+  operations_ = std::make_unique<manage::Operations>(tag, [this](const manage::OperationStatus& s) {
     events_->add({0, SystemClock::instance().wall(), "operation.changed", "",
                   s.id + " " + std::string(to_string(s.state))});
   });
@@ -273,7 +278,7 @@ std::vector<LostLogLines> Node::lost_log_lines() const {
   return lost;
 }
 
-Result<ReloadReport> Node::reload() {
+Result<config::ReloadReport> Node::reload() {
   auto report = reloader_.reload();
   if (report)
     events_->add({0, SystemClock::instance().wall(), "config.reloaded", "",
@@ -283,7 +288,8 @@ Result<ReloadReport> Node::reload() {
 
 Status Node::start() {
   GOAKT_CHECK(system_->start());
-  if (Status joined = register_grains(*system_, *kinds_).and_then([this] { return join(); });
+  if (Status joined =
+          plugin::register_grains(*system_, *kinds_).and_then([this] { return join(); });
       !joined) {
     static_cast<void>(stop());
     return joined;
@@ -330,15 +336,15 @@ Status Node::join() {
   if (services_->has_names()) {
     const Logger log = options_.log.named("cluster");
     store_->check_replica_count(settings, log);
-    maintenance_ = std::make_unique<Maintenance>(*this, services_->placement(), services_->rules(),
-                                                 log, options_.on_leave);
+    maintenance_ = std::make_unique<maintenance::Maintenance>(
+        *this, services_->placement(), services_->rules(), log, options_.on_leave);
   }
   services_->start_placement();
   return {};
 }
 
 // Applies changes of discovery.*, and of the credentials for etcd.
-Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
+Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
   const config::Settings current = settings();
   const bool has_changed =
       std::any_of(config::keys().begin(), config::keys().end(), [&](const config::Key& key) {
@@ -349,10 +355,11 @@ Result<PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
     GOAKT_TRY(*providers,
               make_providers(fresh, kinds_->adapters(), describe_self(current, remoting_->host())));
   }
-  return PreparedReload{{}, [this, fresh, has_changed, providers] {
-                          store_->reload(fresh);
-                          if (has_changed) peer_finder_->set_providers(std::move(*providers));
-                        }};
+  return config::PreparedReload{{}, [this, fresh, has_changed, providers] {
+                                  store_->reload(fresh);
+                                  if (has_changed)
+                                    peer_finder_->set_providers(std::move(*providers));
+                                }};
 }
 
 Status Node::stop() {
@@ -362,7 +369,7 @@ Status Node::stop() {
   if (maintenance_) maintenance_->shut_down();
   services_->hand_over();
   if (maintenance_) maintenance_->drainer().finish_forwarding(services_->mover());
-  add_error(stopped, services_->stop());
+  plugin::add_error(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();
   // Same order as GoAkt: the node stays a member until its actors have stopped.
@@ -372,7 +379,7 @@ Status Node::stop() {
   if (remoting_) remoting_->close(kRemotingCloseTimeout);
   if (const std::uint64_t lost = system_->dead_letters_count() - earlier_dead_letters; lost != 0)
     log().warn("messages have become dead letters during the stop", {{"messages", lost}});
-  add_error(stopped, application_->stop(HookTime::after_actors, *system_));
+  plugin::add_error(stopped, application_->stop(HookTime::after_actors, *system_));
   if (trace_exporter_) trace_exporter_->close();
   return stopped;
 }
@@ -405,7 +412,7 @@ cluster::RelocationService* Node::relocator() const {
   return services_->relocator();
 }
 
-MeteredStore* Node::store() const {
+cluster::MeteredStore* Node::store() const {
   return store_ ? store_->store.get() : nullptr;
 }
 

@@ -8,6 +8,7 @@
 #include "goakt/base/result.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
+#include "goakt/manage/actors.h"
 #include "goakt/manage/operations.h"
 #include "goakt/observe/event_log.h"
 #include "goakt/observe/log_level.h"
@@ -33,7 +34,9 @@ class TaskThread;
 }  // namespace goakt
 
 namespace goakt::cluster {
+class DatabaseAgreement;
 class Membership;
+class MeteredStore;
 class RelocationService;
 }  // namespace goakt::cluster
 
@@ -49,36 +52,24 @@ namespace goakt::dmap {
 class MapService;
 }
 
+namespace goakt::maintenance {
+class Maintenance;
+}
+
 namespace goakt::observe {
+class AuditLog;
 class TraceExporter;
+}  // namespace goakt::observe
+
+namespace goakt::plugin {
+class Application;
 }
 
 namespace goakt::node {
 
-class Application;
-class AuditLog;
 class ClusterServices;
-class DatabaseAgreement;
-class Maintenance;
-class MeteredStore;
 class Remoting;
 struct SharedStore;
-
-// An operator's request to spawn an actor.
-struct SpawnRequest {
-  std::string name;          // without the name of the parent
-  std::string kind;          // the name of a registered Kind
-  std::string parent = {};   // empty: a child of the user guardian
-  KindOptions options = {};  // override the defaults of the kind
-  // The member that runs the actor; `options.role` limits the choice. No effect with a parent.
-  Placement placement = Placement::local;
-  std::string node = {};   // the id or remoting address of the member, instead of `placement`
-  bool if_absent = false;  // succeed if an actor of that name and kind exists
-  DatacenterSelector datacenter = {};  // see SpawnOnOptions
-
-  // The exact name of the new actor: NAME, or PARENT/NAME.
-  std::string full_name() const { return parent.empty() ? name : parent + "/" + name; }
-};
 
 // The number of lines that one log has lost.
 struct LostLogLines {
@@ -98,7 +89,7 @@ struct NodeOptions {
   std::function<void()> before_reload = {};
   // Called after each reload, whether it has succeeded or not, except for dry runs.
   std::function<void(const config::Settings& before, const config::Settings& now,
-                     const Result<ReloadReport>& report)>
+                     const Result<config::ReloadReport>& report)>
       after_reload = {};
   // Called if the actor system stops without stop(), after has_failed() has become true. Runs on a
   // thread of the runtime and must not block.
@@ -110,7 +101,7 @@ struct NodeOptions {
   // start, which then fails with system_shutting_down.
   std::function<bool()> is_cancelled = {};
   // Message types for JSON. If null, those of plugins.proto-dir are loaded.
-  std::shared_ptr<const MessageTypes> types = {};
+  std::shared_ptr<const schema::MessageTypes> types = {};
 };
 
 // A running node: an actor system, its connections to other nodes, and what operators can inspect
@@ -138,19 +129,19 @@ class GOAKT_API Node {
   const Kinds& kinds() const { return *kinds_; }
 
   // Returns what runs the hooks and checks of plugins. The program calls its start() after start().
-  Application& application() { return *application_; }
+  plugin::Application& application() { return *application_; }
 
   // Null if tracing is off.
   const observe::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
 
   // Returns the recent events, which `goaktctl events` shows.
-  EventLog& events() { return *events_; }
+  observe::EventLog& events() { return *events_; }
 
   // Returns the long-running work that operators have started, such as drains and benchmarks.
-  Operations& operations() { return *operations_; }
+  manage::Operations& operations() { return *operations_; }
 
   // The message types that can be read and written as JSON. A reload may replace them.
-  std::shared_ptr<const MessageTypes> types() const { return reloader_.types(); }
+  std::shared_ptr<const schema::MessageTypes> types() const { return reloader_.types(); }
 
   // Returns the recent log lines, which `goaktctl log tail` shows.
   observe::LogRing& logs() { return *options_.logs; }
@@ -162,10 +153,10 @@ class GOAKT_API Node {
   std::shared_ptr<LogSink> log_sink() const { return options_.logs; }
 
   // Returns the record of all changes that operators and other nodes have made.
-  AuditLog& audit_log() { return *audit_log_; }
+  observe::AuditLog& audit_log() { return *audit_log_; }
 
   // Returns the control with which operators override the configured log level.
-  LogLevelControl& log_level() { return *log_level_; }
+  observe::LogLevelControl& log_level() { return *log_level_; }
 
   // Returns the time at which create() made the node.
   WallTime birthdate() const { return birthdate_; }
@@ -214,10 +205,10 @@ class GOAKT_API Node {
   datacenter::Datacenters* datacenters() const { return datacenters_.get(); }
 
   // Cordons, drains and rebalances. Null if the cluster has no actor registry.
-  Maintenance* maintenance() const { return maintenance_.get(); }
+  maintenance::Maintenance* maintenance() const { return maintenance_.get(); }
 
   // The store of the actor registry. Null if the cluster has none.
-  MeteredStore* store() const;
+  cluster::MeteredStore* store() const;
 
   // Returns the singletons that run on this node. Its other actors add nothing to the cost.
   std::vector<Pid> singletons() const;
@@ -251,13 +242,13 @@ class GOAKT_API Node {
 
   // Reads the configuration again and applies what can change at run time. After an error, nothing
   // has changed. A reload is also an event, config.reloaded.
-  [[nodiscard]] Result<ReloadReport> reload();
+  [[nodiscard]] Result<config::ReloadReport> reload();
 
   // A dry run: returns the report or the error that reload() would, and changes nothing.
-  [[nodiscard]] Result<ReloadReport> try_reload() { return reloader_.try_reload(); }
+  [[nodiscard]] Result<config::ReloadReport> try_reload() { return reloader_.try_reload(); }
 
   // Adds a participant to each reload, or replaces the one of that name. A null hook removes it.
-  void set_reload_hook(std::string name, ReloadHook hook) {
+  void set_reload_hook(std::string name, config::ReloadHook hook) {
     reloader_.set_hook(std::move(name), std::move(hook));
   }
 
@@ -270,10 +261,10 @@ class GOAKT_API Node {
   // Spawns an actor of a registered kind. The result may be an actor on another node. Errors:
   // type_not_registered with the nearest kind, actor_not_found for the parent,
   // actor_already_exists, and those of ActorSystem::spawn_on.
-  [[nodiscard]] Result<Pid> spawn(const SpawnRequest& request);
+  [[nodiscard]] Result<Pid> spawn(const manage::SpawnRequest& request);
   // Checks the request without spawning. Returns the existing actor that spawn() would return, or
   // nothing if it would create one. The same errors, except those that only the start can show.
-  [[nodiscard]] Result<std::optional<Pid>> try_spawn(const SpawnRequest& request);
+  [[nodiscard]] Result<std::optional<Pid>> try_spawn(const manage::SpawnRequest& request);
   // Finds an actor, system actors too: see find_actor(). Errors: actor_not_found, ambiguous_name.
   [[nodiscard]] Result<Pid> find(std::string_view name, NameMatch match = NameMatch::exact);
   // Returns the remoting address of the node that runs the top-level actor of that name, if it is
@@ -303,51 +294,53 @@ class GOAKT_API Node {
   class ShutdownStateHook;
 
   Status join();
-  Result<PreparedReload> prepare_servers(const config::Settings& fresh);
-  Result<Pid> spawn_here(const SpawnRequest& request);
+  Result<config::PreparedReload> prepare_servers(const config::Settings& fresh);
+  Result<Pid> spawn_here(const manage::SpawnRequest& request);
   // Finds the actor that has the name of the request, on any node if the cluster has an actor
   // registry. Error: actor_not_found.
-  Result<Pid> find_existing(const SpawnRequest& request);
+  Result<Pid> find_existing(const manage::SpawnRequest& request);
   // Returns the existing actor if the request is fulfilled by it. Errors: actor_already_exists;
   // actor_not_found if its node no longer has it.
-  Result<Pid> accept_existing(const SpawnRequest& request, const Pid& existing) const;
+  Result<Pid> accept_existing(const manage::SpawnRequest& request, const Pid& existing) const;
 
   Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
-       std::unique_ptr<Application> application, std::unique_ptr<ActorSystem> system,
+       std::unique_ptr<plugin::Application> application, std::unique_ptr<ActorSystem> system,
        std::unique_ptr<Remoting> remoting,
        std::unique_ptr<controlplane::ControlPlane> control_plane,
-       std::unique_ptr<AuditLog> audit_log, NodeOptions options,
+       std::unique_ptr<observe::AuditLog> audit_log, NodeOptions options,
        std::shared_ptr<ShutdownState> shutdown);
 
   // These are declared before the system, whose actors refer to them.
   const std::unique_ptr<const Kinds> kinds_;
-  const std::unique_ptr<Application> application_;
+  const std::unique_ptr<plugin::Application> application_;
   std::shared_ptr<observe::TraceExporter> trace_exporter_;  // set by create()
   NodeOptions options_;
   const std::shared_ptr<ShutdownState> shutdown_;
-  const std::unique_ptr<AuditLog> audit_log_;  // declared before remoting, which writes to it
+  const std::unique_ptr<observe::AuditLog>
+      audit_log_;  // declared before remoting, which writes to it
   std::unique_ptr<ActorSystem> system_;
   std::unique_ptr<Remoting> remoting_;
-  std::shared_ptr<datacenter::Datacenters> datacenters_;   // set by create()
-  std::shared_ptr<DatabaseAgreement> database_agreement_;  // the same
-  std::unique_ptr<SharedStore> store_;                     // set by start() in a cluster
-  std::shared_ptr<cluster::Membership> cluster_;           // set by start()
-  std::unique_ptr<discovery::PeerFinder> peer_finder_;     // set by start(), reports to cluster_
-  std::unique_ptr<TaskThread> control_;                    // set by start() in a cluster
+  std::shared_ptr<datacenter::Datacenters> datacenters_;            // set by create()
+  std::shared_ptr<cluster::DatabaseAgreement> database_agreement_;  // the same
+  std::unique_ptr<SharedStore> store_;                              // set by start() in a cluster
+  std::shared_ptr<cluster::Membership> cluster_;                    // set by start()
+  std::unique_ptr<discovery::PeerFinder> peer_finder_;  // set by start(), reports to cluster_
+  std::unique_ptr<TaskThread> control_;                 // set by start() in a cluster
   std::unique_ptr<TaskThread> bulk_;  // set by start() if the cluster has an actor registry
   std::atomic<bool> started_{false};
   std::chrono::nanoseconds ask_timeout_;
   const WallTime birthdate_;
-  std::unique_ptr<EventLog> events_;
-  std::unique_ptr<LogLevelControl> log_level_;
-  Reloader reloader_;
+  std::unique_ptr<observe::EventLog> events_;
+  std::unique_ptr<observe::LogLevelControl> log_level_;
+  config::Reloader reloader_;
   mutable Mutex mutex_;
   Attributes attributes_ GOAKT_GUARDED_BY(mutex_);
   std::string awaited_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::shared_ptr<const LogOutput>> logs_ GOAKT_GUARDED_BY(mutex_);
   std::unique_ptr<ClusterServices> services_;
-  std::unique_ptr<Maintenance> maintenance_;  // set by start() if the cluster has an actor registry
-  std::unique_ptr<Operations> operations_;    // last: running operations use everything above
+  std::unique_ptr<maintenance::Maintenance>
+      maintenance_;  // set by start() if the cluster has an actor registry
+  std::unique_ptr<manage::Operations> operations_;  // last: running operations use everything above
 };
 
 }  // namespace goakt::node

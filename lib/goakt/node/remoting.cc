@@ -57,7 +57,7 @@ remoting::SocketDialerOptions dialer_options(const config::Settings& settings, c
   return options;
 }
 
-void write_audit_line(const AuditLog& audit_log, const remoting::ChangeRecord& change) {
+void write_audit_line(const observe::AuditLog& audit_log, const remoting::ChangeRecord& change) {
   audit_log.log().info(
       "request of another node",
       {{"peer", change.peer.to_string()},
@@ -160,7 +160,7 @@ std::shared_ptr<Extension> Remoting::extension() const {
 }
 
 void Remoting::serve(ActorSystem& system, remoting::ServiceOptions options,
-                     const AuditLog& audit_log) {
+                     const observe::AuditLog& audit_log) {
   const auto dialer = std::make_shared<remoting::SocketDialer>(
       parts_->loops, dialer_options(parts_->settings, parts_->tls));
   remoting::ClientOptions client = client_options(parts_->settings);

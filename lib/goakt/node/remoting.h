@@ -20,6 +20,10 @@ namespace goakt {
 class Extension;
 }
 
+namespace goakt::observe {
+class AuditLog;
+}
+
 namespace goakt::remoting {
 class Client;
 struct ServiceOptions;
@@ -27,7 +31,6 @@ struct ServiceOptions;
 
 namespace goakt::node {
 
-class AuditLog;
 struct PeerTls;
 
 // Remoting of one node: the server that answers other nodes, and the client through which this
@@ -54,7 +57,8 @@ class GOAKT_API Remoting {
   // Starts to answer requests of other nodes, with its own client in `options`. Requests that
   // change this node are recorded in `audit_log`. The references must outlive this object. Call it
   // once.
-  void serve(ActorSystem& system, remoting::ServiceOptions options, const AuditLog& audit_log);
+  void serve(ActorSystem& system, remoting::ServiceOptions options,
+             const observe::AuditLog& audit_log);
 
   // Sets the handler of requests that other nodes forward to the admin API of this one. An empty
   // handler removes it; after that, no call of it is running. Without a handler, such a request

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::observe {
 
 namespace {
 
@@ -61,4 +61,4 @@ AuditLog::Destination AuditLog::destination() const {
   return destination_;
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::observe

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::observe {
 
 namespace {
 
@@ -170,4 +170,4 @@ std::optional<std::uint64_t> EventLog::parse_id(std::string_view text) const {
   return id;
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::observe

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::observe {
 
 // An event of a node, as the admin API shows it.
 struct EventRecord {
@@ -77,4 +77,4 @@ class GOAKT_API EventLog {
   bool is_polling_ GOAKT_GUARDED_BY(mutex_) = false;  // one waiting reader polls the queue for all
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::observe

@@ -2,7 +2,7 @@
 
 #include "goakt/base/thread_role.h"
 
-namespace goakt::node {
+namespace goakt::observe {
 
 LogLevelControl::~LogLevelControl() {
   {
@@ -53,4 +53,4 @@ void LogLevelControl::end_overrides() {
   }
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::observe

@@ -8,7 +8,7 @@
 #include <optional>
 #include <thread>
 
-namespace goakt::node {
+namespace goakt::observe {
 
 // The log level of a node: the configured one, or an override that an operator has set, for a
 // limited time or until the next reload. Thread-safe.
@@ -38,4 +38,4 @@ class GOAKT_API LogLevelControl {
   std::thread thread_;  // runs end_overrides(); started with the first override that has an end
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::observe

@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 namespace {
 
@@ -189,14 +189,15 @@ Status Application::stop(HookTime time, ActorSystem& system) {
   return all;
 }
 
-Result<PreparedReload> Application::prepare_reload(config::Settings fresh, ActorSystem& system) {
+Result<config::PreparedReload> Application::prepare_reload(config::Settings fresh,
+                                                           ActorSystem& system) {
   for (const config::Key& key : initial_.keys())
     if (!key.reload) fresh.copy_value(key.name, initial_);
   GOAKT_TRY(auto apply, prepare_settings(kinds_, fresh));
-  return PreparedReload{{}, [this, &system, apply = std::move(apply)] {
-                          apply();
-                          run_reload_hooks(system);
-                        }};
+  return config::PreparedReload{{}, [this, &system, apply = std::move(apply)] {
+                                  apply();
+                                  run_reload_hooks(system);
+                                }};
 }
 
 void Application::run_reload_hooks(ActorSystem& system) {
@@ -217,4 +218,4 @@ std::vector<Application::Readiness> Application::readiness() const {
   return all;
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 // Returns the errors in the settings of plugins, beyond those of single values.
 GOAKT_API std::vector<config::Diagnostic> check_application_settings(
@@ -61,7 +61,8 @@ class GOAKT_API Application {
   [[nodiscard]] Status stop(HookTime time, ActorSystem& system);
 
   // A participant of Reloader, for the settings of the plugins.
-  [[nodiscard]] Result<PreparedReload> prepare_reload(config::Settings fresh, ActorSystem& system);
+  [[nodiscard]] Result<config::PreparedReload> prepare_reload(config::Settings fresh,
+                                                              ActorSystem& system);
 
   std::vector<Readiness> readiness() const;
 
@@ -88,4 +89,4 @@ class GOAKT_API Application {
   std::list<ReadinessMonitor> monitors_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

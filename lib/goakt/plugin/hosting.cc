@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 namespace {
 
@@ -121,4 +121,4 @@ void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>
     log.log(LogLevel::warn, "a member gets no published messages", set.error());
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

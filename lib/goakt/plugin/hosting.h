@@ -19,7 +19,7 @@ struct NodeMeta;
 
 // Connects an actor system to the kinds, remoting and cluster of its node. Node and the nodes of a
 // TestCluster share these functions.
-namespace goakt::node {
+namespace goakt::plugin {
 
 // Makes the dependency types and the names of kinds known to a system that has not started.
 void register_types(ActorSystem& system, const Kinds& kinds);
@@ -48,4 +48,4 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
 void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
                   const Logger& log);
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

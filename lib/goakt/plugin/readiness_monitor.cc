@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 namespace {
 
@@ -77,4 +77,4 @@ bool ReadinessMonitor::join(TimePoint deadline) {
   return is_idle;
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

@@ -9,7 +9,7 @@
 #include <string>
 #include <thread>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 // Repeats one readiness check of an application on a thread of its own, so that a probe never
 // waits for it. Thread-safe, except for join().
@@ -33,4 +33,4 @@ class ReadinessMonitor {
   std::thread thread_;
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

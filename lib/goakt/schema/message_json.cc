@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::schema {
 
 namespace {
 
@@ -212,4 +212,4 @@ std::string json_from_message(const MessageTypes& types, const Message& message,
   return "{\"@type\":" + name + (bytes ? ",\"@raw\":\"" + base64_encode(*bytes) + "\"}" : "}");
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

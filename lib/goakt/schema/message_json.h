@@ -15,7 +15,7 @@ struct Kind;
 
 // Conversion of messages from and to protobuf's JSON mapping, for both HTTP ports. Time and memory
 // are linear in the input.
-namespace goakt::node {
+namespace goakt::schema {
 
 // Creates a message of the type from JSON. A type without a C++ class in this process, known from a
 // descriptor set, is sent as bytes. `receiver` is the kind of the actor that will get the message,
@@ -45,4 +45,4 @@ enum class Defaults : std::uint8_t { omitted, printed };
                                                       const Message& message,
                                                       Defaults defaults = Defaults::omitted);
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

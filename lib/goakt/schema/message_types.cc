@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <map>
 
-namespace goakt::node {
+namespace goakt::schema {
 
 namespace {
 
@@ -131,4 +131,4 @@ std::unique_ptr<google::protobuf::Message> MessageTypes::make(const Descriptor& 
   return std::unique_ptr<google::protobuf::Message>(impl_->factory.GetPrototype(&type)->New());
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

@@ -15,7 +15,7 @@ class Descriptor;
 class Message;
 }  // namespace google::protobuf
 
-namespace goakt::node {
+namespace goakt::schema {
 
 struct MessageField {
   std::string name;  // the name in JSON
@@ -79,4 +79,4 @@ class GOAKT_API MessageTypes {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

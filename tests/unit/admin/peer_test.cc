@@ -101,7 +101,7 @@ TEST_CASE("a dry run changes nothing on another node") {
 TEST_CASE("actors of another node are listed page by page, parents before their children") {
   Fixture f;
   for (const char* name : {"a", "b", "c"}) f.there.spawn(name);
-  node::SpawnRequest child;
+  manage::SpawnRequest child;
   child.name = "child";
   child.kind = "test.quiet";
   child.parent = "b";

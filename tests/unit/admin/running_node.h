@@ -64,7 +64,7 @@ class Running {
   void stop_service() { service_.reset(); }
 
   void spawn(const std::string& name) {
-    node::SpawnRequest spawn;
+    manage::SpawnRequest spawn;
     spawn.name = name;
     spawn.kind = "test.quiet";
     REQUIRE(node_->spawn(spawn));

@@ -59,8 +59,8 @@ std::unique_ptr<Node> started() {
   return *std::move(node);
 }
 
-SpawnRequest request(std::string name, std::string kind, std::string parent = {}) {
-  SpawnRequest spawn;
+manage::SpawnRequest request(std::string name, std::string kind, std::string parent = {}) {
+  manage::SpawnRequest spawn;
   spawn.name = std::move(name);
   spawn.kind = std::move(kind);
   spawn.parent = std::move(parent);
@@ -105,7 +105,7 @@ TEST_CASE("names of kinds and dependencies are the same regardless of case and s
   CHECK(!first.status());
 
   const auto node = started();
-  SpawnRequest spawn = request("a", " Test.PINGER ");
+  manage::SpawnRequest spawn = request("a", " Test.PINGER ");
   const auto pid = node->spawn(spawn);
   REQUIRE(pid);
   CHECK(pid->kind() == "test.pinger");
@@ -147,7 +147,7 @@ TEST_CASE("an invalid spawn request fails with the reason and has no side effect
   CHECK(!node->spawn(request("", "test.pinger")));
   CHECK(node->system().num_actors() == 1);
 
-  SpawnRequest again = request("a", "test.pinger");
+  manage::SpawnRequest again = request("a", "test.pinger");
   again.if_absent = true;
   CHECK(node->spawn(again));
   again.kind = "test.fragile";
@@ -275,7 +275,7 @@ TEST_CASE("events are kept in order with growing ids") {
   REQUIRE(events.size() >= 2);
   std::uint64_t last = 0;
   bool stopped = false;
-  for (const EventRecord& event : events) {
+  for (const observe::EventRecord& event : events) {
     CHECK(event.id > last);
     last = event.id;
     stopped = stopped || (event.type == "actor.stopped" && event.actor.ends_with("/a"));

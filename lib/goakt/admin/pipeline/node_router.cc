@@ -75,7 +75,7 @@ std::optional<cluster::MemberInfo> find_operation_owner(const Request& request, 
   const std::string_view id = std::string_view(request.path).substr(kOperations.size());
   for (cluster::MemberInfo& member : known_members(node))
     if (!member.self && member.is_present() && member.node &&
-        id.starts_with(node::Operations::member_tag(member.node->remoting_address().text())))
+        id.starts_with(manage::Operations::member_tag(member.node->remoting_address().text())))
       return std::move(member);
   return std::nullopt;
 }

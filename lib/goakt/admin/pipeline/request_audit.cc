@@ -10,7 +10,7 @@
 
 namespace goakt::admin {
 
-RequestAudit::RequestAudit(const node::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
+RequestAudit::RequestAudit(const observe::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
                            const Clock& clock)
     : log_(log), suppressed_(suppressed), refusals_(kRefusalRate, kRefusalRate, clock) {}
 

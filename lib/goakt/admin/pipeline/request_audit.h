@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string>
 
-namespace goakt::node {
+namespace goakt::observe {
 class AuditLog;
 }
 
@@ -34,7 +34,7 @@ class RequestAudit {
   };
 
   // `suppressed` counts the refusals that get no entry. All arguments must outlive this object.
-  RequestAudit(const node::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
+  RequestAudit(const observe::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
                const Clock& clock);
   ~RequestAudit();
 
@@ -48,7 +48,7 @@ class RequestAudit {
   void write(const Entry& entry, std::size_t max_text) const;
   void report_suppressed();
 
-  const node::AuditLog& log_;
+  const observe::AuditLog& log_;
   std::atomic<std::uint64_t>& suppressed_;
   std::atomic<std::uint64_t> unreported_ = 0;
   RateLimit refusals_;

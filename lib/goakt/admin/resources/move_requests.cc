@@ -16,7 +16,7 @@ constexpr std::size_t kMaxPlannedActors = 10'000;
 
 }  // namespace
 
-tl::unexpected<ProblemDetails> problem(const node::Refusal& refusal) {
+tl::unexpected<ProblemDetails> problem(const manage::Refusal& refusal) {
   return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
 }
 
@@ -73,7 +73,7 @@ void describe_plan(const cluster::MovePlan& plan, PlannedChange& change) {
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
 }
 
-HandlerResult operation_response(const node::OrRefusal<node::OperationPtr>& started) {
+HandlerResult operation_response(const manage::OrRefusal<manage::OperationPtr>& started) {
   if (!started) return problem(started.error());
   return accepted_response(**started);
 }

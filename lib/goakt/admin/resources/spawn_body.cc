@@ -96,7 +96,7 @@ std::shared_ptr<Dependency> read_dependency(const std::string& text, const Kinds
   return nullptr;
 }
 
-void read_singleton(Fields& fields, node::SpawnRequest& spawn) {
+void read_singleton(Fields& fields, manage::SpawnRequest& spawn) {
   Singleton singleton;
   if (const auto time = fields.integer("spawnTimeoutMs", 1, kMaxPassivationMs))
     singleton.spawn_timeout = std::chrono::milliseconds(*time);
@@ -118,7 +118,7 @@ constexpr std::pair<std::string_view, Placement> kPlacements[] = {
 };
 
 // Reads the member "node". Returns false if this node cannot spawn the actor there.
-bool read_node(const std::string& text, const Request& request, node::SpawnRequest& spawn,
+bool read_node(const std::string& text, const Request& request, manage::SpawnRequest& spawn,
                node::Node& node) {
   const auto other = find_peer(text, node);
   if (!request.target_node.empty()) return other == request.target_node;
@@ -129,8 +129,8 @@ bool read_node(const std::string& text, const Request& request, node::SpawnReque
 
 // A spawn is local by default. Rules and cordons need the placer instead, which applies the rules
 // if the request names no place, and otherwise rejects a cordoned node.
-void respect_rules(bool names_place, node::SpawnRequest& spawn, node::Node& node) {
-  node::Maintenance* const maintenance = node.maintenance();
+void respect_rules(bool names_place, manage::SpawnRequest& spawn, node::Node& node) {
+  maintenance::Maintenance* const maintenance = node.maintenance();
   if (maintenance == nullptr || !spawn.parent.empty() || !spawn.node.empty() ||
       spawn.options.singleton)
     return;
@@ -142,7 +142,7 @@ void respect_rules(bool names_place, node::SpawnRequest& spawn, node::Node& node
     spawn.placement = Placement::round_robin;
 }
 
-void read_place(Fields& fields, const Request& request, node::SpawnRequest& spawn,
+void read_place(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
                 node::Node& node) {
   const auto text = fields.text("node");
   if (text && !read_node(*text, request, spawn, node))
@@ -165,7 +165,7 @@ void read_place(Fields& fields, const Request& request, node::SpawnRequest& spaw
     fields.add_error("placement", "cannot be combined with a node");
 }
 
-void read_datacenter(Fields& fields, const Request& request, node::SpawnRequest& spawn,
+void read_datacenter(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
                      const node::Node& node) {
   DatacenterSelector& selector = spawn.datacenter;
   selector.name = fields.text("dc").value_or("");
@@ -199,8 +199,8 @@ std::string_view placement_word(Placement placement) {
   return {};
 }
 
-node::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
-  node::SpawnRequest spawn;
+manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
+  manage::SpawnRequest spawn;
   spawn.name = fields.required_text("name");
   spawn.kind = fields.required_text("kind");
   spawn.parent = fields.text("parent").value_or("");
@@ -224,12 +224,12 @@ node::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
   return spawn;
 }
 
-tl::expected<node::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
-                                                            node::Node& node) {
+tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
+                                                              node::Node& node) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
-  node::SpawnRequest spawn = read_actor(fields, node.kinds());
+  manage::SpawnRequest spawn = read_actor(fields, node.kinds());
   spawn.if_absent = fields.flag("ifAbsent").value_or(false);
   read_place(fields, request, spawn, node);
   read_datacenter(fields, request, spawn, node);

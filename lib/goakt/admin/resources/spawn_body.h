@@ -8,14 +8,14 @@ namespace goakt::admin {
 
 // Reads the members of a spawn request that describe the actor, but not those that choose its node.
 // Errors are added to `fields`. The setting `actors` uses the same members.
-node::SpawnRequest read_actor(Fields& fields, const Kinds& kinds);
+manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds);
 
 // "rr", "random", "local" or "least-load".
 std::string_view placement_word(Placement placement);
 
 // Reads the body of a spawn request, for this node or for the request's target node. Errors:
 // not_clustered, or feature_disabled in a cluster, for singletons and datacenters.
-tl::expected<node::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
-                                                            node::Node& node);
+tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
+                                                              node::Node& node);
 
 }  // namespace goakt::admin

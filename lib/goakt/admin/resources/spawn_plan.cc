@@ -42,7 +42,7 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::N
 }
 
 // " on 10.0.0.4:3320", or nothing for this node.
-std::string place_text(const node::SpawnRequest& spawn, const node::Node& node) {
+std::string place_text(const manage::SpawnRequest& spawn, const node::Node& node) {
   if (!spawn.datacenter.empty())
     return " in a datacenter with " + datacenter::describe(spawn.datacenter);
   if (!spawn.node.empty()) return " on " + node.member_id(spawn.node);
@@ -55,7 +55,7 @@ std::string place_text(const node::SpawnRequest& spawn, const node::Node& node) 
   return " on a node chosen by " + std::string(placement_word(spawn.placement));
 }
 
-tl::expected<std::string, ProblemDetails> summary_of(const node::SpawnRequest& spawn,
+tl::expected<std::string, ProblemDetails> summary_of(const manage::SpawnRequest& spawn,
                                                      node::Node& node) {
   const auto existing = node.try_spawn(spawn);
   if (!existing) return problem(existing.error());
@@ -65,7 +65,7 @@ tl::expected<std::string, ProblemDetails> summary_of(const node::SpawnRequest& s
 
 }  // namespace
 
-Prepared plan_spawn(const Request& request, node::SpawnRequest spawn, node::Node& node) {
+Prepared plan_spawn(const Request& request, manage::SpawnRequest spawn, node::Node& node) {
   PlannedChange change{"actor.spawn", spawn.name, {}, {}};
   if (request.dry_run) {
     auto summary = summary_of(spawn, node);

@@ -14,7 +14,7 @@ namespace {
 // The message that the benchmark sends: that of the request, or one with `size` bytes of data.
 Result<Message> message_of(const std::optional<std::string>& body, const Kind* kind,
                            std::size_t size, const node::Node& node) {
-  if (!body) return node::bench_message(kind, size);
+  if (!body) return manage::bench_message(kind, size);
   GOAKT_TRY(const Json json, Json::parse(*body));
   Fields fields(json);
   MessageBody parts = MessageBody::read(fields);
@@ -31,7 +31,7 @@ Prepared bench(const Request& request, node::Node& node) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
-  node::BenchRequest options;
+  manage::BenchRequest options;
   const std::string type = fields.word("type", {"tell", "ask", "spawn"}).value_or("tell");
   options.target = fields.text("target").value_or("");
   options.kind = fields.text("kind").value_or("");
@@ -51,9 +51,9 @@ Prepared bench(const Request& request, node::Node& node) {
     fields.add_error("kind", "cannot be combined with target");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  options.type = type == "ask"     ? node::BenchRequest::Type::ask
-                 : type == "spawn" ? node::BenchRequest::Type::spawn
-                                   : node::BenchRequest::Type::tell;
+  options.type = type == "ask"     ? manage::BenchRequest::Type::ask
+                 : type == "spawn" ? manage::BenchRequest::Type::spawn
+                                   : manage::BenchRequest::Type::tell;
   if (!force && node.system().num_actors() > 0) {
     return problem(ProblemDetails(Problem::wrong_state,
                                   std::to_string(node.system().num_actors()) +
@@ -73,18 +73,18 @@ Prepared bench(const Request& request, node::Node& node) {
   if (!options.kind.empty() && kind == nullptr)
     return problem(Problem::kind_not_registered,
                    "no kind \"" + options.kind + "\" is registered here");
-  if (options.type != node::BenchRequest::Type::spawn) {
+  if (options.type != manage::BenchRequest::Type::spawn) {
     auto sent = message_of(message, kind, options.size, node);
     if (!sent) return problem(sent.error());
     options.message = std::make_shared<const Message>(*std::move(sent));
   }
-  node::OperationRequest spec{"bench", options.target.empty() ? node.id() : options.target,
-                              request.caller, request.request_id};
+  manage::OperationRequest spec{"bench", options.target.empty() ? node.id() : options.target,
+                                request.caller, request.request_id};
   return PlannedChange{"bench", spec.target, "would measure " + type + " on " + spec.target,
                        [spec, options, &node]() -> HandlerResult {
                          auto operation = node.operations().start(
-                             spec, [&node, options](node::Operation& running) {
-                               return node::run_bench(node, options, running);
+                             spec, [&node, options](manage::Operation& running) {
+                               return manage::run_bench(node, options, running);
                              });
                          if (!operation) return problem(operation.error());
                          return accepted_response(**operation);

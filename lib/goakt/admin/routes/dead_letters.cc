@@ -50,7 +50,7 @@ Json letter_json(const Deadletter& letter, const node::Node& node, bool bodies) 
   json.set("reason", letter.reason);
   if (has_body(letter)) {
     if (const auto bytes = letter.message->serialize()) json.set("size", bytes->size());
-    if (bodies) json.set_raw("message", node::json_from_message(*node.types(), *letter.message));
+    if (bodies) json.set_raw("message", schema::json_from_message(*node.types(), *letter.message));
   }
   json.set("replayable", has_body(letter) && letter.message->type().copy_construct != nullptr);
   return json;
@@ -261,7 +261,7 @@ std::string detail_with_hint(const ProblemDetails& details) {
 }
 
 Status replay_all(node::Node& node, const std::vector<std::string>& ids, ReplayKeys& keys,
-                  node::Operation& op) {
+                  manage::Operation& op) {
   keys.prune();
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
@@ -297,9 +297,9 @@ Prepared replay(const Request& request, node::Node& node, const std::shared_ptr<
                      std::to_string(ids->size()) + " dead letters again";
     return change;
   }
-  node::OperationRequest spec{"deadletter.replay", node.id(), request.caller, request.request_id};
+  manage::OperationRequest spec{"deadletter.replay", node.id(), request.caller, request.request_id};
   change.run = [&node, keys, spec = std::move(spec), wanted = *ids]() -> HandlerResult {
-    auto operation = node.operations().start(spec, [&node, keys, wanted](node::Operation& op) {
+    auto operation = node.operations().start(spec, [&node, keys, wanted](manage::Operation& op) {
       return replay_all(node, wanted, *keys, op);
     });
     if (!operation) return problem(operation.error());

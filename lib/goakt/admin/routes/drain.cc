@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kMaxReasonBytes = 500;
 constexpr std::chrono::milliseconds kMaxDrainTime = std::chrono::hours(24);
 
-node::Cause read_cause(const Request& request, Fields& fields) {
+maintenance::Cause read_cause(const Request& request, Fields& fields) {
   const std::string reason = fields.text("reason").value_or("");
   if (reason.size() > kMaxReasonBytes)
     fields.add_error("reason", "must have at most " + std::to_string(kMaxReasonBytes) + " bytes");
@@ -25,10 +25,10 @@ node::Cause read_cause(const Request& request, Fields& fields) {
 
 template <bool kCordons>
 Prepared change_cordon(const Request& request, Fields& fields, node::Node& node) {
-  const node::Cause cause = read_cause(request, fields);
+  const maintenance::Cause cause = read_cause(request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  node::Drainer& drainer = node.maintenance()->drainer();
+  maintenance::Drainer& drainer = node.maintenance()->drainer();
   if (const auto idle = drainer.check_idle(); !idle) return problem(idle.error());
   const std::string verb = kCordons ? "cordon" : "uncordon";
   return PlannedChange{"node." + verb, node.id(), "would " + verb + " " + node.id(),
@@ -40,7 +40,7 @@ Prepared change_cordon(const Request& request, Fields& fields, node::Node& node)
                        }};
 }
 
-Prepared prepare_drain(const char* action, node::DrainRequest drain, Fields& fields,
+Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fields& fields,
                        node::Node& node) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
@@ -51,7 +51,7 @@ Prepared prepare_drain(const char* action, node::DrainRequest drain, Fields& fie
       return problem(Problem::invalid_argument, "a node cannot be the target of its own drain");
     target = *id;
   }
-  node::Drainer& drainer = node.maintenance()->drainer();
+  maintenance::Drainer& drainer = node.maintenance()->drainer();
   const auto plan = drainer.plan(drain);
   if (!plan) return problem(plan.error());
   PlannedChange change{action, node.id(), {}, [&drainer, drain] {
@@ -70,7 +70,7 @@ Prepared prepare_drain(const char* action, node::DrainRequest drain, Fields& fie
 }
 
 Prepared drain_node(const Request& request, Fields& fields, node::Node& node) {
-  node::DrainRequest drain{.cause = read_cause(request, fields)};
+  maintenance::DrainRequest drain{.cause = read_cause(request, fields)};
   if (const auto time = fields.integer("deadlineMs", 1, kMaxDrainTime.count()))
     drain.limits.deadline = std::chrono::milliseconds(*time);
   if (const auto time = fields.integer("actorGraceMs", 1, remoting::MoveRequest::kMaxGrace.count()))

@@ -16,13 +16,13 @@ struct EventFilter {
   ActorSelector actor;
   std::optional<WallTime> since;
 
-  bool matches(const node::EventRecord& event) const {
+  bool matches(const observe::EventRecord& event) const {
     return list_contains(event.type, types) && actor.matches(event.actor) &&
            (!since || event.time >= *since);
   }
 };
 
-Json event_json(const node::EventRecord& event, node::Node& node) {
+Json event_json(const observe::EventRecord& event, node::Node& node) {
   Json json;
   json.set("id", node.events().id_text(event.id)).set("time", time_text(event.time));
   json.set("node", node.id()).set("type", event.type);
@@ -61,7 +61,7 @@ class EventStreamBody final : public ObjectStream {
       gap.set("type", "gap").set("missed", tail.missed);
       put(gap, {}, "gap");
     }
-    for (const node::EventRecord& event : tail.events) {
+    for (const observe::EventRecord& event : tail.events) {
       after_ = event.id;
       if (!filter_.matches(event)) continue;
       put(event_json(event, node_), node_.events().id_text(event.id), event.type);
@@ -106,7 +106,7 @@ HandlerResult follow(const Request& request, node::Node& node, AdminMetrics& adm
 }
 
 HandlerResult stored_events(const Request& request, node::Node& node, const EventFilter& filter,
-                            const std::vector<node::EventRecord>& kept) {
+                            const std::vector<observe::EventRecord>& kept) {
   const std::uint64_t after = last_received(request, node.events());
   Json list;
   list.set("last", node.events().id_text(kept.empty() ? after : kept.back().id));
@@ -114,8 +114,8 @@ HandlerResult stored_events(const Request& request, node::Node& node, const Even
     list.set("missed", kept.front().id - after - 1);
   return newest_items(
       request, kept,
-      [&](const node::EventRecord& event) { return event.id > after && filter.matches(event); },
-      [&](const node::EventRecord& event) { return event_json(event, node); }, std::move(list));
+      [&](const observe::EventRecord& event) { return event.id > after && filter.matches(event); },
+      [&](const observe::EventRecord& event) { return event_json(event, node); }, std::move(list));
 }
 
 HandlerResult events(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
@@ -123,7 +123,7 @@ HandlerResult events(const Request& request, node::Node& node, AdminMetrics& adm
   if (!since) return problem(since.error());
   const auto kept = node.events().kept();
   auto actor =
-      ActorSelector::of(request.query_value("actor"), node, kept, &node::EventRecord::actor);
+      ActorSelector::of(request.query_value("actor"), node, kept, &observe::EventRecord::actor);
   if (!actor) return problem(std::move(actor).error());
   EventFilter filter{std::string(request.query_value("type")), *std::move(actor), *since};
   if (wants_to_follow(request)) return follow(request, node, admin_metrics, std::move(filter));

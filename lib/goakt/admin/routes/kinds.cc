@@ -82,7 +82,7 @@ void add_kind_routes(Router& router, node::Node& node) {
     if (!limit) return problem(limit.error());
     const auto names = node.types()->names(request.query_value("prefix"));
     Json items = Json::array();
-    for (const node::MessageTypeName& type : names) {
+    for (const schema::MessageTypeName& type : names) {
       if (items.items().size() == static_cast<std::size_t>(*limit)) break;
       Json item;
       item.set("name", type.name);

@@ -36,14 +36,14 @@ tl::unexpected<ProblemDetails> too_many_asks() {
 }
 
 void set_reply(Json& document, const Message& reply, bool wants_bytes,
-               const node::MessageTypes& types) {
+               const schema::MessageTypes& types) {
   if (wants_bytes) {
     if (const auto bytes = reply.serialize()) {
       document.set("raw", base64_encode(*bytes));
       return;
     }
   }
-  document.set_raw("message", node::json_from_message(types, reply));
+  document.set_raw("message", schema::json_from_message(types, reply));
 }
 
 // Returns true if the actor waits until its node can reach the store of names.
@@ -79,7 +79,7 @@ HandlerResult tell_receiver(const Receiver& to, Message message, Duration timeou
 }
 
 HandlerResult await_reply(const Receiver& to, Message message, std::chrono::nanoseconds timeout,
-                          bool wants_bytes, const node::MessageTypes& types,
+                          bool wants_bytes, const schema::MessageTypes& types,
                           AdminMetrics& admin_metrics) {
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return too_many_asks();
@@ -233,7 +233,7 @@ std::string reply_members(Result<Message> reply, const node::Node& node) {
   std::string members = type.dump();
   members.front() = ',';
   members.pop_back();
-  return members + ",\"message\":" + node::json_from_message(*node.types(), *reply) + "}\n";
+  return members + ",\"message\":" + schema::json_from_message(*node.types(), *reply) + "}\n";
 }
 
 // Sends a batch of messages, one per NDJSON line, in the order of the lines. Up to kMaxAsksInFlight

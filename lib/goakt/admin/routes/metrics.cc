@@ -328,7 +328,7 @@ void remoting_traffic(Exposition& out, node::Node& node) {
 
 void store_of_names(Exposition& out, node::Node& node) {
   if (node.store() == nullptr) return;
-  using node::MeteredStore;
+  using cluster::MeteredStore;
   const MeteredStore::AllCalls all = node.store()->calls();
   out.family("goakt_store_request_seconds", Type::histogram,
              "Duration of requests to the store of names, including those that have failed.");

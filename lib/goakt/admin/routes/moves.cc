@@ -18,10 +18,10 @@ namespace {
 
 // A request to move chosen actors of one member.
 struct ChosenMove {
-  node::OperationRequest operation;
+  manage::OperationRequest operation;
   std::optional<std::string> to;
   bool allows_stop_start = false;
-  node::MoveLimits limits = {};
+  maintenance::MoveLimits limits = {};
   std::vector<cluster::PlacedActor> actors = {};
 };
 
@@ -49,7 +49,7 @@ Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node
       return problem(Problem::wrong_state, from + " is both the source and the target");
     options.to = {*id};
   }
-  node::Maintenance& maintenance = *node.maintenance();
+  maintenance::Maintenance& maintenance = *node.maintenance();
   const auto make_plan = [&maintenance, actors = std::move(move.actors),
                           options](const cluster::MoveProgress& progress) {
     return cluster::plan_evacuation(progress.remaining(actors), maintenance.placement().survey(),
@@ -62,8 +62,8 @@ Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node
     return problem(first.problem, first.name + " cannot move: " + first.reason);
   }
 
-  const auto work = [&maintenance, make_plan, limits = move.limits](node::Operation& operation) {
-    return node::run_moves(operation, maintenance.placement(), {make_plan, limits});
+  const auto work = [&maintenance, make_plan, limits = move.limits](manage::Operation& operation) {
+    return maintenance::run_moves(operation, maintenance.placement(), {make_plan, limits});
   };
   PlannedChange change{
       move.operation.type, move.operation.target, {}, [&node, description = move.operation, work] {
@@ -135,7 +135,7 @@ Prepared rebalance(const Request& request, Fields& fields, node::Node& node) {
     options.min_age_ms = static_cast<std::uint32_t>(*time);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  node::Rebalancer& rebalancer = node.maintenance()->rebalancer();
+  maintenance::Rebalancer& rebalancer = node.maintenance()->rebalancer();
   PlannedChange change{
       "placement.rebalance", "cluster", {}, [&rebalancer, &request, options] {
         return operation_response(rebalancer.start(options, request.caller, request.request_id));

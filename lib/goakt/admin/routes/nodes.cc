@@ -214,7 +214,7 @@ HandlerResult config_of(const Request&, node::Node& node) {
   return json_response(config_json(node));
 }
 
-Json report_json(const node::ReloadReport& report) {
+Json report_json(const config::ReloadReport& report) {
   const auto texts = [](const std::vector<std::string>& keys) {
     Json list = Json::array();
     for (const std::string& key : keys) list.push_back(key);
@@ -238,7 +238,7 @@ std::string joined(const std::vector<std::string>& keys) {
 }
 
 // "would change log.level; needs a restart: system.name"
-std::string plan_text(const node::ReloadReport& report) {
+std::string plan_text(const config::ReloadReport& report) {
   std::string text =
       report.changed.empty() ? "would change nothing" : "would change " + joined(report.changed);
   if (!report.needs_restart.empty()) text += "; needs a restart: " + joined(report.needs_restart);

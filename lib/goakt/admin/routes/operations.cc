@@ -12,8 +12,8 @@
 
 namespace goakt::admin {
 
-using node::OperationPtr;
-using node::OperationStatus;
+using manage::OperationPtr;
+using manage::OperationStatus;
 
 namespace {
 
@@ -35,7 +35,7 @@ Json progress_json(const OperationStatus& status) {
 
 }  // namespace
 
-Json failure_json(const node::OperationFailure& failure) {
+Json failure_json(const manage::OperationFailure& failure) {
   Json json;
   json.set("id", failure.id).set("kind", failure.kind);
   json.set("code", problem_code(failure.code)).set("detail", failure.detail);
@@ -62,7 +62,7 @@ Json operation_json(const OperationStatus& status) {
   return json;
 }
 
-Response accepted_response(const node::Operation& operation) {
+Response accepted_response(const manage::Operation& operation) {
   Response response = json_response(operation_json(operation.status()), 202);
   response.set_header("Location", "/v1/operations/" + operation.id());
   response.set_header("Retry-After", "1");
@@ -162,7 +162,7 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
   ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
   if (node.maintenance() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
   const auto recovered =
-      node::recover_moves(id, node.operations(), node.maintenance()->placement());
+      maintenance::recover_moves(id, node.operations(), node.maintenance()->placement());
   if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().message());
   if (*recovered) return *recovered;
   return problem(

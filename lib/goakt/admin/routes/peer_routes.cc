@@ -231,7 +231,7 @@ HandlerResult get_peer_tree(const Request& request, node::Node& node) {
 // Returns true if the request is fulfilled by an existing actor. Checked first, because a node
 // responds to a spawn request for an existing name as if it had spawned the actor.
 tl::expected<bool, ProblemDetails> exists_already(const Request& request, const Peer& peer,
-                                                  const node::SpawnRequest& spawn,
+                                                  const manage::SpawnRequest& spawn,
                                                   const std::string& full) {
   const auto there = peer.ask(wire::FindActor{full});
   if (!there && there.error().is(ErrorCode::address_not_found)) return false;

@@ -120,8 +120,8 @@ Prepared back_up_store(const Request& request, const StateStore& store) {
   const std::string place = file + " on " + store.node.id();
   if (std::error_code ignored; exists(std::filesystem::symlink_status(file, ignored)))
     return problem(Problem::already_exists, place + " exists");
-  const node::OperationRequest spec{"state.backup", file, request.caller, request.request_id};
-  const auto work = [database = store.database, file](node::Operation& operation) -> Status {
+  const manage::OperationRequest spec{"state.backup", file, request.caller, request.request_id};
+  const auto work = [database = store.database, file](manage::Operation& operation) -> Status {
     return operation.commit() ? database->backup(file) : Status();
   };
   return PlannedChange{spec.type, file, "would copy the store to " + place,
@@ -165,7 +165,7 @@ HandlerResult get_state(const Request& request, const StateStore& store) {
 }
 
 Result<state::Value> encode_state(node::Node& node, std::string type, std::string_view json) {
-  GOAKT_TRY(const Message message, node::message_from_json(*node.types(), type, json));
+  GOAKT_TRY(const Message message, schema::message_from_json(*node.types(), type, json));
   const auto* const unknown = message.as<UnknownMessage>();
   GOAKT_TRY(std::string bytes, unknown ? Result<std::string>(unknown->bytes) : message.serialize());
   if (const auto limit = state_client(node.system())->options().max_size; bytes.size() > limit)

@@ -73,7 +73,7 @@ class TopicStream final : public ObjectStream {
       Json json;
       json.set("type", "message").set("time", time_text(SystemClock::instance().wall()));
       json.set("messageType", message.type_name());
-      json.set_raw("message", node::json_from_message(*node_.types(), message));
+      json.set_raw("message", schema::json_from_message(*node_.types(), message));
       put(json, {}, "message");
     }
     if (const std::uint64_t dropped = tail_->dropped(); dropped != dropped_) {

@@ -54,7 +54,7 @@ class TraceStream final : public ObjectStream {
     if (!message.sender.empty()) json.set("from", message.sender);
     json.set("nanos", message.took.count()).set("failed", message.threw);
     if (bodies_ && message.body)
-      json.set_raw("message", node::json_from_message(*node_.types(), message.body));
+      json.set_raw("message", schema::json_from_message(*node_.types(), message.body));
     return json;
   }
 

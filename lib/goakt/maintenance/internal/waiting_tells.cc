@@ -11,9 +11,9 @@
 
 #include <chrono>
 
-namespace goakt::node {
+namespace goakt::maintenance {
 
-std::uint64_t await_waiting_tells(Node& node,
+std::uint64_t await_waiting_tells(node::Node& node,
                                   const std::function<bool(std::uint64_t)>& keep_waiting) {
   constexpr std::chrono::milliseconds kInterval{25};
   // A tell that waits for a lookup or an acknowledgement may still reach a backlog. But this node
@@ -42,4 +42,4 @@ std::uint64_t await_waiting_tells(Node& node,
   }
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::maintenance

@@ -4,8 +4,10 @@
 #include <functional>
 
 namespace goakt::node {
-
 class Node;
+}
+
+namespace goakt::maintenance {
 
 // Blocks until the stop of this member would lose no tell that is on its way to an actor elsewhere.
 // A tell for an actor that has moved away passes these queues:
@@ -17,7 +19,7 @@ class Node;
 //
 // Calls `keep_waiting` with the number of tells at short intervals. Returns that number if it gets
 // false or no other member is left, and otherwise 0.
-std::uint64_t await_waiting_tells(Node& node,
+std::uint64_t await_waiting_tells(node::Node& node,
                                   const std::function<bool(std::uint64_t waiting)>& keep_waiting);
 
-}  // namespace goakt::node
+}  // namespace goakt::maintenance

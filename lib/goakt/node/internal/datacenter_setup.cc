@@ -93,9 +93,9 @@ void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters
   datacenters->start({[&node] { return datacenter_members(node); }, add_event});
 }
 
-ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log) {
+config::ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log) {
   return [&node, &adapters,
-          log = std::move(log)](const config::Settings& fresh) -> Result<PreparedReload> {
+          log = std::move(log)](const config::Settings& fresh) -> Result<config::PreparedReload> {
     // Keys that need a restart keep their values.
     config::Settings settings = node.settings();
     bool has_changed = false;
@@ -104,10 +104,11 @@ ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logg
       has_changed = has_changed || fresh.text(key.name) != settings.text(key.name);
       settings.copy_value(key.name, fresh);
     }
-    if (!has_changed) return PreparedReload();
+    if (!has_changed) return config::PreparedReload();
     const auto plane = std::make_shared<std::unique_ptr<controlplane::ControlPlane>>();
     GOAKT_TRY(*plane, make_control_plane(settings, adapters, log));
-    return PreparedReload{{}, [&node, plane] { node.datacenters()->set_plane(std::move(*plane)); }};
+    return config::PreparedReload{
+        {}, [&node, plane] { node.datacenters()->set_plane(std::move(*plane)); }};
   };
 }
 

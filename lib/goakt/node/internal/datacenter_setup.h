@@ -33,6 +33,6 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
 void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters);
 // Returns the hook that applies changed credentials for the control plane. The node and `adapters`
 // must outlive it.
-ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log);
+config::ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log);
 
 }  // namespace goakt::node

@@ -31,8 +31,8 @@ Result<PeerTls> PeerTls::open(const config::Settings& settings) {
   return load_peer_tls(tls_options(settings));
 }
 
-Result<PreparedReload> PeerTls::prepare_reload() const {
-  PreparedReload prepared;
+Result<config::PreparedReload> PeerTls::prepare_reload() const {
+  config::PreparedReload prepared;
   prepared.needs_restart = {"tls.cert", "tls.key", "tls.ca", "tls.client-ca", "tls.client-auth"};
   if (!server) return prepared;
   GOAKT_TRY(PeerTls fresh, load_peer_tls(options));

@@ -25,7 +25,7 @@ struct PeerTls {
 
   // Reads the same files again. Changes of the keys tls.* need a restart. Error:
   // invalid_tls_configuration.
-  [[nodiscard]] Result<PreparedReload> prepare_reload() const;
+  [[nodiscard]] Result<config::PreparedReload> prepare_reload() const;
 };
 
 }  // namespace goakt::node

@@ -160,7 +160,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
     shared.reload = [credentials](const config::Settings& fresh) { credentials->read(fresh); };
   }
   if (kind == "etcd") {
-    shared.store = std::make_shared<MeteredStore>(etcd);
+    shared.store = std::make_shared<cluster::MeteredStore>(etcd);
     shared.session_ttl = settings.duration("cluster.etcd.ttl");
   }
   if (kind != "map") return shared;
@@ -173,8 +173,8 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");
   options.goakt_version = config::goakt_version(settings);
-  shared.store =
-      std::make_shared<MeteredStore>(std::make_shared<cluster::MapStore>(shared.map, options));
+  shared.store = std::make_shared<cluster::MeteredStore>(
+      std::make_shared<cluster::MapStore>(shared.map, options));
   shared.session_ttl =
       std::max<Duration>(kMapSession, kTimeoutsPerMapSession * shared.resolver->options().timeout);
   return shared;

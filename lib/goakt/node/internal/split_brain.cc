@@ -49,7 +49,7 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings)
 }
 
 std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    AddEvent add_event,
+                                                                    observe::AddEvent add_event,
                                                                     Logger log) {
   return [&system, add_event = std::move(add_event), is_paused = std::make_shared<bool>(false),
           log = std::move(log)](const cluster::SplitBrainStatus& status) {

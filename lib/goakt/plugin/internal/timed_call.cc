@@ -12,7 +12,7 @@
 #include <thread>
 #include <utility>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 namespace {
 
@@ -69,4 +69,4 @@ void abandon(std::thread thread) {
   }).detach();
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

@@ -7,7 +7,7 @@
 #include <optional>
 #include <thread>
 
-namespace goakt::node {
+namespace goakt::plugin {
 
 // Adds the error of a step, if it has one, to those of the steps before it.
 void add_error(Status& all, Status one);
@@ -23,4 +23,4 @@ std::optional<Status> call_within(Duration timeout, std::function<Status()> func
 // Stops waiting for a thread. has_abandoned_calls() is true until it has ended.
 void abandon(std::thread thread);
 
-}  // namespace goakt::node
+}  // namespace goakt::plugin

@@ -28,12 +28,12 @@ Status take_embedded_type(MessageBody& body) {
 }
 
 Result<Message> without_context(const MessageBody& body, const Kind* kind,
-                                const node::MessageTypes& types) {
-  if (body.text) return node::message_from_text(types, body.type, *body.text, kind);
-  if (!body.raw) return node::message_from_json(types, body.type, body.json.value_or("{}"), kind);
+                                const schema::MessageTypes& types) {
+  if (body.text) return schema::message_from_text(types, body.type, *body.text, kind);
+  if (!body.raw) return schema::message_from_json(types, body.type, body.json.value_or("{}"), kind);
   const auto bytes = base64_decode(*body.raw);
   if (!bytes) return fail(ErrorCode::invalid_message, "raw is not valid base64");
-  return node::message_from_bytes(body.type, *bytes, kind);
+  return schema::message_from_bytes(body.type, *bytes, kind);
 }
 
 }  // namespace
@@ -63,7 +63,7 @@ Result<MessageBody::Types> MessageBody::types(const node::Node& node) const {
   if (!descriptors) return node.types();
   const auto bytes = base64_decode(*descriptors);
   if (!bytes) return fail(ErrorCode::invalid_message, "descriptors is not valid base64");
-  return node::MessageTypes::with(node.types(), *bytes);
+  return schema::MessageTypes::with(node.types(), *bytes);
 }
 
 const Kind* kind_of_actor(const Pid& actor, const node::Node& node) {
@@ -81,7 +81,7 @@ Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& no
   return to_message(std::move(body), kind_of_actor(to, node), *types);
 }
 
-Result<Message> to_message(MessageBody body, const Kind* kind, const node::MessageTypes& types) {
+Result<Message> to_message(MessageBody body, const Kind* kind, const schema::MessageTypes& types) {
   if (body.type.empty()) GOAKT_CHECK(take_embedded_type(body));
   if (body.type.empty()) {
     if (kind == nullptr || kind->accepts.size() != 1) {

@@ -25,7 +25,7 @@ struct MessageBody {
 
   static MessageBody read(Fields& fields);
 
-  using Types = std::shared_ptr<const node::MessageTypes>;
+  using Types = std::shared_ptr<const schema::MessageTypes>;
 
   // The message types of the node and those of `descriptors`. Error: invalid_message.
   [[nodiscard]] Result<Types> types(const node::Node& node) const;
@@ -40,6 +40,6 @@ const Kind* kind_of_actor(const Pid& actor, const node::Node& node);
 [[nodiscard]] Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node);
 // Creates the message for an actor of the kind; null if the kind is unknown.
 [[nodiscard]] Result<Message> to_message(MessageBody body, const Kind* kind,
-                                         const node::MessageTypes& types);
+                                         const schema::MessageTypes& types);
 
 }  // namespace goakt::rest

@@ -40,7 +40,7 @@ std::vector<Check> check_readiness(node::Node& node) {
     checks.push_back({"state-store", health.has_value(), Problem::state_unavailable,
                       health ? "" : health.error().message()});
   }
-  if (node::Maintenance* const maintenance = node.maintenance()) {
+  if (maintenance::Maintenance* const maintenance = node.maintenance()) {
     const cluster::NodeState state = maintenance->placement().states()->own().state;
     if (state != cluster::NodeState::active && state != cluster::NodeState::cordoned)
       checks.push_back(

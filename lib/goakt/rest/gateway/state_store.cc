@@ -37,8 +37,8 @@ tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(node::Node& n
 }
 
 std::string StateStore::json_of(const state::Value& value) const {
-  return node::json_from_message(*node.types(),
-                                 Message::make<UnknownMessage>(value.type, value.bytes));
+  return schema::json_from_message(*node.types(),
+                                   Message::make<UnknownMessage>(value.type, value.bytes));
 }
 
 tl::unexpected<ProblemDetails> read_problem(const Error& error) {

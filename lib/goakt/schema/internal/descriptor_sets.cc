@@ -12,7 +12,7 @@
 #include <map>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::schema {
 
 namespace {
 
@@ -310,4 +310,4 @@ Result<std::vector<DescriptorSetFile>> add_descriptor_set(std::string_view bytes
                         .with_hint(std::string(files.error().hint())));
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

@@ -11,7 +11,7 @@ class DescriptorPool;
 class FileDescriptor;
 }  // namespace google::protobuf
 
-namespace goakt::node {
+namespace goakt::schema {
 
 // A .proto file of a descriptor set.
 struct DescriptorSetFile {
@@ -32,4 +32,4 @@ struct DescriptorSetFile {
     std::string_view bytes, const google::protobuf::DescriptorPool& below,
     google::protobuf::DescriptorPool& pool);
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

@@ -3,7 +3,7 @@
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/message.h>
 
-namespace goakt::node {
+namespace goakt::schema {
 
 namespace {
 
@@ -68,4 +68,4 @@ void fill_example(google::protobuf::Message& message) {
   fill_levels(message, kOneofLevels, messages);
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

@@ -15,7 +15,7 @@
 // The converter of protobuf 3.21 is not safe for untrusted input. It expands a FieldMask
 // quadratically, buffers a nested Any once per level, prints nested Anys without a limit on their
 // depth, and never finishes a truncated packed field inside an Any.
-namespace goakt::node {
+namespace goakt::schema {
 
 // The maximum number of nested messages, which is that of protobuf's binary parser. The entry of a
 // map and the content of an Any each count as one.
@@ -33,4 +33,4 @@ std::optional<std::string> wire_to_json(const MessageTypes& types,
                                         const google::protobuf::Descriptor& type,
                                         std::string_view bytes, Defaults defaults);
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

@@ -8,7 +8,7 @@
 #include <string_view>
 
 // The types of protobuf that have JSON forms of their own.
-namespace goakt::node {
+namespace goakt::schema {
 
 // Says which form a message type has in JSON.
 enum class JsonForm : std::uint8_t {
@@ -58,4 +58,4 @@ inline const google::protobuf::Descriptor* type_of_url(const MessageTypes& types
   return slash == std::string_view::npos ? nullptr : types.find(url.substr(slash + 1));
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

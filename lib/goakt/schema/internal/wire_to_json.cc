@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::node {
+namespace goakt::schema {
 
 namespace {
 
@@ -417,4 +417,4 @@ std::optional<std::string> wire_to_json(const MessageTypes& types, const Descrip
   return printer.take_text();
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::schema

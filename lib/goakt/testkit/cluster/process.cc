@@ -108,7 +108,7 @@ Status Process::load_plugin() {
     }
   GOAKT_TRY(settings_, config::Settings::load(sources));
   GOAKT_TRY(application_,
-            node::Application::create(kinds_, settings_, {.log = log_, .runs_inline = true}));
+            plugin::Application::create(kinds_, settings_, {.log = log_, .runs_inline = true}));
   return {};
 }
 
@@ -135,12 +135,12 @@ Status Process::create_system() {
           log_.debug(type, {{"actor", actor}, {"reason", reason}});
         });
     RemoteAccess(*system).set_placer(services_->placer());
-    node::register_types(*system, kinds_);
+    plugin::register_types(*system, kinds_);
     return system;
   };
   kit_.reset(new TestKit(site_.run, std::move(options), make));
   site_.world.add(kit_->system());
-  return node::register_grains(kit_->system(), kinds_);
+  return plugin::register_grains(kit_->system(), kinds_);
 }
 
 void Process::open_remoting() {

@@ -20,9 +20,12 @@
 #include <vector>
 
 namespace goakt::node {
-class Application;
 class ClusterServices;
-}  // namespace goakt::node
+}
+
+namespace goakt::plugin {
+class Application;
+}
 
 namespace goakt::remoting {
 class Client;
@@ -111,7 +114,7 @@ class GOAKT_API Process {
   std::optional<Duration> time_since_crash_;
   Kinds kinds_;
   config::Settings settings_;
-  std::unique_ptr<node::Application> application_;
+  std::unique_ptr<plugin::Application> application_;
   std::shared_ptr<Members> members_;
   std::unique_ptr<TestKit> kit_;
   // These use the system of the kit.

@@ -5,14 +5,14 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/state/engine.h"
 
-namespace goakt::node {
+namespace goakt::cluster {
 
 namespace {
 
-using cluster::MemberInfo;
-using cluster::MemberList;
-using cluster::MemberStates;
-using cluster::MemberStatus;
+using MemberInfo;
+using MemberList;
+using MemberStates;
+using MemberStatus;
 
 // Returns a member whose database takes precedence over `own`, or an empty text.
 std::string find_dissenter(const MemberList& membership, const MemberStates& states,
@@ -99,4 +99,4 @@ std::vector<std::string> DatabaseAgreement::exchange_statuses(const MemberList& 
   return client ? states_->announce(membership.members(), *client) : std::vector<std::string>();
 }
 
-}  // namespace goakt::node
+}  // namespace goakt::cluster

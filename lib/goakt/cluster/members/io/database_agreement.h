@@ -22,7 +22,7 @@ namespace goakt::state {
 class Connection;
 }
 
-namespace goakt::node {
+namespace goakt::cluster {
 
 // Ensures that all members use the same database. In a different one, a durable actor would
 // start empty. Each member announces the id of its database in its status before its first request.
@@ -35,8 +35,8 @@ class DatabaseAgreement {
   explicit DatabaseAgreement(Logger log) : log_(std::move(log)) {}
 
   // Call it when the node has joined the cluster.
-  void open(std::weak_ptr<const cluster::MemberList> membership,
-            std::shared_ptr<cluster::MemberStates> states, std::weak_ptr<remoting::Client> client);
+  void open(std::weak_ptr<const MemberList> membership, std::shared_ptr<MemberStates> states,
+            std::weak_ptr<remoting::Client> client);
 
   // For state::Options::admit. It fails until all other goaktd have acknowledged the announcement,
   // or one has announced the same database; until then, each call waits for their responses.
@@ -44,22 +44,20 @@ class DatabaseAgreement {
   Status admit(state::Connection& connection);
 
  private:
-  Status confirm(const cluster::MemberList& membership) GOAKT_REQUIRES(mutex_);
-  Status compare(const cluster::MemberList& membership, const std::string& own)
-      GOAKT_REQUIRES(mutex_);
+  Status confirm(const MemberList& membership) GOAKT_REQUIRES(mutex_);
+  Status compare(const MemberList& membership, const std::string& own) GOAKT_REQUIRES(mutex_);
   void set_announced(const std::string& database) GOAKT_REQUIRES(mutex_);
   // See MemberStates::announce.
-  std::vector<std::string> exchange_statuses(const cluster::MemberList& membership)
-      GOAKT_REQUIRES(mutex_);
+  std::vector<std::string> exchange_statuses(const MemberList& membership) GOAKT_REQUIRES(mutex_);
 
   const Logger log_;
   Mutex mutex_;
-  std::weak_ptr<const cluster::MemberList> membership_ GOAKT_GUARDED_BY(mutex_);
-  std::shared_ptr<cluster::MemberStates> states_ GOAKT_GUARDED_BY(mutex_);
+  std::weak_ptr<const MemberList> membership_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<MemberStates> states_ GOAKT_GUARDED_BY(mutex_);
   std::weak_ptr<remoting::Client> client_ GOAKT_GUARDED_BY(mutex_);
   std::string announced_ GOAKT_GUARDED_BY(mutex_);
   bool is_confirmed_ GOAKT_GUARDED_BY(mutex_) = false;
   std::string refusal_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::node
+}  // namespace goakt::cluster

@@ -15,7 +15,7 @@
 namespace message_types_test {
 
 using namespace goakt;
-using namespace goakt::node;
+using namespace goakt::schema;
 using google::protobuf::FieldDescriptorProto;
 using google::protobuf::FileDescriptorProto;
 using google::protobuf::FileDescriptorSet;

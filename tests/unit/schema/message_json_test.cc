@@ -9,7 +9,7 @@
 namespace message_json_test {
 
 using namespace goakt;
-using namespace goakt::node;
+using namespace goakt::schema;
 
 namespace {
 

@@ -16,7 +16,7 @@
 namespace json_mapping_test {
 
 using namespace goakt;
-using namespace goakt::node;
+using namespace goakt::schema;
 using namespace std::string_literals;
 
 namespace {
