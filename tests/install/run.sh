@@ -28,8 +28,8 @@ for file in share/man/man1/goaktctl.1 share/man/man1/goaktctl-actor.1 share/man/
   [ -s "$prefix/$file" ] || { echo "not installed: $file"; exit 1; }
 done
 # The runtime's interfaces to remoting, the cluster and the admin API are not public.
-for header in cluster_ports directory inspect move placer remote tap topic_relay; do
-  [ ! -e "$prefix/include/goakt/actor/$header.h" ] || { echo "installed: actor/$header.h"; exit 1; }
+for folder in "$prefix"/include/goakt/actor/*/; do
+  [ ! -e "$folder" ] || { echo "installed: $folder"; exit 1; }
 done
 grep -qx "ExecStart=$prefix/bin/goaktd" "$prefix/lib/systemd/system/goaktd.service"
 for program in goaktd goaktctl; do

@@ -1,7 +1,6 @@
 #include "goakt/actor/ask_future.h"
 
 #include "goakt/actor/internal/ask.h"
-#include "goakt/actor/internal/ask_deadline.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"

@@ -1,6 +1,6 @@
 #include "goakt/actor/lookup.h"
 
-#include "goakt/actor/internal/cell/ancestors.h"
+#include "goakt/actor/internal/cell/name_table.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"

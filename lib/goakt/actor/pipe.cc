@@ -3,12 +3,12 @@
 #include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote_cell.h"
-#include "goakt/actor/thread_pool.h"
+#include "goakt/base/thread_role.h"
 
 #include <atomic>
 #include <optional>

@@ -1,10 +1,9 @@
 #include "goakt/actor/system.h"
 
 #include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/cluster/placer.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/extension.h"
-#include "goakt/actor/inspection/replay.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/shutdown.h"
@@ -344,7 +343,7 @@ Result<std::size_t> ActorSystem::replay_dead_letters(const DeadletterQuery& quer
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   std::size_t sent = 0;
   for (Deadletter& letter : system_->dead_letters.take(query)) {
-    if (internal::send_again(*this, letter))
+    if (tell_again(*this, letter))
       ++sent;
     else
       system_->dead_letters.put_back(std::move(letter));

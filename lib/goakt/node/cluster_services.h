@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/cluster/cluster_ports.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"

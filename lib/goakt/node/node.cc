@@ -2,7 +2,6 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/actor/inspection/tuning.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/async/task_thread.h"

@@ -1,6 +1,6 @@
 #include "goakt/node/system_options.h"
 
-#include "goakt/actor/inspection/tuning.h"
+#include "goakt/actor/inspection/inspect.h"
 
 #include <memory>
 #include <string>

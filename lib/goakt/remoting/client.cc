@@ -1,7 +1,7 @@
 #include "goakt/remoting/client.h"
 
+#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/system.h"
-#include "goakt/actor/virtual_time.h"
 #include "goakt/base/async/first_result.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"

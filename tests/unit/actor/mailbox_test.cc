@@ -1,6 +1,6 @@
 #include "goakt/actor/mailbox.h"
 
-#include "goakt/actor/inspection/tuning.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/control.h"
 #include "tests/unit/actor/seeded_system.h"
 

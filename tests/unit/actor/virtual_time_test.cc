@@ -1,4 +1,4 @@
-#include "goakt/actor/virtual_time.h"
+#include "goakt/actor/inspection/virtual_time.h"
 
 #include "goakt/actor/ask_future.h"
 #include "tests/unit/actor/scripted.h"

@@ -3,8 +3,8 @@
 #include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"
 

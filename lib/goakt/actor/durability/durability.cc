@@ -5,7 +5,6 @@
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"

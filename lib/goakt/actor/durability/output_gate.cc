@@ -2,8 +2,8 @@
 
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/remote/remote_cell.h"
 
 namespace goakt::internal {

@@ -3,7 +3,6 @@
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
 #include "goakt/actor/internal/system.h"
 
 namespace goakt {

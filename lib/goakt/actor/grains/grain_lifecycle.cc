@@ -2,10 +2,10 @@
 
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/spawn.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"

@@ -1,14 +1,18 @@
 #include "goakt/actor/inspection/inspect.h"
 
 #include "goakt/actor/extension.h"
-#include "goakt/actor/inspection/replay.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
-#include "goakt/actor/thread_pool.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/thread_role.h"
+
+#include <utility>
 
 namespace goakt {
 
@@ -113,7 +117,25 @@ void replay_dead_letters_if(ActorSystem& system,
 }
 
 Status tell_again(const ActorSystem& system, const Deadletter& letter) {
-  return internal::send_again(system, letter);
+  const auto named = [&](std::string_view address) {
+    return find_actor(system, address, NameMatch::exact, ActorScope::user).value_or(Pid());
+  };
+  if (!letter.message || letter.message->is<NoMessage>())
+    return fail(ErrorCode::invalid_message, "the message itself is not kept");
+  const auto grain = GrainId::from_path(exact_name(letter.receiver));
+  const Pid to = named(letter.receiver);
+  if (!to && !grain)
+    return fail(ErrorCode::actor_not_found, "no actor " + letter.receiver + " now");
+  GOAKT_TRY(Message copy, letter.message->copy());
+  if (!grain) return internal::send(to, copy.release(), named(letter.sender));
+
+  internal::System& runtime = system.internals();
+  if (!runtime.ports.grains && runtime.grains.find_kind(grain->kind()) == nullptr)
+    return fail(ErrorCode::grain_not_registered);
+  copy.get()->origin = internal::origin_of_actor(named(letter.sender));
+  // A message that does not reach the grain becomes a new letter, so this one must not be kept.
+  static_cast<void>(runtime.grains.send(*grain, std::move(copy)));
+  return {};
 }
 
 Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseconds timeout) {
@@ -153,6 +175,19 @@ std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {
 
 std::uint64_t expired_asks(const ActorSystem& system) {
   return system.internals().expired_asks.load(std::memory_order_relaxed);
+}
+
+void set_stall_warning(ActorSystem& system, std::chrono::milliseconds limit) {
+  system.internals().watchdog.set_limit(limit);
+}
+
+void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit) {
+  system.internals().mailbox_soft_limit.store(static_cast<std::int64_t>(limit),
+                                              std::memory_order_relaxed);
+}
+
+void set_system_threads(ActorSystem& system, std::size_t threads) {
+  system.internals().dispatcher.set_system_threads(threads);
 }
 
 }  // namespace goakt

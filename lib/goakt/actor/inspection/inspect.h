@@ -9,6 +9,7 @@
 #include "goakt/base/result.h"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -65,7 +66,9 @@ passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout = std::chron
 GOAKT_API void replay_dead_letters_if(ActorSystem& system,
                                       const std::function<bool(const Deadletter&)>& chosen,
                                       const std::function<bool(const Deadletter&)>& replay);
-// Sends the message of a dead letter as a tell, as ActorSystem::replay_dead_letters does.
+// Sends a copy of a dead letter's message as a tell to the actor that now has the receiver's
+// address, or to its grain. After an error, the caller keeps the letter. Errors: invalid_message,
+// actor_not_found, grain_not_registered, and those of a tell.
 [[nodiscard]] GOAKT_API Status tell_again(const ActorSystem& system, const Deadletter& letter);
 
 // Measures how long a control message to the user guardian takes. Errors: dead if the system is not
@@ -105,5 +108,16 @@ GOAKT_API std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& 
 // Returns the number of asks that were dropped before their handler, because their callers no
 // longer waited.
 GOAKT_API std::uint64_t expired_asks(const ActorSystem& system);
+
+// -- Options that can be changed while the system runs
+
+// Changes SystemOptions::stall_warning. Applies from the next check of the workers on.
+GOAKT_API void set_stall_warning(ActorSystem& system, std::chrono::milliseconds limit);
+// Changes SystemOptions::mailbox_soft_limit. Applies from each actor's next turn on.
+GOAKT_API void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit);
+
+// Sets the number of threads for the runtime's own actors. The default is one. Call before start()
+// only.
+GOAKT_API void set_system_threads(ActorSystem& system, std::size_t threads);
 
 }  // namespace goakt

@@ -1,8 +1,7 @@
 #include "goakt/actor/internal/ask.h"
 
 #include "goakt/actor/grains/grain_lifecycle.h"
-#include "goakt/actor/internal/ask_cycle.h"
-#include "goakt/actor/internal/ask_deadline.h"
+#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
@@ -11,7 +10,6 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/remote/remote_cell.h"
-#include "goakt/actor/virtual_time.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
@@ -196,6 +194,37 @@ Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanos
   else
     hint += "runs with " + std::to_string(to.mailbox_depth()) + " messages waiting";
   return Error(ErrorCode::request_timeout).with_hint(std::move(hint));
+}
+
+namespace {
+
+// Returns the actor whose reply holds back the messages of `cell`, or null.
+const Cell* awaited_by(const Cell& cell) {
+  const CellExtension* x = extension_or_null(cell);
+  if (x == nullptr) return nullptr;
+  const Cell* target = x->awaits.load(std::memory_order_acquire);
+  if (target != nullptr && !is_waiting(x->awaits_origin.load(std::memory_order_relaxed)))
+    return nullptr;
+  return target;
+}
+
+}  // namespace
+
+bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) {
+  constexpr int kHops = 64;
+  const Cell* at = target;
+  for (int hops = 0; at != nullptr && at != &self; at = awaited_by(*at))
+    if (++hops == kHops) return false;
+  if (at == nullptr) return false;
+  // Cycles are rare, so the names are collected in a second pass.
+  names = self.name();
+  at = target;
+  for (int hops = 0; at != nullptr && hops < kHops; ++hops) {
+    names.append(" -> ").append(at->name());
+    if (at == &self) break;
+    at = awaited_by(*at);
+  }
+  return true;
 }
 
 }  // namespace goakt::internal

@@ -1,10 +1,12 @@
 #pragma once
 
+#include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/error.h"
 #include "goakt/base/grain_id.h"
 
 #include <chrono>
+#include <string>
 #include <string_view>
 
 namespace goakt::internal {
@@ -23,5 +25,9 @@ bool await_reply(System& system, ReplySlot& slot, std::chrono::nanoseconds timeo
 
 // The error of an ask whose target did not reply in time. Its hint describes the target's state.
 Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanoseconds timeout);
+
+// Returns true if `self` would wait for itself by waiting for `target`, directly or through other
+// actors that wait. `names` then describes the cycle: "a -> b -> a". Thread-safe.
+bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names);
 
 }  // namespace goakt::internal

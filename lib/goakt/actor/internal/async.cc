@@ -1,21 +1,20 @@
 #include "goakt/actor/internal/async.h"
 
 #include "goakt/actor/durability/durability.h"
-#include "goakt/actor/internal/ask_cycle.h"
-#include "goakt/actor/internal/ask_deadline.h"
+#include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/internal/request_record.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/thread_pool.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 
 // Coroutine handlers: how they wait, continue, and end with their actor.
 

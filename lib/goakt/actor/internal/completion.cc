@@ -1,8 +1,8 @@
 #include "goakt/actor/internal/completion.h"
 
 #include "goakt/actor/durability/output_gate.h"
+#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/virtual_time.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"

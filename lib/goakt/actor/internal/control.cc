@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/control.h"
 
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/remote/remote_cell.h"
 

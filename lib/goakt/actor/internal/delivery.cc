@@ -5,10 +5,9 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery_steps.h"
-#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote_cell.h"
 

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/result.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/message/envelope.h"
 
 namespace goakt {
@@ -66,5 +67,11 @@ bool follow_grain(const Pid& to, Envelope* message, const Error& refusal);
 
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation);
+
+// While it exists, sends of this thread that would wait for room in a mailbox fail instead.
+class NonBlockingScope : RoleScope {
+ public:
+  NonBlockingScope() : RoleScope(ThreadRole::shared) {}
+};
 
 }  // namespace goakt::internal

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/thread_pool.h"
 #include "goakt/base/resources.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <tuple>

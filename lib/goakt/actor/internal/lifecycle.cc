@@ -7,9 +7,9 @@
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote_cell.h"
@@ -26,7 +26,7 @@
 //   then
 //     stop, passivate  → leave: empties the mailbox, removes the actor from the tree and releases
 //                        its cell
-//     restart          → begin_start (restart.cc): the mailbox waits
+//     restart          → begin_start (start.cc): the mailbox waits
 //     move             → on_stopped_for_move (departure.h): the same
 
 namespace goakt::internal {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/message/envelope.h"
 
@@ -7,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 namespace goakt::internal {
 
@@ -81,5 +83,17 @@ void note_effect(std::uint64_t origin);
 // Returns true while the ask is open.
 bool is_waiting(std::uint64_t origin);
 ReplySlot& slot_of(std::uint64_t origin);
+
+// The deadlines of open asks, for ReceiveContext::deadline(). They are kept beside the reply slots,
+// one word each, so that an ask pays one store for its deadline, and no clock read if the target
+// runs at once. Written by the asking thread before it sends; any thread may read.
+
+void set_ask_deadline(const ReplySlot& slot, std::optional<TimePoint> deadline);
+// For an ask whose target runs on the asking thread at once: the time counts from the first call of
+// ask_deadline().
+void set_ask_timeout(const ReplySlot& slot, std::chrono::nanoseconds timeout);
+
+// Returns no value if the ask has no deadline, and the current time if the ask is over.
+std::optional<TimePoint> ask_deadline(std::uint64_t origin, const Clock& clock);
 
 }  // namespace goakt::internal

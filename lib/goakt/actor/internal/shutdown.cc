@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/shutdown.h"
 
-#include "goakt/actor/internal/failure.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"

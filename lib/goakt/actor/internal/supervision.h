@@ -4,11 +4,27 @@
 #include "goakt/base/error.h"
 #include "goakt/message/envelope.h"
 
+#include <string>
+#include <string_view>
+
 namespace goakt::internal {
 
 // Handles the failure of an actor in its own turn: suspends the actor and reports to its parent,
 // which applies the supervisor's directive in a turn of its own. `message` is what the actor was
 // handling, or null; an escalated failure carries a copy of it.
 void actor_failed(Cell& cell, Error error, const Envelope* message);
+
+// -- From exceptions of user code to errors
+
+// Describes where a handler failed: "bank.Account handling bank.Debit". C++ does not say more.
+std::string failure_place(const Cell& cell, const Envelope& message);
+
+// Returns the exception that is being handled as an error. `place` says where it was thrown. Call
+// it within a catch block only.
+Error current_exception_error(std::string_view place = {});
+
+// Completes the ask that the message belongs to with an error. Does nothing for a tell. Does not
+// take ownership.
+void fail_ask(const Envelope& message, Error error);
 
 }  // namespace goakt::internal

@@ -8,7 +8,6 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/thread_pool.h"
 #include "goakt/actor/topics/topic_relay.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"

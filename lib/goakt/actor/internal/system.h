@@ -1,11 +1,9 @@
 #pragma once
 
-#include "goakt/actor/cluster/cluster_ports.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/cluster/forwarders.h"
-#include "goakt/actor/cluster/placer.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/grains/grains.h"
-#include "goakt/actor/internal/callback_asks.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/cell_store.h"
 #include "goakt/actor/internal/cell/name_table.h"
@@ -18,6 +16,8 @@
 #include "goakt/actor/internal/passivator.h"
 #include "goakt/actor/internal/pause.h"
 #include "goakt/actor/metric.h"
+#include "goakt/actor/remote/callback_asks.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/remote/remote_watches.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/timers/scheduler.h"
@@ -123,7 +123,7 @@ class System {
   std::atomic<std::uint64_t> spawn_sequence{0};
   std::atomic<std::int64_t> user_actors{0};
   std::atomic<std::uint64_t> late_replies{0};
-  std::atomic<std::uint64_t> expired_asks{0};     // see expired_ask.h
+  std::atomic<std::uint64_t> expired_asks{0};     // see origin.h
   std::shared_ptr<HookExecution> abandoned_hook;  // a shutdown hook that did not return in time
 
   // -- Guardians

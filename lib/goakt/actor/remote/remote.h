@@ -1,16 +1,15 @@
 #pragma once
 
-#include "goakt/actor/cluster/cluster_ports.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
-#include "goakt/actor/thread_pool.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/message/envelope.h"
 
 #include <chrono>
@@ -29,7 +28,10 @@
 namespace goakt {
 
 class ActorSystem;
+class Directory;
+class GrainDirectory;
 class Placer;
+class TopicRelay;
 struct SystemOptions;
 
 namespace internal {
@@ -110,6 +112,17 @@ class RemoteAskHandler {
 
   internal::System* system_ = nullptr;
   std::uint64_t timer_ = 0;
+};
+
+// The interfaces through which an actor system takes part in a cluster. See
+// RemoteAccess::create_system.
+struct ClusterPorts {
+  // The names of the actors of all nodes. If it is null, names belong to this system only.
+  std::shared_ptr<Directory> directory = {};
+  // The nodes of grains. If it is null, all grains are activated in this system.
+  std::shared_ptr<GrainDirectory> grains = {};
+  // Connects topics with those of other nodes. If it is null, topics belong to this system only.
+  std::shared_ptr<TopicRelay> topic_relay = {};
 };
 
 // What remoting needs of an actor system beyond its public interface. Thread-safe. Must not be used

@@ -2,7 +2,6 @@
 
 #include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/dispatch/non_blocking_scope.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/cluster/placer.h"
+#include "goakt/actor/cluster/directory.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/reload.h"

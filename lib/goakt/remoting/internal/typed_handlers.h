@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/thread_pool.h"
 #include "goakt/base/async/quota.h"
+#include "goakt/base/thread_role.h"
 #include "goakt/remoting/internal/local_node.h"
 
 #include <functional>

@@ -1,7 +1,7 @@
 #include "goakt/testkit/cluster/world.h"
 
+#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/system.h"
-#include "goakt/actor/virtual_time.h"
 #include "goakt/base/checked_time.h"
 
 #include <chrono>

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/thread_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 

@@ -3,9 +3,9 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/blocking_pool.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
-#include "goakt/actor/thread_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/base/thread_role.h"
 
 #include <array>
 #include <chrono>

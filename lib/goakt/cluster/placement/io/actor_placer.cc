@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 
+#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/system.h"
-#include "goakt/actor/virtual_time.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/placement/io/known_members.h"

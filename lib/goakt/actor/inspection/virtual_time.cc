@@ -1,4 +1,4 @@
-#include "goakt/actor/virtual_time.h"
+#include "goakt/actor/inspection/virtual_time.h"
 
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"

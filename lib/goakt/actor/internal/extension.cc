@@ -1,7 +1,6 @@
-#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/extension.h"
 
 #include "goakt/actor/grains/grain_lifecycle.h"
-#include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 
 #include <utility>

@@ -1,8 +1,8 @@
-#include "goakt/actor/internal/callback_asks.h"
+#include "goakt/actor/remote/callback_asks.h"
 
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/failure.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/remote/remote.h"
