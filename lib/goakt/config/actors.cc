@@ -18,7 +18,8 @@ constexpr Key kActorOptions[] = {
     {.name = "name", .type = KeyType::text, .doc = "name of the actor; required"},
     {.name = "kind",
      .type = KeyType::text,
-     .doc = "kind of the actor, as `goaktd kinds` lists them; required"},
+     .doc = "kind of the actor, as `goaktd kinds` lists them; required; a grain has no further "
+            "options"},
     {.name = "parent",
      .type = KeyType::text,
      .doc = "name of the parent, which must start before this actor"},

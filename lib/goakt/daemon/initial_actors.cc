@@ -6,6 +6,8 @@
 #include "goakt/config/actors.h"
 #include "goakt/plugin/application.h"
 
+#include <algorithm>
+#include <chrono>
 #include <set>
 #include <string>
 #include <utility>
@@ -29,13 +31,30 @@ Error unknown_kind(const SpawnRequest& actor, const Kinds& kinds) {
                               : "did you mean " + near + "?");
 }
 
-// Spawns the actors of the list and remembers those that this node does not run.
+// Returns null unless the entry of the list is a grain.
+const GrainOptions* grain_options_of(const SpawnRequest& actor, const Kinds& kinds) {
+  const Kind* const kind = kinds.find(actor.kind);
+  return kind != nullptr && kind->grain ? &kind->grain->options : nullptr;
+}
+
+Status check_initial_grain(const SpawnRequest& grain, const Json& entry) {
+  if (const Status valid = GrainId(grain.kind, grain.name).validate(); !valid)
+    return unexpected(actor_error(grain, valid.error().message()));
+  if (entry.members().size() == 2) return {};
+  return unexpected(
+      actor_error(grain, "a grain has only a name and a kind")
+          .with_hint("its options are those with which the plugin registers " + grain.kind));
+}
+
+// Starts the actors of the list and remembers those that this node does not run.
 class ActorStarter {
  public:
   ActorStarter(node::Node& node, const Logger& log)
       : node_(node), log_(log), is_clustered_(node.settings().flag("cluster.enabled")) {}
 
   Status start(const SpawnRequest& actor) {
+    if (const GrainOptions* const options = grain_options_of(actor, node_.kinds()))
+      return activate(actor, *options);
     const std::string name = actor.full_name();
     if (skipped_.contains(actor.parent)) {
       skip(name, "its parent does not run on this node");
@@ -66,6 +85,24 @@ class ActorStarter {
   }
 
  private:
+  // Only a grain that cannot start keeps the node from starting. Its role may be that of a member
+  // that joins later, and its record that of a node whose failure has not been noticed yet.
+  Status activate(const SpawnRequest& grain, const GrainOptions& options) {
+    const GrainId id(grain.kind, grain.name);
+    const Duration timeout =
+        std::min<Duration>(options.activation_timeout, std::chrono::hours(24)) +
+        node_.ask_timeout();
+    const auto active = node_.system().ask(id, ActivateGrain(), timeout);
+    if (active) return {};
+    const Error& error = active.error();
+    if (error.is(ErrorCode::grain_activation_failure) || error.is(ErrorCode::state_unreadable) ||
+        error.is(ErrorCode::state_unavailable) || !node_.system().is_running())
+      return unexpected(actor_error(grain, "cannot be started: " + error.message())
+                            .with_hint(std::string(error.hint())));
+    log_.warn("grain not activated", {{"grain", id.to_string()}, {"reason", error.message()}});
+    return {};
+  }
+
   bool has_role(const std::string& role) const {
     return !is_clustered_ || cluster::has_role(node_.settings().list("cluster.roles"), role);
   }
@@ -95,6 +132,9 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
     for (const rest::FieldError& wrong : fields.finish())
       actors.errors.push_back(actor_error(actor, wrong.pointer.substr(1) + " " + wrong.detail));
     if (kinds.find(actor.kind) == nullptr) actors.errors.push_back(unknown_kind(actor, kinds));
+    if (grain_options_of(actor, kinds) != nullptr)
+      if (Status valid = check_initial_grain(actor, *json); !valid)
+        actors.errors.push_back(std::move(valid).error());
     actors.requests.push_back(std::move(actor));
   }
   return actors;

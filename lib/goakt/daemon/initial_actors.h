@@ -15,17 +15,17 @@ namespace goakt::daemon {
 
 struct InitialActors {
   std::vector<manage::SpawnRequest> requests;
-  std::vector<Error> errors;  // unknown kinds, invalid supervisors and dependencies
+  std::vector<Error> errors;  // unknown kinds and invalid options
 };
 
 // Reads the setting `actors`.
 InitialActors read_initial_actors(const config::Settings& settings, const Kinds& kinds);
 
-// Runs the start hooks, then spawns `actors` in order. In a cluster, all nodes may have the same
-// list: an actor that another node runs, or that requires a role which this node does not have, is
-// logged and skipped, and so are its children.
-// The error is that of the first hook or actor that failed, and names it. If the node stops
-// meanwhile, the next step fails.
+// Runs the start hooks, then spawns `actors` in order, or activates those that are grains. In a
+// cluster, all nodes may have the same list: an actor that another node runs, or that requires a
+// role which this node does not have, is logged and skipped, and so are its children. The error is
+// that of the first hook or actor that failed, and names it. If the node stops meanwhile, the next
+// step fails.
 [[nodiscard]] Status start_initial_actors(node::Node& node,
                                           const std::vector<manage::SpawnRequest>& actors,
                                           const Logger& log);
