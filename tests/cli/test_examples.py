@@ -29,7 +29,6 @@ NEEDS = {
     r"(ask|send|once) hello": "goaktctl spawn hello --kind demo.echo -q",
     r"(every|cron) sum": "goaktctl spawn sum --kind demo.counter -q",
     r"actor/queue": "goaktctl spawn queue --kind demo.echo -q",
-    r"(ask|send) office": "goaktctl spawn office --kind bank.office -q",
     r"(get|pause|resume|cancel) nightly": "goaktctl spawn sum --kind demo.counter -q; "
         "goaktctl schedule cron sum --cron '0 0 3 * * *' --int 1 --ref nightly -q",
     r"schedule resume": "goaktctl schedule pause nightly -q",

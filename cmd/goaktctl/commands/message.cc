@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view kKeyHelp =
     "key of the request: for ten minutes, a request with the same key and message is not executed "
-    "again, and gets the first response; a durable receiver recognizes it at any node, for "
+    "again, and gets the first response; a durable grain recognizes it at any node, for "
     "state.key-retention";
 
 std::optional<Json> post_message(Session& session, std::string target, const Json& body,
@@ -39,16 +39,17 @@ Command send_command() {
       {"NAME", &o->name, "name of the receiving actor; not allowed with -f", false, "@actor"},
       {"-f,--file", &o->file,
        "file with one JSON object per line, or - for stdin: {\"to\": NAME, \"type\": TYPE, "
-       "\"message\": JSON}; an ask also has \"ask\": its timeout in milliseconds",
+       "\"message\": JSON}; an ask also has \"ask\": its timeout in milliseconds; NAME may be "
+       "grain/KIND/NAME",
        false, "@file", true}};
   return {
       .noun = "actor",
       .verb = "send",
       .aliases = {"send"},
-      .summary = "Send a message, waiting only for the commit of a durable actor",
+      .summary = "Send a message without waiting for a reply",
       .http = "POST /v1/actors/{name}/messages, POST /v1/messages",
       .examples = {"goaktctl send hello --string hi",
-                   "goaktctl send office --type bank.Open --json '{\"accounts\": 5}'",
+                   "goaktctl send hello --type google.protobuf.StringValue --json '\"hi\"'",
                    "goaktctl send -f transfers.ndjson > answers.ndjson"},
       .flags = o->message.flags_after(std::move(flags)),
       .run = [o](Session& session) -> int {
@@ -79,7 +80,7 @@ Command ask_command() {
       .summary = "Send a message and print the reply",
       .http = "POST /v1/actors/{name}/ask",
       .examples = {"goaktctl ask hello --string hi",
-                   "goaktctl ask office --type bank.Audit --json '{}'"},
+                   "goaktctl ask hello --type google.protobuf.StringValue --json '\"hi\"'"},
       .flags =
           o->flags_after({{"NAME", name.get(), "name of the receiving actor", true, "@actor"}}),
       .run = [name, o](Session& session) -> int {

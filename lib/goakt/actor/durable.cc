@@ -34,7 +34,6 @@ void DurableActor::mark_erased() {
 
 void DurableActor::add_send(std::string_view kind, std::string_view name, const Message& message) {
   Durability& durability = Durability::of_handler(*this);
-  // The receiver may be a grain, whose name is free text.
   if (Status valid = GrainId(kind, name).validate(); !valid) throw std::move(valid).error();
   durability.add_effect(
       {Op::send, std::string(kind).append("/").append(name), 0, durability.body_of(message)});

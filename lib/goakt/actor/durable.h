@@ -72,8 +72,9 @@ std::optional<DurableKind> durable_kind_of() {
 
 }  // namespace internal
 
-// Base class of actors whose state, a protobuf message, is kept in a database under the id
-// KIND/NAME. The class declares its kind:
+// Base class of grains whose state, a protobuf message, is kept in a database under their id
+// KIND/NAME. The class cannot be spawned. It is registered with Plugin::grain or
+// ActorSystem::register_grain, and declares its kind:
 //
 //   static constexpr std::string_view kind = "account";
 //
@@ -83,8 +84,8 @@ std::optional<DurableKind> durable_kind_of() {
 // the class are neither stored nor rolled back.
 //
 // All protected functions but state() and upgrade() are changes. They throw an Error outside a
-// handler, and so does a co_await after a change. A durable actor is a top-level actor or a grain,
-// without reentrancy, stash or keep_on_restart. docs/actors/durable-state.md has the guarantees.
+// handler, and so does a co_await after a change. A durable actor has neither reentrancy nor a
+// stash. docs/actors/durable-state.md has the guarantees.
 template <class State>
 class Durable : public internal::DurableActor {
   static_assert(internal::ProtobufMessage<State>, "durable state is a protobuf message");
@@ -108,8 +109,8 @@ class Durable : public internal::DurableActor {
     return state_;
   }
 
-  // Sends a durable message to the actor of class A with that name. It takes effect exactly once:
-  // when that actor runs and its handler accepts the message.
+  // Sends a durable message to the grain of class A with that name, which it activates. It takes
+  // effect exactly once: when the handler accepts the message.
   template <class A, internal::ProtobufMessage M>
   void send(std::string_view name, const M& message) {
     static_assert(std::is_base_of_v<internal::DurableActor, A>, "the receiver must be durable");

@@ -48,7 +48,7 @@ struct ActorRecipe {
   std::string_view kind;  // by default, the one of which the class is registered, else the class
   ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
   bool starts_async = false;  // the class overrides pre_start_async
-  std::optional<DurableKind> durable{};
+  std::optional<DurableKind> durable{};  // only of a grain
   // Set by the cluster: for a singleton, and for an actor that moves here from another node.
   std::optional<Singleton> singleton{};
   std::shared_ptr<const Arrival> arrival{};
@@ -76,6 +76,10 @@ ActorRecipe recipe_of_class() {
 
 template <class A, class... Args>
 ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
+  static_assert(
+      !std::is_base_of_v<DurableActor, A>,
+      "a durable actor is a grain, and is not spawned: register it with plugin.grain<A>() "
+      "or register_grain<A>(), and send to GrainOf<A>(name)");
   ActorRecipe recipe = recipe_of_class<A>();
   if (!options.keep_on_restart) recipe.factory = make_factory<A>(args...);
   recipe.object = std::make_unique<A>(std::forward<Args>(args)...);

@@ -227,12 +227,13 @@ void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>
 
 void Calls::send(std::unique_ptr<Call> call, const Kind* kind, OrProblem<Body> body) const {
   const CallHeaders& headers = call->headers;
-  if (headers.age > (headers.key.empty() ? Duration::zero() : key_retention(kind)))
+  const bool is_key_kept = !headers.key.empty() && call->target.grain;
+  if (headers.age > (is_key_kept ? key_retention(kind) : Duration::zero()))
     return call->finish(
         problem(ProblemDetails(Problem::idempotency_mismatch,
                                "the receiver would not recognize a repetition of this age, so "
                                "the message could be applied twice")
-                    .with_hint("only durable actors keep keys, for state.key-retention")));
+                    .with_hint("only durable grains keep keys, for state.key-retention")));
   if (!body) return call->finish(problem(std::move(body).error()));
   std::string().swap(call->exchange.request.body);
   call->format = body->format;

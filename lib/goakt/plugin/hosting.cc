@@ -70,8 +70,9 @@ Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view na
     return fail(is_dependency(kinds, name) ? ErrorCode::instance_not_an_actor
                                            : ErrorCode::type_not_registered);
   if (kind->grain)
-    return fail(ErrorCode::instance_not_an_actor,
-                "\"" + kind->name + "\" is a kind of grain, which cannot be spawned");
+    return fail(
+        ErrorCode::instance_not_an_actor,
+        "\"" + kind->name + "\" is a kind of grain, which cannot be spawned; call it instead");
   defaults = kind->defaults;
   return kind->make(defaults);
 }

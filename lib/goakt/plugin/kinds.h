@@ -28,11 +28,11 @@ class Serializers;
 
 // A class of actors that operators and other nodes can spawn by name, or a class of grains.
 struct Kind {
-  std::string name;  // as in `goaktctl spawn --kind`, for example "bank.office"
+  std::string name;  // as in `goaktctl spawn --kind`, for example "bank.crasher"
   std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
   std::vector<const MessageType*> accepts;  // the handled message types; empty: any type
   SpawnOptions defaults;                    // for options that a spawn request does not set
-  // Prepares the construction of one actor. Plugin::actor sets it.
+  // Prepares the construction of one actor. Plugin::actor sets it; a kind of grain has none.
   std::function<internal::ActorRecipe(const SpawnOptions&)> make;
   const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
   std::optional<internal::DurableKind> durable = {};  // set if the class derives from Durable

@@ -46,12 +46,22 @@ class GOAKT_API Plugin {
   Plugin(Kinds& kinds, std::string name) : kinds_(kinds), name_(std::move(name)) {}
 
   // Registers the actor class A as `kind`. Each spawn constructs an A from copies of `args`.
+  // A durable class is registered with grain().
   template <class A, class... Args>
   void actor(std::string_view kind, SpawnOptions defaults = {}, Args... args) {
-    check(kinds_.add(kind_of<A>(kind, std::move(defaults), std::move(args)...)));
+    Kind entry = kind_of<A>(kind);
+    entry.defaults = std::move(defaults);
+    // The recipe refers to the name, so the name must live as long as the kind.
+    auto name = std::make_shared<const std::string>(kind);
+    entry.make = [name, ... args = std::move(args)](const SpawnOptions& options) {
+      auto recipe = internal::recipe_of<A>(options, args...);
+      recipe.kind = *name;
+      return recipe;
+    };
+    check(kinds_.add(std::move(entry)));
   }
 
-  // Registers a durable actor class under its own kind.
+  // As above, under its member `kind`.
   template <class A>
   void actor() {
     actor<A>(A::kind);
@@ -67,7 +77,7 @@ class GOAKT_API Plugin {
   // As above, under another kind.
   template <class A, class... Args>
   void grain(std::string_view kind, GrainOptions options, Args... args) {
-    Kind entry = kind_of<A>(kind, {}, args...);
+    Kind entry = kind_of<A>(kind);
     entry.grain = internal::grain_recipe_of<A>(kind, std::move(options), args...);
     check(kinds_.add(std::move(entry)));
   }
@@ -195,8 +205,8 @@ class GOAKT_API Plugin {
   const Status& status() const { return status_; }
 
  private:
-  template <class A, class... Args>
-  Kind kind_of(std::string_view kind, SpawnOptions defaults, Args... args) const {
+  template <class A>
+  Kind kind_of(std::string_view kind) const {
     Kind entry;
     entry.name = kind;
     entry.from = name_;
@@ -206,14 +216,6 @@ class GOAKT_API Plugin {
     if (!behaviour.takes_anything)
       for (const Behaviour::Entry& handled : behaviour.entries)
         entry.accepts.push_back(handled.type);
-    entry.defaults = std::move(defaults);
-    // The recipe refers to the name, so the name must live as long as the kind.
-    auto name = std::make_shared<const std::string>(kind);
-    entry.make = [name, ... args = std::move(args)](const SpawnOptions& options) {
-      auto recipe = internal::recipe_of<A>(options, args...);
-      recipe.kind = *name;
-      return recipe;
-    };
     return entry;
   }
 

@@ -17,7 +17,7 @@ class Pool;
 
 // Where and how an actor system keeps the state of its durable actors.
 struct Options {
-  // If it is null, durable actors cannot be spawned.
+  // If it is null, durable kinds cannot be registered.
   std::shared_ptr<Engine> engine = {};
   // The number of connections to the database, each with a thread. At least 1.
   std::size_t connections = 4;

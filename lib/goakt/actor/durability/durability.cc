@@ -1,6 +1,5 @@
 #include "goakt/actor/durability/durability.h"
 
-#include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/async.h"
@@ -86,30 +85,11 @@ class PendingLoad : public PendingReply {
 
 }  // namespace
 
-Status Durability::check_spawn(const Cell& parent, const DurableKind& kind,
-                               const SpawnOptions& options) {
-  const auto refuse = [&](const char* why) {
-    return fail(ErrorCode::invalid_argument,
-                "the durable actor of kind \"" + std::string(kind.name) + "\" " + why);
-  };
-  if (!parent.system->state_client) return refuse("needs an engine in SystemOptions::state");
-  if (!GrainId(kind.name, "0").validate())
-    return refuse("needs a kind of letters, digits, '.', '-' and '_'");
-  if (&parent != parent.system->user) return refuse("must be a top-level actor");
-  if (parent.system->grains.find_kind(kind.name) != nullptr)
-    return refuse("is a grain, and cannot be spawned");
-  if (options.stashing || options.keep_on_restart ||
-      (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
-    return refuse("cannot have a stash, reentrancy or keep_on_restart");
-  return {};
-}
-
 Durability::Durability(Cell& cell, const DurableKind& kind)
     : cell_(cell),
       client_(cell.system->state_client),
       kind_(kind),
-      id_(std::string(kind.name).append("/").append(cell.has(kGrain) ? grain_id_of(cell).name()
-                                                                     : std::string(cell.name()))),
+      id_(std::string(kind.name).append("/").append(grain_id_of(cell).name())),
       gate_(cell) {}
 
 Durability::~Durability() {
@@ -137,9 +117,8 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   // The node may have lost the name, and a load would fence the actor that has it now.
   if ((cell_.masked & kMaskPaused) != 0)
     co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
-  // The callers of a grain should learn of an outage at once, as those of a running actor do.
-  if (cell_.has(kGrain))
-    if (Status health = client_->health(); !health) co_return health;
+  // The callers should learn of an outage at once, as those of a running actor do.
+  if (Status health = client_->health(); !health) co_return health;
   PendingLoad pending(ctx, *client_, id_);
   Result<state::Loaded> row = co_await pending;
   if (!row) co_return unexpected(std::move(row).error());
@@ -184,12 +163,9 @@ void Durability::watch_drain() {
 
 void Durability::check_drain() {
   if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
-  // An actor that starts again, here or elsewhere, could not load before the database is back. So
-  // it loses nothing by waiting.
-  const CellExtension& x = extension_of(cell_);
-  if (x.stop_mode == StopMode::restart ||
-      (x.stop_mode == StopMode::move && !x.departure->must_stop))
-    return watch_drain();
+  // An actor that restarts could not load before the database is back, so it loses nothing by
+  // waiting.
+  if (extension_of(cell_).stop_mode == StopMode::restart) return watch_drain();
   abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
 }
 

@@ -19,14 +19,10 @@
 namespace goakt::internal {
 
 // Connects a durable actor to the store: runs the requests of its state::Activation, turns each
-// message into a transaction, and opens its OutputGate. It lasts from the spawn to the end of the
-// actor, and has a new activation after each restart. For the thread that runs the actor's turn.
+// message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
+// and has a new activation after each restart. For the thread that runs the actor's turn.
 class Durability {
  public:
-  // Error: invalid_argument if the system has no engine or a durable actor cannot be spawned so.
-  static Status check_spawn(const Cell& parent, const DurableKind& kind,
-                            const SpawnOptions& options);
-
   Durability(Cell& cell, const DurableKind& kind);
   Durability(const Durability&) = delete;
   Durability& operator=(const Durability&) = delete;
@@ -68,7 +64,7 @@ class Durability {
   // Returns true while a message waits for the reply that may be stored under its key.
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
-  // KIND/NAME.
+  // KIND/NAME, with the kind as the class spells it and the name without escapes.
   const std::string& id() const { return id_; }
 
   // Returns the number of the message that is being handled, if it is a durable one.
@@ -166,7 +162,7 @@ class Durability {
 // Throws if the message cannot be encoded.
 state::Value value_of(const Message& message);
 
-// Returns null unless the actor is durable and still on this node.
+// Returns null unless the actor is durable.
 inline Durability* durability_of(const Cell& cell) {
   return GOAKT_UNLIKELY(cell.has(kDurable)) ? extension_or_null(cell)->durability.get() : nullptr;
 }

@@ -14,23 +14,16 @@ state::Client* state_client(const ActorSystem& system) {
 void wake_durable(ActorSystem& system, std::string_view id) {
   if (!system.internals().running()) return;
   const internal::NonBlockingScope non_blocking;
-  const std::size_t slash = id.find('/');
-  if (internal::Grains& grains = system.internals().grains; grains.find_kind(id.substr(0, slash)))
-    static_cast<void>(grains.send(GrainId(id), Message::make<WakeUp>()));
-  else
-    internal::deliver_by_name(system, id.substr(slash + 1), Message::make<WakeUp>());
-}
-
-bool is_durable(const Pid& actor) {
-  const internal::Cell* const cell = internal::PidAccess::cell(actor);
-  return cell != nullptr && cell->has(internal::kDurable);
+  static_cast<void>(system.internals().grains.send(GrainId(id), Message::make<WakeUp>()));
 }
 
 bool discard_activation(const Pid& actor) {
-  return is_durable(actor) && internal::post(actor, [](internal::Cell& in_turn) {
-           if (internal::Durability* const durability = durability_of(in_turn))
-             durability->abort(Error(ErrorCode::state_outcome_unknown));
-         });
+  const internal::Cell* const cell = internal::PidAccess::cell(actor);
+  if (cell == nullptr || !cell->has(internal::kDurable)) return false;
+  return internal::post(actor, [](internal::Cell& in_turn) {
+    if (internal::Durability* const durability = durability_of(in_turn))
+      durability->abort(Error(ErrorCode::state_outcome_unknown));
+  });
 }
 
 }  // namespace goakt

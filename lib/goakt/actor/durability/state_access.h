@@ -24,12 +24,8 @@ struct WakeUp {
   static constexpr bool kControl = true;
 };
 
-// Sends a WakeUp to the actor with the id KIND/NAME, on any node of the cluster. It activates a
-// grain.
+// Sends a WakeUp to the grain with the id KIND/NAME, and activates it if necessary.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
-
-// Returns true if the handle is that of a durable actor on this node.
-GOAKT_API bool is_durable(const Pid& actor);
 
 // Restarts a durable actor without waiting for its open commits. Returns false if it is not a
 // running durable actor.

@@ -1,6 +1,6 @@
 #include "goakt/actor/grains/grains.h"
 
-#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -57,7 +58,11 @@ Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
   if (!durable) return {};
   if (!equal_ignoring_case(durable->name, recipe.kind))
     return invalid("must be the `kind` of its durable class");
-  return Durability::check_spawn(*system.user, *durable, options);
+  if (!system.state_client)
+    return invalid("is durable, and needs an engine in SystemOptions::state");
+  if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
+    return invalid("is durable, and cannot have a stash or reentrancy");
+  return {};
 }
 
 }  // namespace
@@ -96,6 +101,11 @@ Status Grains::add_kind(GrainRecipe recipe) {
   system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind).grain =
       owned_kinds_.get();
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
+  // Stored reminders fire even if nobody calls a grain. The first poll leaves time to register the
+  // other kinds, and a member of a cluster begins to poll when it has joined.
+  if (example.durable && !system_.ports.grains)
+    system_.timers.after(state::Client::kPollInterval,
+                         [this] { system_.state_client->start_polling(); });
   return {};
 }
 

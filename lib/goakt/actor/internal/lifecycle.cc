@@ -312,7 +312,6 @@ void end_stopped(Cell& cell) {
 }
 
 void leave_after_move(Cell& cell) {
-  extension_of(cell).durability.reset();
   const std::string path = path_of(cell);
   const std::vector<Pid> watchers = take_watchers(cell);
   unregister(cell, path);

@@ -282,7 +282,7 @@ void Runner::handle_any(Cell& cell, Envelope* message) {
   handle_durable(cell, *durability, durability->begin_message(message));
 }
 
-// Durable messages bypass the mailbox, so a stop or a move leaves them in their rows.
+// Durable messages bypass the mailbox, so a deactivation leaves them in their rows.
 bool Runner::handle_next_durable(Cell& cell, Durability& durability) {
   const bool has_started = cell.local_head == nullptr || cell.local_head->type != kPostStart;
   if (has_started && durability.has_due_message()) {

@@ -85,9 +85,7 @@ Status start_blocking(Cell& cell) {
   std::optional<TimePoint> deadline;
   for (unsigned tries = 1;; ++tries) {
     Status status = attempt_first_start(cell);
-    if (status || status.error().is(ErrorCode::state_unavailable) ||
-        status.error().is(ErrorCode::state_unreadable))
-      return status;
+    if (status) return status;
     if (!deadline) deadline = time_after(system.clock.now(), timeout);
     if (tries >= static_cast<unsigned>(system.options.actor_init_max_retries) ||
         system.clock.now() >= *deadline)
@@ -121,7 +119,6 @@ void apply_options(Cell& cell, SpawnRequest& request) {
   if (request.recipe.starts_async) flags |= kStartsAsync;
   if (const auto& kind = request.recipe.durable) {
     flags |= kDurable | kStartsAsync;
-    cell.flags.store(flags & kGrain, std::memory_order_relaxed);  // It determines the id.
     extension_of(cell).durability = std::make_shared<Durability>(cell, *kind);
   }
   if (needs_extension(request, *cell.parent)) {
@@ -246,8 +243,6 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
     GOAKT_CHECK(names::check_actor(request.name));
   if (!request.recipe.object) return fail(ErrorCode::undefined_actor);
   GOAKT_CHECK(check_spawn_options(request.options));
-  if (const auto& kind = request.recipe.durable)
-    GOAKT_CHECK(Durability::check_spawn(*request.parent, *kind, request.options));
   if (!request.recipe.factory && !request.options.keep_on_restart)
     return fail(ErrorCode::invalid_argument,
                 std::string(request.recipe.class_name) +
@@ -299,7 +294,6 @@ void take_address(Cell& cell, bool has_moved) {
 // Frees the name of an actor that has not started. If it was to move here, its messages go back.
 void abandon_cell(Cell& cell, const Arrival* arrival) {
   System& system = *cell.system;
-  if (CellExtension* x = extension_or_null(cell)) x->durability.reset();
   if (cell.has(kStartsAsync)) end_life(cell);
   // An earlier forwarder has got the messages instead of this cell.
   const bool forwards = arrival != nullptr && has_cluster_name(cell) && system.running() &&

@@ -177,7 +177,7 @@ void inspect_store(Inspection& in) {
 }
 
 void inspect_durable_state(Inspection& in) {
-  // A relocation takes less time.
+  // A failover takes less time.
   constexpr auto kToleratedDelay = std::chrono::minutes(1);
   const state::Client* const database = state_client(in.node.system());
   if (database == nullptr) return;

@@ -37,7 +37,7 @@ namespace goakt::admin {
   X(application, "application", "fix the cause that the readiness check reports")                  \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(messages_delayed, "messages-delayed",                                                          \
-    "goaktctl state messages shows the receivers; spawn those that do not run")                    \
+    "goaktctl state messages shows the receivers; a member must have their kinds")                 \
   X(congested, "congested", "make that actor faster, or its senders slower")                       \
   X(limit, "limit", "look up that limit in docs/operations/limits.md")                             \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \

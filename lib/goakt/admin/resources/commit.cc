@@ -1,10 +1,8 @@
 #include "goakt/admin/resources/commit.h"
 
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/resources/member_request.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
-#include "goakt/base/address.h"
 #include "goakt/node/node.h"
 #include "goakt/problem/ask_outcome.h"
 #include "goakt/rest/gateway/ask_problem.h"
@@ -13,13 +11,6 @@
 #include <utility>
 
 namespace goakt::admin {
-
-bool may_be_durable(const Pid& actor, const Kind* kind, node::Node& node) {
-  if (actor.is_local()) return is_durable(actor);
-  if (kind != nullptr) return kind->durable.has_value();
-  const auto address = Address::parse(actor.path());
-  return address && !address->has_parent() && find_goaktd(node, address->host_port());
-}
 
 Duration commit_timeout(const Request& request, const node::Node& node) {
   constexpr std::chrono::minutes kLongest{1};

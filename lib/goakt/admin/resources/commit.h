@@ -1,26 +1,17 @@
 #pragma once
 
-#include "goakt/actor/pid.h"
 #include "goakt/admin/rest.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
-namespace goakt {
-struct Kind;
-}
-
 namespace goakt::node {
 class Node;
 }
 
-// For a durable receiver, a tell succeeds only when its changes are committed. As in the API for
+// For a durable grain, a tell succeeds only when its changes are committed. As in the API for
 // applications, it is sent as an ask whose reply is dropped.
 namespace goakt::admin {
-
-// Returns true unless the actor is known not to be durable. `kind` is that of an actor on another
-// node, or null if this node does not have it.
-bool may_be_durable(const Pid& actor, const Kind* kind, node::Node& node);
 
 // Returns how long a tell of the request waits for its commit.
 Duration commit_timeout(const Request& request, const node::Node& node);

@@ -1,4 +1,3 @@
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
@@ -189,9 +188,8 @@ struct ReplayedAsk final : RemoteAskHandler {
   const std::function<void(Result<Message>)> done;
 };
 
-// Sends a message to an actor or a grain, and waits for its commit.
-template <class To>
-tl::expected<void, ProblemDetails> await_commit(const To& to, Message message, const Pid& from,
+// Sends a message to a grain, and waits for its commit.
+tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message message, const Pid& from,
                                                 node::Node& node) {
   const RemoteAccess runtime(node.system());
   const TimePoint limit = time_after(runtime.clock().now(), node.ask_timeout());
@@ -228,27 +226,22 @@ class ReplayKeys {
 
 tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node::Node& node,
                                                  ReplayKeys& keys) {
-  const auto named = [&](std::string_view address) {
-    return find_actor(node.system(), address, NameMatch::exact, ActorScope::user).value_or(Pid());
-  };
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
-  const Pid actor = named(letter.receiver);
-  if (!has_body(letter) || !(grain ? may_be_durable(*grain, node) : is_durable(actor)))
+  if (!has_body(letter) || !grain || !may_be_durable(*grain, node))
     return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
   auto copy = letter.message->copy();
   if (!copy) return problem(copy.error());
   // An activation that fails would make a second letter of the message, beside the one that is
   // kept.
-  if (grain)
-    if (auto active = await_commit(*grain, Message::make<ActivateGrain>(), Pid(), node); !active)
-      return active;
+  if (auto active = await_commit(*grain, Message::make<ActivateGrain>(), Pid(), node); !active)
+    return active;
   // Only a message with a wire form can have a key.
   if (copy->idempotency_key().empty() && copy->serialize())
     copy = std::move(*copy).with_idempotency_key(keys.key_of(letter));
   const bool is_keyed = !copy->idempotency_key().empty();
-  const Pid from = named(letter.sender);
-  auto committed = grain ? await_commit(*grain, *std::move(copy), from, node)
-                         : await_commit(actor, *std::move(copy), from, node);
+  const Pid from =
+      find_actor(node.system(), letter.sender, NameMatch::exact, ActorScope::user).value_or(Pid());
+  auto committed = await_commit(*grain, *std::move(copy), from, node);
   const int status = committed ? 200 : http_status(committed.error().code());
   if (status < 500 && status != 429) keys.forget(letter);
   if (status != 504 || !is_keyed) return committed;

@@ -1,4 +1,5 @@
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/admin_metrics.h"
@@ -6,6 +7,7 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/tell_and_ask.h"
 #include "goakt/admin/rest.h"
+#include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/address.h"
@@ -144,10 +146,7 @@ Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, nod
       .noun = "actor",
       .name = std::string(request.param("name")),
       .kind = kind,
-      .prepare_tell =
-          [pid, kind, &node] {
-            return may_be_durable(pid, kind(), node) ? TellEnd::committed : TellEnd::accepted;
-          },
+      .prepare_tell = [] { return TellEnd::accepted; },
       .tell = [pid](Message message) { return tell_in_order(pid, std::move(message)); },
       // Not Pid::ask, which may run the actor on this thread: then the timeout could not end the
       // wait.
@@ -219,7 +218,7 @@ std::string problem_members(const ProblemDetails& details) {
   return ",\"problem\":" + details.to_json().dump() + "}\n";
 }
 
-// The end of a response line for a tell to a durable actor.
+// The end of a response line for a tell to a durable grain.
 std::string commit_members(const Result<Message>& reply) {
   const auto committed = check_commit(reply);
   return committed ? ",\"status\":\"committed\"}\n" : problem_members(committed.error());
@@ -310,7 +309,8 @@ class Batch {
   }
 
   struct Outgoing {
-    Pid to;
+    std::optional<GrainId> grain;  // the receiver, unless that is `actor`
+    Pid actor;
     Message message;
     bool is_tell;
     std::optional<Duration> timeout = {};  // of the reply or the commit, if the line waits for one
@@ -327,19 +327,26 @@ class Batch {
     for (FieldError& error : errors)
       if (error.pointer == "/ask") error.detail += ": the timeout of the ask in milliseconds";
     if (!errors.empty()) return problem(ProblemDetails::invalid(std::move(errors)));
-    const auto pid = find(to);
+    const std::optional<GrainId> grain = grain_named(to);
+    const auto pid = grain ? grain->validate().map([] { return Pid(); }) : find(to);
     if (!pid) return problem(pid.error());
     const auto types = parts.types(node_);
     if (!types) return problem(types.error());
-    const Kind* const kind = kind_of(to, *pid);
+    const Kind* const kind = grain ? node_.kinds().find(grain->kind()) : kind_of(to, *pid);
     auto message = to_message(std::move(parts), kind, **types);
     if (!message) return problem(message.error());
-    Outgoing outgoing{*pid, *std::move(message), !timeout};
+    Outgoing outgoing{grain, *pid, *std::move(message), !timeout};
     if (timeout)
       outgoing.timeout = std::chrono::milliseconds(*timeout);
-    else if (may_be_durable(*pid, kind, node_))
+    else if (grain && may_be_durable(*grain, node_))
       outgoing.timeout = commit_timeout_;
     return outgoing;
+  }
+
+  static std::optional<GrainId> grain_named(std::string_view to) {
+    constexpr std::string_view kPrefix = "grain/";
+    if (!to.starts_with(kPrefix) || std::ranges::count(to, '/') < 2) return std::nullopt;
+    return GrainId(to.substr(kPrefix.size()));
   }
 
   // Finding an actor on another node takes a round trip, so it is done once per batch.
@@ -362,14 +369,18 @@ class Batch {
   tl::expected<std::optional<Pending>, ProblemDetails> send(std::string_view text) {
     auto outgoing = read(text);
     if (!outgoing) return problem(std::move(outgoing).error());
-    if (!outgoing->timeout) {
-      if (const Status sent = tell_in_order(outgoing->to, std::move(outgoing->message)); !sent)
-        return problem(sent.error());
+    auto& [grain, actor, message, is_tell, timeout] = *outgoing;
+    if (!timeout) {
+      const Status sent =
+          grain ? GrainAccess(node_.system()).tell_in_order(*grain, std::move(message))
+                : tell_in_order(actor, std::move(message));
+      if (!sent) return problem(sent.error());
       return std::nullopt;
     }
-    auto pending = AskFuture::ask(outgoing->to, std::move(outgoing->message), *outgoing->timeout);
+    auto pending = grain ? AskFuture::ask(node_.system(), *grain, std::move(message), *timeout)
+                         : AskFuture::ask(actor, std::move(message), *timeout);
     if (!pending) return problem(pending.error());
-    return std::optional(Pending{*std::move(pending), outgoing->is_tell});
+    return std::optional(Pending{*std::move(pending), is_tell});
   }
 
   node::Node& node_;

@@ -19,6 +19,15 @@ namespace goakt::admin {
 
 namespace {
 
+// Stored ids spell their kind as its class does, whereas the ids of grains have it in lower case.
+std::string stored_id(const StateStore& store, std::string_view id) {
+  const auto slash = id.find('/');
+  const Kind* const kind =
+      slash == id.npos ? nullptr : store.node.kinds().find(id.substr(0, slash));
+  if (kind == nullptr || !kind->durable) return std::string(id);
+  return std::string(kind->durable->name).append(id.substr(slash));
+}
+
 // -- Repairs
 
 // Makes the repair and returns the version that it has saved. `unmet` is the problem if its
@@ -148,8 +157,8 @@ ProblemDetails no_state(const std::string& id) {
 HandlerResult list_states(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
-  const auto rows =
-      store.database->list_actors(request.query_value("prefix"), page->after, page->limit);
+  const auto rows = store.database->list_actors(stored_id(store, request.query_value("prefix")),
+                                                page->after, page->limit);
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
   for (const state::ActorRow& row : *rows) items.push_back(stored_state_json(row));
@@ -157,7 +166,7 @@ HandlerResult list_states(const Request& request, const StateStore& store) {
 }
 
 HandlerResult get_state(const Request& request, const StateStore& store) {
-  const std::string id(request.param("id"));
+  const std::string id = stored_id(store, request.param("id"));
   const auto row = store.database->get_actor(id);
   if (!row) return read_problem(row.error());
   if (!*row) return problem(no_state(id));
@@ -177,11 +186,9 @@ Result<state::Value> encode_state(node::Node& node, std::string type, std::strin
 
 // {"ifVersion", "type", "state"}
 Prepared replace_state(const Request& request, const StateStore& store) {
-  const std::string id(request.param("id"));
-  // The name of a grain may have slashes.
-  if (const auto slash = id.find('/');
-      slash == 0 || slash == std::string::npos || slash + 1 == id.size())
-    return problem(Problem::invalid_argument, "the id must have the form KIND/NAME");
+  const std::string id = stored_id(store, request.param("id"));
+  if (const Status valid = GrainId(id).validate(); !valid)
+    return problem(Problem::invalid_argument, valid.error().message());
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -214,7 +221,7 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 }
 
 Prepared remove_state(const Request& request, const StateStore& store) {
-  const std::string id(request.param("id"));
+  const std::string id = stored_id(store, request.param("id"));
   const bool with_events = query_flag(request, "events");
   const state::Repair repair = state::delete_state(id);
   const auto run = [=]() -> HandlerResult {
@@ -273,7 +280,7 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   const auto after = page->after.empty() ? MessageId() : MessageId::parse(page->after);
   if (!after) return IdPage::invalid();
   const auto rows =
-      store.database->list_messages({.id = std::string(request.query_value("to")),
+      store.database->list_messages({.id = stored_id(store, request.query_value("to")),
                                      .only_failed = query_flag(request, "failed"),
                                      .only_reminders = query_flag(request, "reminders"),
                                      .after_id = after->actor,
@@ -311,7 +318,7 @@ Prepared drop_stored_message(const Request& request, const StateStore& store) {
 }
 
 Prepared cancel_stored_reminder(const Request& request, const StateStore& store) {
-  const std::string id(request.param("id"));
+  const std::string id = stored_id(store, request.param("id"));
   const std::string name(request.param("reminder"));
   const std::string what = "reminder \"" + name + "\" of " + id;
   return plan_removal(
