@@ -2,12 +2,10 @@
 
 #include "goakt/base/assert.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/random.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/first_search.h"
 #include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
-#include "goakt/cluster/members/join_policy.h"
+#include "goakt/cluster/members/io/internal/seed_search.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/gossip/io/addresses.h"
@@ -16,7 +14,6 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
-#include <thread>
 #include <utility>
 
 namespace goakt::cluster {
@@ -127,8 +124,7 @@ class Membership::Impl {
   explicit Impl(MembershipOptions options)
       : options_(std::move(options)),
         id_(options_.node.peers_address()),
-        join_policy_(texts_of(options_.seeds), Rng::entropy()),
-        first_search_(options_.expects_seeds) {}
+        search_(texts_of(options_.seeds), options_.expects_seeds, options_.log) {}
 
   ~Impl() { stop(); }
 
@@ -137,7 +133,8 @@ class Membership::Impl {
   void leave(Duration timeout);
   void stop();
 
-  void set_seeds(const std::vector<net::Endpoint>& seeds);
+  void set_seeds(const std::vector<net::Endpoint>& seeds) { search_.set_seeds(texts_of(seeds)); }
+
   void announce_store(std::string store);
 
   void on_change(std::function<void()> listener) {
@@ -196,10 +193,7 @@ class Membership::Impl {
   void log_conflict(const gossip::MemberEvent& event) const;
   void publish(const MembershipEvent& event) const;
 
-  // Runs on join_thread_: contacts the addresses that join_policy_ chooses.
-  void run_join_loop();
-  // Called on any thread.
-  void on_contacted(const std::string& address, const Status& joined);
+  void update_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
 
   std::string find_leader() const GOAKT_REQUIRES(mutex_);
@@ -222,11 +216,12 @@ class Membership::Impl {
   const MembershipOptions options_;
   const std::string id_;
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
+  // Before the services, which call it until they have stopped.
+  SeedSearch search_;
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
   // Constant after open(). Null if partial failures are only reported.
   std::unique_ptr<LinkService> links_;
-  std::thread join_thread_;
 
   mutable Mutex mutex_;
   CondVar changed_;
@@ -237,8 +232,7 @@ class Membership::Impl {
   std::vector<std::function<void()>> listeners_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
-  JoinPolicy join_policy_ GOAKT_GUARDED_BY(mutex_);
-  FirstSearch first_search_ GOAKT_GUARDED_BY(mutex_);
+  bool has_searched_ GOAKT_GUARDED_BY(mutex_) = false;
   bool started_ GOAKT_GUARDED_BY(mutex_) = false;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 };
@@ -309,7 +303,7 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 LinkView Membership::Impl::link_view() const {
   const SplitBrainStatus split = options_.resolver->status();
   MutexLock lock(mutex_);
-  LinkView view{.has_started = first_search_.has_ended(), .silent = split.unreachable};
+  LinkView view{.has_started = has_searched_, .silent = split.unreachable};
   for (const auto& [id, record, node] : present_) {
     if (id == id_ || !node) continue;
     if (node->goaktd)
@@ -328,12 +322,13 @@ void Membership::Impl::on_link_status(const LinkStatus& status) {
   else if (!was_isolated && !status.isolation.empty())
     options_.log.warn("this node has isolated itself, because links to other members are broken",
                       {{"links", status.isolation}});
+  update_search();
   changed_.notify_all();
 }
 
 std::string Membership::Impl::find_obstacle() const {
   if (!link_status_.isolation.empty()) return link_status_.isolation;
-  return first_search_.has_ended() || has_running_peer() ? std::string() : link_status_.awaited;
+  return has_searched_ || has_running_peer() ? std::string() : link_status_.awaited;
 }
 
 bool Membership::Impl::has_running_peer() const {
@@ -344,10 +339,15 @@ bool Membership::Impl::has_running_peer() const {
 
 Status Membership::Impl::open() {
   GOAKT_CHECK(start_service());
-  join_thread_ = std::thread([this] {
-    name_thread("goakt-cluster", ThreadRole::application);
-    run_join_loop();
-  });
+  search_.start(
+      [this](const std::string& address, const auto& done) {
+        if (links_) return links_->monitor().join(address, done);
+        join_address(*service_, address, done);
+      },
+      [this] {
+        MutexLock lock(mutex_);
+        end_first_search();
+      });
   return {};
 }
 
@@ -355,7 +355,7 @@ Status Membership::Impl::join(Duration timeout) {
   const auto deadline = SystemClock::instance().now() + timeout;
   MutexLock lock(mutex_);
   const auto is_ready = [this]() GOAKT_REQUIRES(mutex_) {
-    return first_search_.has_ended() && present_.size() >= options_.quorum;
+    return has_searched_ && present_.size() >= options_.quorum;
   };
   Duration interval = kQuietStart;
   TimePoint report_at = SystemClock::instance().now() + interval;
@@ -370,7 +370,7 @@ Status Membership::Impl::join(Duration timeout) {
     if (!options_.keep_waiting) continue;
     std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
                           std::to_string(options_.quorum) + " required";
-    if (!first_search_.has_ended()) awaited += "; the search for them continues";
+    if (!has_searched_) awaited += "; the search for them continues";
     if (present_.size() >= options_.quorum) awaited = "the responses of its seeds";
     if (const std::string obstacle = find_obstacle(); !obstacle.empty())
       awaited = "working links to all members: " + obstacle;
@@ -394,7 +394,8 @@ Status Membership::Impl::join(Duration timeout) {
                                      "settings of discovery and cluster.minimum-peers-quorum"));
   }
   // Each attempt to reach a seed that drops packets takes as long as the whole start may.
-  if (!first_search_.has_ended()) end_first_search();
+  search_.give_up_first_search();
+  end_first_search();
   started_ = true;
   return {};
 }
@@ -426,10 +427,7 @@ void Membership::Impl::on_event(const gossip::MemberEvent& event) {
       former_store = store_of(former->node);
       present_.erase(former);
     }
-    if (event.kind == Kind::leave) {
-      join_policy_.member_left(SystemClock::instance().now(), address, failed);
-    } else {
-      if (event.kind == Kind::join) join_policy_.member_joined(address);
+    if (event.kind != Kind::leave) {
       const std::string store = store_of(node);
       has_found_another_store =
           !store.empty() && !store_.empty() && store != store_ && store != former_store;
@@ -448,6 +446,9 @@ void Membership::Impl::on_event(const gossip::MemberEvent& event) {
     // Before the search ends: a map that starts without the others would begin a cluster of its
     // own.
     if (options_.map) options_.map->set_members(find_records());
+    update_search();
+    if (event.kind == Kind::join) search_.member_joined(address);
+    if (event.kind == Kind::leave) search_.member_left(address, failed);
   }
   changed_.notify_all();
   if (has_found_another_store && member.name != id_)
@@ -507,52 +508,16 @@ std::vector<dmap::MemberRecord> Membership::Impl::find_records() const {
   return records;
 }
 
-void Membership::Impl::run_join_loop() {
-  MutexLock lock(mutex_);
-  while (!stopping_) {
-    for (const auto& address : join_policy_.take_due(SystemClock::instance().now())) {
-      const auto done = [this, address](const Status& joined) { on_contacted(address, joined); };
-      if (links_)
-        links_->monitor().join(address, done);
-      else
-        join_address(*service_, address, done);
-    }
-    if (first_search_.is_over(SystemClock::instance().now(), join_policy_,
-                              {present_.size() > 1, !find_obstacle().empty()}))
-      end_first_search();
-    auto wakeup = join_policy_.wakeup();
-    if (const auto end = first_search_.wakeup(); end && (!wakeup || *end < *wakeup)) wakeup = end;
-    if (wakeup)
-      changed_.wait_until(lock, *wakeup);
-    else
-      changed_.wait(lock);
-  }
-}
-
-void Membership::Impl::on_contacted(const std::string& address, const Status& joined) {
-  {
-    MutexLock lock(mutex_);
-    if (stopping_) return;
-    const bool responded = joined.has_value();
-    const auto now = SystemClock::instance().now();
-    const auto level =
-        join_policy_.contacted(now, address, responded) ? LogLevel::info : LogLevel::debug;
-    if (!responded)
-      options_.log.log(level, "cannot join, trying again",
-                       {{"seed", address}, {"error", joined.error().message()}});
-    else if (present_.size() > 1)  // Otherwise the address is another one of this node.
-      options_.log.log(level, "joined", {{"seed", address}, {"members", present_.size()}});
-    if (responded && has_running_peer()) first_search_.on_running_cluster(now);
-  }
-  changed_.notify_all();
+void Membership::Impl::update_search() {
+  search_.set_view({.present = present_.size(),
+                    .has_running_peer = has_running_peer(),
+                    .has_obstacle = !find_obstacle().empty()});
 }
 
 void Membership::Impl::end_first_search() {
-  first_search_.end();
+  if (std::exchange(has_searched_, true)) return;
   if (options_.map) options_.map->start();
   changed_.notify_all();
-  if (present_.size() == 1 && (join_policy_.wakeup() || !join_policy_.has_tried_all(1)))
-    options_.log.warn("no other node has responded; this node continues alone");
 }
 
 void Membership::Impl::leave(Duration timeout) {
@@ -561,8 +526,7 @@ void Membership::Impl::leave(Duration timeout) {
     MutexLock lock(mutex_);
     if (std::exchange(stopping_, true)) return;
   }
-  changed_.notify_all();
-  if (join_thread_.joinable()) join_thread_.join();
+  search_.stop();
   if (options_.resolver) options_.resolver->leave();
   if (options_.map) options_.map->leave(kHandOverTimeout);
   const auto is_done = std::make_shared<bool>(false);
@@ -591,20 +555,10 @@ void Membership::Impl::stop() {
     MutexLock lock(mutex_);
     stopping_ = true;
   }
-  changed_.notify_all();
-  if (join_thread_.joinable()) join_thread_.join();
+  search_.stop();
   if (links_) links_->stop();
   if (resolver_link_) resolver_link_->stop();
   if (service_) service_->stop();
-}
-
-void Membership::Impl::set_seeds(const std::vector<net::Endpoint>& seeds) {
-  {
-    MutexLock lock(mutex_);
-    join_policy_.set_seeds(texts_of(seeds));
-    first_search_.on_seeds();
-  }
-  changed_.notify_all();
 }
 
 void Membership::Impl::announce_store(std::string store) {

@@ -1,0 +1,68 @@
+#pragma once
+
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/members/first_search.h"
+#include "goakt/cluster/members/join_policy.h"
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Contacts seeds and failed members on a thread of its own, when JoinPolicy says so, and reports
+// the end of the FirstSearch. Thread-safe. It holds no lock while it calls its owner, so the owner
+// may call it with its own lock held.
+class SeedSearch {
+ public:
+  // What the membership knows at the moment.
+  struct View {
+    std::size_t present = 0;  // including this node
+    // Another member has ended its own first search.
+    bool has_running_peer = false;
+    // This node can neither join the others nor begin a cluster, because links are broken.
+    bool has_obstacle = false;
+  };
+
+  // Tries to join the member at the address, and calls `done` on any thread.
+  using Contact =
+      std::function<void(const std::string& address, std::function<void(const Status&)> done)>;
+
+  // With `expects_seeds`, the first search lasts at least until set_seeds() is called.
+  SeedSearch(const std::vector<std::string>& seeds, bool expects_seeds, Logger log);
+
+  ~SeedSearch() { stop(); }
+
+  // Calls `on_first_search_ended` at most once, on the thread of the search.
+  void start(Contact contact, std::function<void()> on_first_search_ended);
+  // Waits for the thread. Attempts that are under way still refer to this object.
+  void stop();
+
+  void set_seeds(const std::vector<std::string>& seeds);
+  void set_view(View view);
+  void member_joined(const std::string& address);
+  void member_left(const std::string& address, bool has_failed);
+  // Ends the first search without the callback. Later searches are not affected.
+  void give_up_first_search();
+
+ private:
+  void run(const Contact& contact, const std::function<void()>& on_first_search_ended);
+  void on_contacted(const std::string& address, const Status& joined);
+  void end_first_search() GOAKT_REQUIRES(mutex_);
+
+  const Logger log_;
+  std::thread thread_;
+
+  Mutex mutex_;
+  CondVar changed_;
+  JoinPolicy policy_ GOAKT_GUARDED_BY(mutex_);
+  FirstSearch first_search_ GOAKT_GUARDED_BY(mutex_);
+  View view_ GOAKT_GUARDED_BY(mutex_);
+  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace goakt::cluster
