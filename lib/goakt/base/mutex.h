@@ -151,4 +151,27 @@ class CondVar {
   std::condition_variable condition_;
 };
 
+// A value that some threads replace while others read it, such as a setting that can be reloaded.
+template <class T>
+class Guarded {
+ public:
+  explicit Guarded(T value) : value_(std::move(value)) {}
+
+  // Returns a copy of the current value.
+  T get() const {
+    MutexLock lock(mutex_);
+    return value_;
+  }
+
+  // Replaces the value.
+  void set(T value) {
+    MutexLock lock(mutex_);
+    value_ = std::move(value);
+  }
+
+ private:
+  mutable Mutex mutex_;
+  T value_ GOAKT_GUARDED_BY(mutex_);
+};
+
 }  // namespace goakt

@@ -8,6 +8,7 @@
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/logging/log_output.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/database_agreement.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -93,8 +94,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   GOAKT_TRY(SystemOptions system_options, node::system_options(settings));
   system_options.logger = options.log.named("system");
   GOAKT_CHECK(check_state_engine(settings, kinds));
-  const auto url = std::make_shared<DatabaseUrl>();
-  url->set(settings);
+  const auto url = std::make_shared<Guarded<std::string>>(settings.text("state.postgres.url"));
   if (needs_state_engine(settings, kinds)) {
     GOAKT_TRY(system_options.state.engine,
               open_state_engine(settings, [url] { return url->get(); }));
@@ -145,7 +145,8 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     });
   node->set_reload_hook("state",
                         [url](const config::Settings& fresh) -> Result<config::PreparedReload> {
-                          return config::PreparedReload{{}, [url, fresh] { url->set(fresh); }};
+                          return config::PreparedReload{
+                              {}, [url, fresh] { url->set(fresh.text("state.postgres.url")); }};
                         });
   return node;
 }

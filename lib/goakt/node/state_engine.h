@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 #include "goakt/plugin/kinds.h"
@@ -23,24 +22,6 @@ GOAKT_API bool needs_state_engine(const config::Settings& settings, const Kinds&
 // Error: invalid_argument if the node needs an engine, and other members could not share it.
 [[nodiscard]] GOAKT_API Status check_state_engine(const config::Settings& settings,
                                                   const Kinds& kinds);
-
-// The setting state.postgres.url, which a reload can change. Thread-safe.
-class DatabaseUrl {
- public:
-  void set(const config::Settings& settings) {
-    MutexLock lock(mutex_);
-    url_ = settings.text("state.postgres.url");
-  }
-
-  std::string get() const {
-    MutexLock lock(mutex_);
-    return url_;
-  }
-
- private:
-  mutable Mutex mutex_;
-  std::string url_ GOAKT_GUARDED_BY(mutex_);
-};
 
 // Opens the engine. Creates the file of SQLite, but does not connect to PostgreSQL yet: `url` is
 // called for each connection. Error: state_unavailable.

@@ -30,26 +30,10 @@ namespace {
 constexpr std::chrono::seconds kMapSession{20};
 constexpr int kTimeoutsPerMapSession = 4;
 
-// The credentials that are configured now. Thread-safe.
-class EtcdCredentials {
- public:
-  explicit EtcdCredentials(const config::Settings& settings) { read(settings); }
-
-  void read(const config::Settings& settings) {
-    MutexLock lock(mutex_);
-    credentials_ = {.username = settings.text("cluster.etcd.username"),
-                    .password = settings.text("cluster.etcd.password")};
-  }
-
-  etcd::Credentials get() const {
-    MutexLock lock(mutex_);
-    return credentials_;
-  }
-
- private:
-  mutable Mutex mutex_;
-  etcd::Credentials credentials_ GOAKT_GUARDED_BY(mutex_);
-};
+etcd::Credentials etcd_credentials(const config::Settings& settings) {
+  return {.username = settings.text("cluster.etcd.username"),
+          .password = settings.text("cluster.etcd.password")};
+}
 
 std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
                                           std::function<etcd::Credentials()> credentials) {
@@ -141,8 +125,7 @@ Status SharedStore::check_partitions() const {
 
 Status SharedStore::check(const config::Settings& settings) {
   if (!uses_etcd(settings)) return {};
-  const EtcdCredentials credentials(settings);
-  const auto store = open_etcd(settings, [&] { return credentials.get(); });
+  const auto store = open_etcd(settings, [&] { return etcd_credentials(settings); });
   const auto result = std::make_shared<std::promise<Status>>();
   store->get("check", [result](const auto& found) {
     result->set_value(found ? Status() : unexpected(found.error().clone()));
@@ -155,9 +138,12 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   const std::string& kind = settings.text("cluster.store");
   std::shared_ptr<cluster::Store> etcd;
   if (uses_etcd(settings)) {
-    const auto credentials = std::make_shared<EtcdCredentials>(settings);
+    const auto credentials =
+        std::make_shared<Guarded<etcd::Credentials>>(etcd_credentials(settings));
     etcd = open_etcd(settings, [credentials] { return credentials->get(); });
-    shared.reload = [credentials](const config::Settings& fresh) { credentials->read(fresh); };
+    shared.reload = [credentials](const config::Settings& fresh) {
+      credentials->set(etcd_credentials(fresh));
+    };
   }
   if (kind == "etcd") {
     shared.store = std::make_shared<cluster::MeteredStore>(etcd);
