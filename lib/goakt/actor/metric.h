@@ -53,6 +53,13 @@ struct PowerHistogram {
     sum += value;
   }
 
+  // Returns the number of values in the buckets that end at or below `end`.
+  std::uint64_t at_most(std::uint64_t end) const {
+    std::uint64_t values = 0;
+    for (std::size_t b = 0; b < kBuckets && upper_end(b) <= end; ++b) values += buckets[b];
+    return values;
+  }
+
   // Returns the index of the bucket that counts the value.
   static constexpr std::size_t bucket_of(std::uint64_t value) {
     std::size_t bits = 0;

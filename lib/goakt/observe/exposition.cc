@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <cmath>
+#include <iterator>
 
 namespace goakt::observe {
 
@@ -45,8 +46,24 @@ Exposition& Exposition::family(std::string_view name, Type type, std::string_vie
   return *this;
 }
 
-Exposition& Exposition::sample(std::span<const Label> labels, double value,
-                               std::string_view suffix) {
+Exposition& Exposition::sample(std::span<const Label> labels, const Buckets& histogram) {
+  std::vector<Label> with_bound(labels.begin(), labels.end());
+  std::string_view& le = with_bound.emplace_back("le", "").second;
+  for (const Buckets::Bucket& bucket : histogram.buckets) {
+    // This format keeps round numbers such as 100000 and 0.0001 as people write them in queries.
+    char text[32];
+    le = {text,
+          std::to_chars(text, std::end(text), bucket.bound, std::chars_format::general, 15).ptr};
+    write(with_bound, static_cast<double>(bucket.at_most), "_bucket");
+  }
+  le = "+Inf";
+  write(with_bound, static_cast<double>(histogram.count), "_bucket");
+  write(labels, histogram.sum, "_sum");
+  write(labels, static_cast<double>(histogram.count), "_count");
+  return *this;
+}
+
+void Exposition::write(std::span<const Label> labels, double value, std::string_view suffix) {
   text_.append(name_).append(suffix);
   if (labels.size() != 0) {
     char separator = '{';
@@ -62,7 +79,6 @@ Exposition& Exposition::sample(std::span<const Label> labels, double value,
   text_ += ' ';
   append_value(text_, value);
   text_ += '\n';
-  return *this;
 }
 
 std::string Exposition::finish() && {

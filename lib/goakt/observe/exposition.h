@@ -3,13 +3,39 @@
 #include "goakt/base/export.h"
 
 #include <concepts>
+#include <cstdint>
 #include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace goakt::observe {
+
+// One series of a histogram. Not thread-safe.
+struct Buckets {
+  struct Bucket {
+    Bucket(double upper_bound, std::uint64_t values = 0) : bound(upper_bound), at_most(values) {}
+
+    double bound;
+    std::uint64_t at_most;  // cumulative: the number of values that do not exceed the bound
+  };
+
+  // Returns empty buckets for the durations of requests, in seconds.
+  static Buckets of_requests() { return {{0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10}}; }
+
+  void add(double value) {
+    for (Bucket& bucket : buckets)
+      if (value <= bucket.bound) ++bucket.at_most;
+    ++count;
+    sum += value;
+  }
+
+  std::vector<Bucket> buckets = {};  // in ascending order, without the unbounded one
+  std::uint64_t count = 0;
+  double sum = 0;
+};
 
 // Writes metrics in the Prometheus text format 0.0.4 or as OpenMetrics. Call family() first, then
 // sample() for each of its samples. Escapes label values, but neither names nor help texts.
@@ -23,12 +49,22 @@ class GOAKT_API Exposition {
 
   // Starts a family of metrics.
   Exposition& family(std::string_view name, Type type, std::string_view help);
-  // Adds a sample to the current family. `suffix` is appended to the name: "_bucket", "_sum" or
-  // "_count" for histograms.
-  Exposition& sample(std::span<const Label> labels, double value, std::string_view suffix = {});
 
-  Exposition& sample(Labels labels, double value, std::string_view suffix = {}) {
-    return sample(std::span(labels.begin(), labels.size()), value, suffix);
+  // Adds a sample to the current family.
+  Exposition& sample(std::span<const Label> labels, double value) {
+    write(labels, value, {});
+    return *this;
+  }
+
+  // Adds the samples of one series to the current family, which is a histogram.
+  Exposition& sample(std::span<const Label> labels, const Buckets& histogram);
+
+  Exposition& sample(Labels labels, double value) {
+    return sample(std::span(labels.begin(), labels.size()), value);
+  }
+
+  Exposition& sample(Labels labels, const Buckets& histogram) {
+    return sample(std::span(labels.begin(), labels.size()), histogram);
   }
 
   Exposition& sample(double value) { return sample(Labels(), value); }
@@ -46,6 +82,8 @@ class GOAKT_API Exposition {
   std::string finish() &&;
 
  private:
+  void write(std::span<const Label> labels, double value, std::string_view suffix);
+
   const bool open_metrics_;
   std::string text_;
   std::string name_;

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <functional>
@@ -24,11 +23,6 @@ constexpr std::size_t kMaxBounds = 64;
 bool is_metric_word(std::string_view word) {
   return !word.empty() && !word.starts_with("__") && (word[0] < '0' || word[0] > '9') &&
          std::ranges::all_of(word, [](char c) { return is_letter_or_digit(c) || c == '_'; });
-}
-
-std::string bound_text(double bound) {
-  char text[32];
-  return {text, std::to_chars(text, std::end(text), bound).ptr};
 }
 
 }  // namespace
@@ -126,16 +120,13 @@ void Metric::write(goakt::observe::Exposition& out) const {
       out.sample(labels, series->value.load(std::memory_order_relaxed));
       continue;
     }
-    double count = 0;
+    goakt::observe::Buckets histogram{.sum = series->value.load(std::memory_order_relaxed)};
     for (std::size_t i = 0; i < series->counts.size(); ++i) {
-      const std::string bound = i < family.bounds.size() ? bound_text(family.bounds[i]) : "+Inf";
-      count += static_cast<double>(series->counts[i].load(std::memory_order_relaxed));
-      labels.emplace_back("le", bound);
-      out.sample(labels, count, "_bucket");
-      labels.pop_back();
+      histogram.count += series->counts[i].load(std::memory_order_relaxed);
+      if (i < family.bounds.size())
+        histogram.buckets.emplace_back(family.bounds[i], histogram.count);
     }
-    out.sample(labels, series->value.load(std::memory_order_relaxed), "_sum");
-    out.sample(labels, count, "_count");
+    out.sample(labels, histogram);
   }
 }
 

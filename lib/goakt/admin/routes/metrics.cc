@@ -89,12 +89,20 @@ void per_kind(Exposition& out, const std::vector<Metric>& kinds, std::string_vie
     out.sample({{"kind", kind.kind}}, static_cast<double>(kind.*member));
 }
 
-// The number of values up to `end` in a histogram with power-of-two buckets.
-std::uint64_t at_most(const PowerHistogram& histogram, std::uint64_t end) {
-  std::uint64_t count = 0;
-  for (std::size_t b = 0; b < PowerHistogram::kBuckets && PowerHistogram::upper_end(b) <= end; ++b)
-    count += histogram.buckets[b];
-  return count;
+// Sorts the values of a histogram, multiplied by `unit`, into fewer buckets.
+observe::Buckets coarse(const Histogram& histogram, double unit,
+                        std::initializer_list<double> bounds) {
+  observe::Buckets result{{}, histogram.count(), static_cast<double>(histogram.sum()) * unit};
+  for (const double bound : bounds)
+    result.buckets.emplace_back(bound, histogram.at_most(static_cast<std::uint64_t>(bound / unit)));
+  return result;
+}
+
+observe::Buckets in_seconds(const PowerHistogram& ns) {
+  observe::Buckets result{{}, ns.count, static_cast<double>(ns.sum) * 1e-9};
+  for (const double bound : {1e-6, 1e-5, 1e-4, 1e-3, 1e-2, 0.1, 1.0, 10.0})
+    result.buckets.emplace_back(bound, ns.at_most(static_cast<std::uint64_t>(bound * 1e9)));
+  return result;
 }
 
 void actors(Exposition& out, node::Node& node) {
@@ -115,18 +123,8 @@ void actors(Exposition& out, node::Node& node) {
 
   out.family("goakt_message_processing_seconds", Type::histogram,
              "Duration of message handlers; requires system.metrics.");
-  for (const KindMetric& kind : kinds) {
-    if (kind.processing.count == 0) continue;
-    for (const double end : {1e-6, 1e-5, 1e-4, 1e-3, 1e-2, 0.1, 1.0, 10.0})
-      out.sample(
-          {{"kind", kind.kind}, {"le", format_general(end)}},
-          static_cast<double>(at_most(kind.processing, static_cast<std::uint64_t>(end * 1e9))),
-          "_bucket");
-    out.sample({{"kind", kind.kind}, {"le", "+Inf"}}, static_cast<double>(kind.processing.count),
-               "_bucket");
-    out.sample({{"kind", kind.kind}}, static_cast<double>(kind.processing.sum) * 1e-9, "_sum");
-    out.sample({{"kind", kind.kind}}, static_cast<double>(kind.processing.count), "_count");
-  }
+  for (const KindMetric& kind : kinds)
+    if (kind.processing.count != 0) out.sample({{"kind", kind.kind}}, in_seconds(kind.processing));
 }
 
 void grains(Exposition& out, node::Node& node) {
@@ -144,25 +142,16 @@ void grains(Exposition& out, node::Node& node) {
 // The current mailbox depths of all user actors and grains. They are read one by one, because the
 // counters by kind have neither these buckets nor the maximum.
 void mailboxes(Exposition& out, node::Node& node) {
-  constexpr std::array<std::uint64_t, 7> kEnds{0, 1, 10, 100, 1'000, 10'000, 100'000};
-  std::array<std::uint64_t, kEnds.size()> at_most{};
-  std::uint64_t count = 0;
-  std::uint64_t sum = 0;
+  observe::Buckets depths{{0, 1, 10, 100, 1'000, 10'000, 100'000}};
   std::uint64_t fullest = 0;
   for_each_actor_and_grain(node.system(), false, [&](const Pid& pid) {
     const std::uint64_t depth = pid.mailbox_depth();
-    ++count;
-    sum += depth;
+    depths.add(static_cast<double>(depth));
     fullest = std::max(fullest, depth);
-    for (std::size_t i = 0; i < kEnds.size(); ++i) at_most[i] += depth <= kEnds[i] ? 1 : 0;
   });
   out.family("goakt_mailbox_depth", Type::histogram,
              "Messages in the mailbox, one value per user actor or grain.");
-  for (std::size_t i = 0; i < kEnds.size(); ++i)
-    out.sample({{"le", std::to_string(kEnds[i])}}, static_cast<double>(at_most[i]), "_bucket");
-  out.sample({{"le", "+Inf"}}, static_cast<double>(count), "_bucket");
-  out.sample({}, static_cast<double>(sum), "_sum");
-  out.sample({}, static_cast<double>(count), "_count");
+  out.sample({}, depths);
   out.gauge("goakt_mailbox_depth_max", "Messages in the longest mailbox.",
             static_cast<double>(fullest));
 }
@@ -332,16 +321,8 @@ void store_of_names(Exposition& out, node::Node& node) {
   const MeteredStore::AllCalls all = node.store()->calls();
   out.family("goakt_store_request_seconds", Type::histogram,
              "Duration of requests to the store of names, including those that have failed.");
-  for (const MeteredStore::Calls& calls : all) {
-    const std::string_view operation = calls.operation;
-    for (std::size_t i = 0; i < calls.at_most.size(); ++i)
-      out.sample({{"operation", operation}, {"le", format_general(MeteredStore::kBuckets[i])}},
-                 static_cast<double>(calls.at_most[i]), "_bucket");
-    out.sample({{"operation", operation}, {"le", "+Inf"}}, static_cast<double>(calls.count),
-               "_bucket");
-    out.sample({{"operation", operation}}, calls.seconds, "_sum");
-    out.sample({{"operation", operation}}, static_cast<double>(calls.count), "_count");
-  }
+  for (const MeteredStore::Calls& calls : all)
+    out.sample({{"operation", calls.operation}}, calls.seconds);
   out.family("goakt_store_errors_total", Type::counter,
              "Requests to the store of names that have failed.");
   for (const MeteredStore::Calls& calls : all)
@@ -357,19 +338,6 @@ void store_of_names(Exposition& out, node::Node& node) {
               static_cast<double>(node.stopped_duplicates()));
 }
 
-// Adds a histogram whose values are multiplied by `unit`.
-void add_histogram(Exposition& out, std::string_view name, std::string_view help,
-                   const Histogram& histogram, double unit, std::initializer_list<double> ends) {
-  out.family(name, Type::histogram, help);
-  for (const double end : ends)
-    out.sample({{"le", format_general(end)}},
-               static_cast<double>(histogram.at_most(static_cast<std::uint64_t>(end / unit))),
-               "_bucket");
-  out.sample({{"le", "+Inf"}}, static_cast<double>(histogram.count()), "_bucket");
-  out.sample({}, static_cast<double>(histogram.sum()) * unit, "_sum");
-  out.sample({}, static_cast<double>(histogram.count()), "_count");
-}
-
 void durable_state(Exposition& out, node::Node& node) {
   const state::Client* const database = state_client(node.system());
   if (database == nullptr) return;
@@ -382,10 +350,11 @@ void durable_state(Exposition& out, node::Node& node) {
   out.gauge("goakt_state_poll_up",
             "1 unless the background requests to that database keep failing.",
             database->background_health() ? 1 : 0);
-  add_histogram(out, "goakt_state_request_seconds", "Duration of requests to that database.",
-                seen.request_ns, 1e-9, {0.001, 0.005, 0.025, 0.1, 0.5, 2.5});
-  add_histogram(out, "goakt_state_batch_size", "Actors that are saved in one transaction.",
-                seen.batch_size, 1, {1, 4, 16, 64, 256});
+  out.family("goakt_state_request_seconds", Type::histogram,
+             "Duration of requests to that database.")
+      .sample({}, coarse(seen.request_ns, 1e-9, {0.001, 0.005, 0.025, 0.1, 0.5, 2.5}));
+  out.family("goakt_state_batch_size", Type::histogram, "Actors that are saved in one transaction.")
+      .sample({}, coarse(seen.batch_size, 1, {1, 4, 16, 64, 256}));
   out.gauge("goakt_state_pending_bytes", "Changes of durable actors that are not committed.",
             static_cast<double>(seen.pending_bytes));
   out.counter("goakt_state_conflicts_total",

@@ -1,7 +1,6 @@
 #include "goakt/cluster/store/io/metered_store.h"
 
 #include <chrono>
-#include <cstddef>
 
 namespace goakt::cluster {
 
@@ -13,11 +12,8 @@ MeteredStore::Callback<T> MeteredStore::metered(Call call, Callback<T> done) con
     {
       MutexLock lock(meter->mutex);
       Calls& calls = meter->calls[call];
-      ++calls.count;
       if (!result) ++calls.errors;
-      calls.seconds += took.count();
-      for (std::size_t i = 0; i < kBuckets.size(); ++i)
-        if (took.count() <= kBuckets[i]) ++calls.at_most[i];
+      calls.seconds.add(took.count());
     }
     done(std::move(result));
   };

@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/observe/exposition.h"
 
 #include <array>
 #include <cstdint>
@@ -19,16 +20,11 @@ namespace goakt::cluster {
 // Passes all calls to another store, and counts their durations and errors. Thread-safe.
 class GOAKT_API MeteredStore final : public Store {
  public:
-  // The upper bounds of the histogram's buckets, in seconds.
-  static constexpr std::array<double, 7> kBuckets{0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10};
-
   // The calls of one operation that have ended, including those that have failed.
   struct Calls {
     std::string_view operation;
-    std::uint64_t count = 0;
     std::uint64_t errors = 0;
-    double seconds = 0;
-    std::array<std::uint64_t, kBuckets.size()> at_most{};
+    observe::Buckets seconds = observe::Buckets::of_requests();
   };
 
   using AllCalls = std::array<Calls, 4>;
