@@ -6,7 +6,7 @@
 #include "goakt/api/body.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
-#include "goakt/message/idempotency_key.h"
+#include "goakt/message/context.h"
 #include "goakt/node/node.h"
 #include "goakt/problem/ask_outcome.h"
 #include "goakt/rest/gateway/ask_problem.h"

@@ -5,7 +5,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
-#include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/node.h"

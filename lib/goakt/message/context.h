@@ -1,6 +1,10 @@
 #pragma once
 
+#include "goakt/base/result.h"
+
+#include <algorithm>
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -90,6 +94,16 @@ inline ContextRef make_context(std::map<std::string, std::string, std::less<>> v
   auto* context = new MessageContext;
   context->values = std::move(values);
   return ContextRef(context);
+}
+
+// Error: invalid_argument if the text is not allowed as an idempotency key.
+inline Status check_idempotency_key(std::string_view key) {
+  constexpr std::size_t kMaxLength = 128;
+  if (key.size() <= kMaxLength &&
+      std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; }))
+    return {};
+  return fail(ErrorCode::invalid_argument,
+              "an idempotency key must have at most 128 printable ASCII characters");
 }
 
 }  // namespace goakt

@@ -3,7 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/hash.h"
-#include "goakt/message/idempotency_key.h"
+#include "goakt/message/context.h"
 #include "goakt/problem/problem.h"
 
 #include <google/protobuf/io/coded_stream.h>

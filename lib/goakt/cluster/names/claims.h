@@ -4,7 +4,6 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/heartbeat.h"
-#include "goakt/cluster/names/moving_name.h"
 #include "goakt/cluster/names/session.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
@@ -20,6 +19,17 @@
 #include <vector>
 
 namespace goakt::cluster {
+
+// The name of an actor that moves to another node. The first node that replaces this version of its
+// record has the name.
+struct MovingName {
+  ActorRecord record;
+  // The identity of the store to which the version belongs.
+  std::string store = {};
+  Version version = 0;
+  // The record as it is stored. Another release of goaktd may encode it differently.
+  std::string encoded = {};
+};
 
 // The names that this node owns (docs/design/017-sessions-claims-and-lookups.md).
 //

@@ -8,7 +8,6 @@
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocation.h"
-#include "goakt/cluster/placement/relocator_status.h"
 #include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
@@ -24,6 +23,18 @@
 #include <vector>
 
 namespace goakt::cluster {
+
+// What holds up the relocation. It is empty on members that are not responsible for it.
+struct RelocatorStatus {
+  // The number of actors without a node, and the first of them by name, each with the reason.
+  std::size_t waiting = 0;
+  std::vector<wire::NotRelocated> examples = {};
+  // The nodes that have a session but are not present. Their actors can neither be reached nor
+  // relocated.
+  std::vector<std::string> absent = {};
+  // Why the last read of the store has failed; empty if it has not.
+  std::string error = {};
+};
 
 // The cluster as this node sees it at one moment. Plain value.
 struct ClusterView {

@@ -12,7 +12,7 @@
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/cluster/names/run_claim.h"
 #include "goakt/cluster/names/run_claimer.h"
-#include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"

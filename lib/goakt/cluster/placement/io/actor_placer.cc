@@ -7,7 +7,7 @@
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
-#include "goakt/cluster/store/cluster_name.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"

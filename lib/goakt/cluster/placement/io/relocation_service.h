@@ -7,7 +7,7 @@
 #include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
 #include "goakt/cluster/placement/partition_recovery.h"
-#include "goakt/cluster/placement/relocator_status.h"
+#include "goakt/cluster/placement/relocator.h"
 
 #include <atomic>
 #include <cstddef>
