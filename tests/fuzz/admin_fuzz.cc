@@ -54,19 +54,19 @@ struct Target {
     node = *std::move(made);
     if (!node->start()) std::abort();
     goakt::admin::add_routes(router, *node, admin_metrics);
-    for (auto& entry : router.list()) {
+    for (const auto& entry : router.routes()) {
       // These requests wait by design.
       if (entry.path.find("/bench") == std::string::npos &&
           entry.path.find("/debug") == std::string::npos &&
           entry.path.find("/top") == std::string::npos)
-        entries.push_back(std::move(entry));
+        entries.push_back(entry);
     }
   }
 
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16, 16};
   goakt::rest::Router router;
-  std::vector<goakt::rest::Router::Entry> entries;
+  std::vector<goakt::rest::Route> entries;
 };
 
 std::string_view take_line(std::string_view& text) {

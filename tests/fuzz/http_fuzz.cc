@@ -1,6 +1,7 @@
 // Sends arbitrary bytes to the admin server. It must respond with HTTP or close the connection, and
 // must serve the next client normally.
 
+#include "goakt/rest/auth/request_guard.h"
 #include "goakt/rest/router.h"
 #include "goakt/rest/server.h"
 #include "tests/fuzz/driver.h"
@@ -30,6 +31,10 @@ void require(bool holds, std::string_view saw) {
 std::unique_ptr<goakt::rest::HttpServer> start_server() {
   goakt::rest::HttpServer::Options options;
   options.limits.body = 4096;
+  options.admit = [](const goakt::httpd::Request& head, goakt::rest::Request& request) {
+    const auto refusal = goakt::rest::check_head(head, false, false, {});
+    return refusal ? std::optional(refusal->to_response(request)) : std::nullopt;
+  };
   const auto handle = [](goakt::rest::Request& request) {
     goakt::rest::Response response;
     response.body = request.path;

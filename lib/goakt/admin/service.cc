@@ -8,9 +8,11 @@
 #include "goakt/config/settings.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/auth/request_guard.h"
 #include "goakt/rest/listen_address.h"
 #include "goakt/rest/tls.h"
 
+#include <chrono>
 #include <filesystem>
 #include <optional>
 
@@ -78,10 +80,17 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
                     admin_metrics_.max_streams() + kMaxWaits;
   if (!listener.is_unix()) {
     options.limits.connections = kTcpConnections + admin_metrics_.max_streams();
-    options.names = settings.list("admin.names");
     options.tls = tls_;
   }
-  options.admit = [this](Request& request) { return pipeline_->admit(request); };
+  // stop() waits for the workers in any case, so their responses can as well be sent.
+  options.limits.stop = std::chrono::hours(24);
+  options.admit = [this, names = settings.list("admin.names")](
+                      const httpd::Request& head, Request& request) -> std::optional<Response> {
+    const bool is_unix = request.listener == ListenerKind::socket;
+    if (const auto refusal = check_head(head, is_unix, tls_ != nullptr, names))
+      return refusal->to_response(request);
+    return pipeline_->admit(request);
+  };
   const auto handle = [this](Request& request) { return pipeline_->handle(request); };
   GOAKT_TRY(auto server, HttpServer::start(std::move(listener), std::move(options), handle));
   urls_.push_back(server->url());

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/httpd/responder.h"
 #include "goakt/rest/auth/role.h"
 
 #include <cstdint>
@@ -14,6 +15,8 @@
 // HTTP requests and responses as handlers see them, independent of the HTTP library.
 namespace goakt::rest {
 
+struct Route;
+
 using StringMap = std::map<std::string, std::string, std::less<>>;
 
 // The kind of listener that accepted a request. It decides which rights a caller has without
@@ -27,8 +30,8 @@ enum class ListenerKind : std::uint8_t {
 // A parsed request together with the caller's identity and role.
 struct Request {
   std::string method;
-  std::string path;         // as sent, without the query
-  std::string route;        // the matching route, "/v1/actors/{name}"; set by the router
+  std::string path;              // as sent, without the query
+  const Route* route = nullptr;  // set by Router::match()
   std::string target_node;  // remoting address of another node that the request is about, or empty
   std::string actor;        // the top-level actor by whose name the node was chosen, or empty
   StringMap params;         // the values of "{name}" in the route, decoded
@@ -41,13 +44,17 @@ struct Request {
   std::string caller;       // "socket", "loopback", "token:ci", "cert:alice"
   std::string request_id;
   Role role = Role::none;
-  bool is_forwarded = false;  // by another node, which has supplied the caller
-  bool dry_run = false;       // return the plan of a change instead of making it
+  std::vector<std::string> kinds;  // of grains, to which the caller is limited; empty: no limit
+  bool is_forwarded = false;       // by another node, which has supplied the caller
+  bool dry_run = false;            // return the plan of a change instead of making it
 
   static std::string_view value_of(const StringMap& map, std::string_view name) {
     const auto it = map.find(name);
     return it == map.end() ? std::string_view() : std::string_view(it->second);
   }
+
+  // The path of the route, "/v1/actors/{name}", or "none".
+  std::string_view route_path() const;
 
   // The value, or an empty text if there is none.
   std::string_view param(std::string_view name) const { return value_of(params, name); }
@@ -94,6 +101,10 @@ struct Response {
   std::string content_type{kJsonType};
   std::vector<std::pair<std::string, std::string>> headers;
   std::shared_ptr<BodyStream> stream;  // if set, replaces `body`
+  // Also replaces `body`. It gets the stream after the head, and writes to it without a thread.
+  std::function<void(httpd::Stream)> subscribe = {};
+
+  bool is_stream() const { return stream != nullptr || subscribe != nullptr; }
 
   void set_header(std::string name, std::string value) {
     headers.emplace_back(std::move(name), std::move(value));

@@ -47,6 +47,11 @@ ProblemDetails ProblemDetails::with_retry_after(std::string seconds) && {
   return std::move(*this);
 }
 
+ProblemDetails ProblemDetails::with_allow(std::string methods) && {
+  allow_ = std::move(methods);
+  return std::move(*this);
+}
+
 Json ProblemDetails::to_json() const {
   Json json;
   json.set("code", problem_code(code_)).set("status", http_status(code_));
@@ -85,6 +90,8 @@ Response ProblemDetails::to_response(const Request& request) const {
   response.body = to_json(request.path, request.request_id).dump() + "\n";
   if (!retry_after_.empty() || response.status == 429)
     response.set_header("Retry-After", retry_after_.empty() ? "1" : retry_after_);
+  if (!allow_.empty()) response.set_header("Allow", allow_);
+  if (response.status == 401) response.set_header("WWW-Authenticate", "Bearer");
   return response;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/error.h"
+#include "goakt/base/result.h"
 #include "goakt/problem/problem.h"
 #include "goakt/rest/fields.h"
 #include "goakt/rest/message.h"
@@ -27,6 +28,8 @@ class ProblemDetails {
   ProblemDetails with_hint(std::string hint) &&;
   // Sets Retry-After, in seconds. Responses with status 429 have it anyway, with 1.
   ProblemDetails with_retry_after(std::string seconds) &&;
+  // Sets Allow, to the methods that the resource supports.
+  ProblemDetails with_allow(std::string methods) &&;
 
   Problem code() const { return code_; }
 
@@ -45,7 +48,25 @@ class ProblemDetails {
   std::string hint_;
   std::string error_type_;  // of an error that an actor has defined
   std::string retry_after_;
+  std::string allow_;
   std::vector<FieldError> errors_;
 };
+
+// A value, or the problem with which a request is answered.
+template <class T>
+using OrProblem = tl::expected<T, ProblemDetails>;
+
+// Errors for functions that return OrProblem.
+inline tl::unexpected<ProblemDetails> problem(ProblemDetails details) {
+  return tl::unexpected<ProblemDetails>(std::move(details));
+}
+
+inline tl::unexpected<ProblemDetails> problem(Problem code, std::string detail) {
+  return problem(ProblemDetails(code, std::move(detail)));
+}
+
+inline tl::unexpected<ProblemDetails> problem(const Error& error) {
+  return problem(ProblemDetails::from_error(error));
+}
 
 }  // namespace goakt::rest

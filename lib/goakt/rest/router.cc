@@ -1,28 +1,35 @@
 #include "goakt/rest/router.h"
 
-#include "goakt/admin/resources/query_check.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
+#include <array>
 #include <exception>
 #include <functional>
 #include <optional>
+#include <span>
 
 namespace goakt::rest {
 
 namespace {
 
-std::vector<std::string> split_path(std::string_view path) {
-  std::vector<std::string> segments;
-  while (!path.empty()) {
-    path.remove_prefix(1);  // the slash
-    const auto slash = path.find('/');
-    segments.emplace_back(path.substr(0, slash));
-    path = slash == std::string_view::npos ? std::string_view() : path.substr(slash);
+// The segments of a path, which is split for each request and therefore without an allocation.
+class Segments {
+ public:
+  explicit Segments(std::string_view path) {
+    while (path.size() > 1 && size_ < parts_.size()) {  // "/v1/actors/" has two
+      parts_[size_] = path.substr(1, path.find('/', 1) - 1);
+      path.remove_prefix(parts_[size_++].size() + 1);
+    }
   }
-  if (!segments.empty() && segments.back().empty()) segments.pop_back();  // "/v1/actors/"
-  return segments;
-}
+
+  std::span<const std::string_view> all() const { return {parts_.data(), size_}; }
+
+ private:
+  // More than any route has, so a path that is cut off here matches none.
+  std::array<std::string_view, 16> parts_;
+  std::size_t size_ = 0;
+};
 
 Response plan_response(PlannedChange& change) {
   Json json;
@@ -35,16 +42,36 @@ Response plan_response(PlannedChange& change) {
 }
 
 bool is_parameter(const std::string& segment) {
-  return segment.size() > 2 && segment.front() == '{' && segment.back() == '}';
+  return segment.starts_with('{');
 }
 
-bool matches_segments(const std::vector<std::string>& pattern,
-                      const std::vector<std::string>& path) {
-  return pattern.size() == path.size() &&
-         std::equal(pattern.begin(), pattern.end(), path.begin(),
-                    [](const std::string& want, const std::string& have) {
-                      return is_parameter(want) ? !have.empty() : want == have;
-                    });
+// Returns the number of literal segments of the route, or nothing if the path is not its own.
+std::optional<std::size_t> literals_matched(const Route& route,
+                                            std::span<const std::string_view> path) {
+  if (route.segments.size() != path.size()) return std::nullopt;
+  std::size_t literals = 0;
+  // Routes differ mostly in their last segments.
+  for (std::size_t i = path.size(); i-- > 0;) {
+    const bool is_literal = !is_parameter(route.segments[i]);
+    if (is_literal ? route.segments[i] != path[i] : path[i].empty()) return std::nullopt;
+    if (is_literal) ++literals;
+  }
+  return literals;
+}
+
+HandlerResult call_handler(const Route& route, const Request& request) {
+  if (request.body.size() > route.max_body)
+    return problem(Problem::body_too_large, "the body has " + std::to_string(request.body.size()) +
+                                                " bytes; the limit is " +
+                                                std::to_string(route.max_body));
+  if (request.dry_run && route.method != "GET" && !route.plans)
+    return problem(Problem::invalid_argument,
+                   "this request does not support dryRun; nothing was changed");
+  try {
+    return route.handler(request);
+  } catch (const std::exception& error) {
+    return problem(Problem::internal, error.what());
+  }
 }
 
 }  // namespace
@@ -100,137 +127,105 @@ Response no_content() {
   return response;
 }
 
-void Router::add(std::string_view method, std::string_view path, Role role, Handler handler,
-                 std::size_t max_body) {
-  routes_.push_back({std::string(method), std::string(path), split_path(path), role,
-                     std::move(handler), max_body, false});
+std::string_view Request::route_path() const {
+  return route != nullptr ? std::string_view(route->path) : "none";
 }
 
-void Router::change(std::string_view method, std::string_view path, Role role, Preparer prepare,
-                    std::size_t max_body) {
-  add(
-      method, path, role,
-      [prepare = std::move(prepare)](const Request& request) -> HandlerResult {
-        Prepared prepared = prepare(request);
-        if (!prepared) return problem(std::move(prepared).error());
-        if (request.dry_run) return plan_response(*prepared);
-        return prepared->run();
-      },
-      max_body);
-  routes_.back().plans = true;
-}
-
-void Router::forward(const Entry& like, Role role, Handler handler) {
-  add(like.method, like.path, role, std::move(handler));
-  routes_.back().plans = like.plans;
-}
-
-Response Router::dispatch(Request& request) const {
-  HandlerResult reply = call(request);
-  return reply ? *std::move(reply) : reply.error().to_response(request);
-}
-
-std::vector<const Router::Route*> Router::routes_of(const std::vector<std::string>& path) const {
-  std::vector<const Route*> found;
-  const auto literals = [](const Route& route) {
-    return std::count_if(route.segments.begin(), route.segments.end(), std::not_fn(is_parameter));
-  };
-  for (const Route& route : routes_) {
-    if (!matches_segments(route.segments, path)) continue;
-    if (!found.empty() && literals(route) < literals(*found.front())) continue;
-    if (!found.empty() && literals(route) > literals(*found.front())) found.clear();
-    found.push_back(&route);
-  }
-  return found;
-}
-
-tl::expected<const Router::Route*, Response> Router::permitted_route(
-    Request& request, const std::vector<std::string>& path) const {
-  using Refusal = tl::unexpected<Response>;
-  const std::string method = request.method == "HEAD" ? "GET" : request.method;
-  const Route* route = nullptr;
-  std::string allowed;
-  for (const Route* candidate : routes_of(path)) {
-    if (candidate->method == method) {
-      route = candidate;
-      break;
-    }
-    allowed.append(allowed.empty() ? "" : ", ").append(candidate->method);
-    if (candidate->method == "GET") allowed += ", HEAD";
-  }
-  if (route) request.route = route->path;
-  // Callers without credentials do not even learn which resources exist.
-  if (request.role == Role::none && (!route || route->role != Role::none)) {
-    Response response =
-        ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
-            .with_hint("use a token, with --token-file FILE, or the node's unix socket")
-            .to_response(request);
-    response.set_header("WWW-Authenticate", "Bearer");
-    return Refusal(std::move(response));
-  }
-  if (!route && allowed.empty())
-    return Refusal(
-        ProblemDetails(Problem::not_found, "no resource " + request.path).to_response(request));
-  if (!route) {
-    Response response =
-        ProblemDetails(Problem::method_not_allowed,
-                       request.path + " supports " + allowed + ", not " + request.method)
-            .to_response(request);
-    response.set_header("Allow", allowed);
-    return Refusal(std::move(response));
-  }
-  if (request.role < route->role) {
-    return Refusal(
-        ProblemDetails(Problem::forbidden,
-                       "this needs the role " + std::string(role_name(route->role)) +
-                           ", the caller has " + std::string(role_name(request.role)))
-            .with_hint("use a token with this role, with --token-file FILE, or the node's "
-                       "unix socket: --endpoint unix:///PATH")
-            .to_response(request));
-  }
+Route& Router::add(std::string_view method, std::string_view path, Role role, Handler handler,
+                   std::size_t max_body) {
+  Route& route = routes_.emplace_back(Route{.method = std::string(method),
+                                            .path = std::string(path),
+                                            .role = role,
+                                            .max_body = max_body,
+                                            .handler = std::move(handler)});
+  const Segments segments(path);
+  for (const std::string_view segment : segments.all()) route.segments.emplace_back(segment);
   return route;
 }
 
-std::optional<Response> Router::authorize(Request& request) const {
-  auto route = permitted_route(request, split_path(request.path));
-  if (route) return std::nullopt;
-  return std::move(route).error();
+Route& Router::change(std::string_view method, std::string_view path, Role role, Preparer prepare,
+                      std::size_t max_body) {
+  const auto handler = [prepare = std::move(prepare)](const Request& request) -> HandlerResult {
+    Prepared prepared = prepare(request);
+    if (!prepared) return problem(std::move(prepared).error());
+    if (request.dry_run) return plan_response(*prepared);
+    return prepared->run();
+  };
+  Route& route = add(method, path, role, handler, max_body);
+  route.plans = true;
+  return route;
 }
 
-HandlerResult Router::call(Request& request) const {
-  const std::vector<std::string> path = split_path(request.path);
-  auto permitted = permitted_route(request, path);
-  if (!permitted) return std::move(permitted).error();
-  const Route* const route = *permitted;
-  if (request.body.size() > route->max_body) {
-    return problem(ProblemDetails(Problem::body_too_large,
-                                  "the body has " + std::to_string(request.body.size()) +
-                                      " bytes; the limit is " + std::to_string(route->max_body)));
+Route& Router::add_async(std::string_view method, std::string_view path, Role role,
+                         AsyncHandler start) {
+  Route& route = add(method, path, role, {});
+  route.start = std::move(start);
+  return route;
+}
+
+void Router::forward(const Route& like, Role role, Handler handler) {
+  add(like.method, like.path, role, std::move(handler)).plans = like.plans;
+}
+
+std::optional<ProblemDetails> Router::match(Request& request) const {
+  const Segments segments(request.path);
+  const auto path = segments.all();
+  const std::string_view method =
+      request.method == "HEAD" ? "GET" : std::string_view(request.method);
+  std::optional<std::size_t> most;
+  const Route* route = nullptr;
+  for (const Route& candidate : routes_) {
+    const auto literals = literals_matched(candidate, path);
+    if (!literals || literals < most) continue;
+    if (literals > most) route = nullptr;
+    most = literals;
+    if (route == nullptr && candidate.method == method) route = &candidate;
   }
-  if (auto details = admin::check_query_words(request, route->method + " " + route->path))
-    return problem(*std::move(details));
-  if (request.dry_run && route->method != "GET" && !route->plans)
-    return problem(Problem::invalid_argument,
-                   "this request does not support dryRun; nothing was changed");
+  request.route = route;
+
+  // Callers without credentials do not even learn which resources exist.
+  if (request.role == Role::none && (route == nullptr || route->role != Role::none))
+    return ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
+        .with_hint("use a token, with --token-file FILE, or the node's unix socket");
+  if (!most) return ProblemDetails(Problem::not_found, "no resource " + request.path);
+  if (route == nullptr) {
+    std::string allowed;
+    for (const Route& other : routes_) {
+      if (literals_matched(other, path) != most) continue;
+      allowed.append(allowed.empty() ? "" : ", ").append(other.method);
+      if (other.method == "GET") allowed += ", HEAD";
+    }
+    return ProblemDetails(Problem::method_not_allowed,
+                          request.path + " supports " + allowed + ", not " + request.method)
+        .with_allow(allowed);
+  }
+  if (request.role < route->role)
+    return ProblemDetails(Problem::forbidden,
+                          "this needs the role " + std::string(role_name(route->role)) +
+                              ", the caller has " + std::string(role_name(request.role)))
+        .with_hint(
+            "use a token with this role, with --token-file FILE, or the node's unix socket: "
+            "--endpoint unix:///PATH");
   for (std::size_t i = 0; i < path.size(); ++i) {
-    if (!is_parameter(route->segments[i])) continue;
-    std::string value;
-    if (!percent_decode(path[i], value))
-      return problem(Problem::invalid_argument, "invalid percent escape in the path");
-    request.params[route->segments[i].substr(1, route->segments[i].size() - 2)] = std::move(value);
+    const std::string& segment = route->segments[i];
+    if (is_parameter(segment) &&
+        !percent_decode(path[i], request.params[segment.substr(1, segment.size() - 2)]))
+      return ProblemDetails(Problem::invalid_argument, "invalid percent escape in the path");
   }
-  try {
-    return route->handler(request);
-  } catch (const std::exception& error) {
-    return problem(Problem::internal, error.what());
-  }
+  return std::nullopt;
 }
 
-std::vector<Router::Entry> Router::list() const {
-  std::vector<Entry> entries;
-  for (const Route& route : routes_)
-    entries.push_back({route.method, route.path, route.role, route.plans});
-  return entries;
+Response Router::dispatch(Request& request) const {
+  if (const auto refusal = match(request)) return refusal->to_response(request);
+  return run_route(request);
+}
+
+Response run_route(const Request& request) {
+  return response_of(call_handler(*request.route, request), request);
+}
+
+Response response_of(HandlerResult result, const Request& request) {
+  return result ? *std::move(result) : result.error().to_response(request);
 }
 
 }  // namespace goakt::rest

@@ -1,8 +1,10 @@
 #pragma once
 
+#include "goakt/httpd/responder.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
 
+#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
@@ -12,21 +14,12 @@
 namespace goakt::rest {
 
 // The result of a handler.
-using HandlerResult = tl::expected<Response, ProblemDetails>;
+using HandlerResult = OrProblem<Response>;
+// Runs on a worker thread, and may block.
 using Handler = std::function<HandlerResult(const Request&)>;
-
-// Errors for functions that return tl::expected<T, ProblemDetails>.
-inline tl::unexpected<ProblemDetails> problem(ProblemDetails details) {
-  return tl::unexpected<ProblemDetails>(std::move(details));
-}
-
-inline tl::unexpected<ProblemDetails> problem(Problem code, std::string detail) {
-  return problem(ProblemDetails(code, std::move(detail)));
-}
-
-inline tl::unexpected<ProblemDetails> problem(const Error& error) {
-  return problem(ProblemDetails::from_error(error));
-}
+// Runs on the event loop of the connection, and must not block. It responds with send_response(),
+// at any time and on any thread.
+using AsyncHandler = std::function<void(Request&&, httpd::Responder)>;
 
 // A change that has been checked but not made: `run` makes it, the other members describe it in the
 // response to a dry run.
@@ -50,63 +43,58 @@ Response json_response(const Json& json, int status = 200);
 // A response with status 204.
 Response no_content();
 
-// The table of routes: method, path with named parameters ("/v1/actors/{name}"), required role and
-// handler. Fill it before the server starts; after that, dispatch() is thread-safe.
-//
-// Segments are decoded after the path is split, so a parameter may contain "%2F".
+// A method and a path, and what handles its requests.
+struct Route {
+  std::string method;
+  std::string path;  // with named parameters: "/v1/actors/{name}"
+  Role role;
+  std::size_t max_body;
+  Handler handler = {};
+  AsyncHandler start = {};  // instead of `handler`
+  bool plans = false;       // supports dryRun
+  // The route sends messages, so an Idempotency-Key is for their receivers, and no cache of
+  // responses may answer in their place.
+  bool is_call = false;
+  std::vector<std::string> segments = {};  // of the path
+};
+
+// The routes of one port. Add them before the server starts; after that, it is thread-safe.
 class Router {
  public:
   static constexpr std::size_t kSmallBody = 1 << 20;     // bytes
   static constexpr std::size_t kMessageBody = 16 << 20;  // bytes
 
   // Adds a route that changes nothing. It rejects dryRun, unless the method is GET.
-  void add(std::string_view method, std::string_view path, Role role, Handler handler,
-           std::size_t max_body = kSmallBody);
+  Route& add(std::string_view method, std::string_view path, Role role, Handler handler,
+             std::size_t max_body = kSmallBody);
   // Adds a route that makes a change. A request with dryRun gets the plan.
-  void change(std::string_view method, std::string_view path, Role role, Preparer prepare,
-              std::size_t max_body = kSmallBody);
-
-  struct Entry;
+  Route& change(std::string_view method, std::string_view path, Role role, Preparer prepare,
+                std::size_t max_body = kSmallBody);
+  // Adds a route that occupies no thread. HttpServer starts it, and limits its body.
+  Route& add_async(std::string_view method, std::string_view path, Role role, AsyncHandler start);
   // Adds a route with the method and path of `like`, whose handler passes requests on to another
   // node. Therefore dry runs reach the handler.
-  void forward(const Entry& like, Role role, Handler handler);
+  void forward(const Route& like, Role role, Handler handler);
 
-  // Returns the response that refuses a request for its path, its method or the caller's role, if
-  // any. Sets the request's `route`, and does not use its body.
-  std::optional<Response> authorize(Request& request) const;
-  // Calls the handler and sets the request's `route` and `params`. Unknown paths and methods,
-  // missing rights and exceptions of the handler result in a problem document.
+  // Sets the request's `route` and `params`, and returns the problem that refuses it for its path,
+  // its method or the caller's role, if any. It does not use the body. The pattern with most
+  // literal segments counts, so "/placement/move" is not a {kind}. Segments are decoded after the
+  // path is split, so a parameter may contain "%2F".
+  std::optional<ProblemDetails> match(Request& request) const;
+  // match() and run_route(), for a request that was made in this process.
   Response dispatch(Request& request) const;
 
-  // A route, for documentation and tests.
-  struct Entry {
-    std::string method;
-    std::string path;
-    Role role;
-    bool plans;  // supports dryRun
-  };
-
-  std::vector<Entry> list() const;
+  const std::deque<Route>& routes() const { return routes_; }
 
  private:
-  struct Route {
-    std::string method;
-    std::string path;
-    std::vector<std::string> segments;
-    Role role;
-    Handler handler;
-    std::size_t max_body;
-    bool plans = false;
-  };
-
-  // The routes of the most specific pattern that matches: "/placement/move" is not a {kind}.
-  std::vector<const Route*> routes_of(const std::vector<std::string>& path) const;
-  tl::expected<const Route*, Response> permitted_route(Request& request,
-                                                       const std::vector<std::string>& path) const;
-  HandlerResult call(Request& request) const;
-
-  std::vector<Route> routes_;
+  std::deque<Route> routes_;  // Requests point to them.
 };
+
+// Calls the `handler` of a request that match() has accepted. A body that is too large and an
+// exception result in a problem document.
+Response run_route(const Request& request);
+// The response, or the document of the problem.
+Response response_of(HandlerResult result, const Request& request);
 
 // Decodes "%41b" to "Ab". Returns false for an invalid escape.
 bool percent_decode(std::string_view text, std::string& out);

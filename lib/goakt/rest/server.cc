@@ -2,7 +2,6 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/uuid.h"
-#include "goakt/rest/auth/request_guard.h"
 #include "goakt/rest/problem_details.h"
 #include "goakt/rest/router.h"
 
@@ -14,9 +13,20 @@ namespace goakt::rest {
 
 namespace {
 
-constexpr std::string_view kHeadersRead[] = {"accept",          "authorization",  "idempotency-age",
-                                             "idempotency-key", "if-match",       "if-none-match",
-                                             "last-event-id",   "request-timeout"};
+constexpr std::string_view kHeadersRead[] = {
+    "accept",       "authorization", "idempotency-age", "idempotency-key",
+    "if-match",     "if-none-match", "last-event-id",   "request-timeout",
+    "content-type", "traceparent",   "tracestate"};
+
+void read_headers(std::string_view fields, StringMap& headers) {
+  while (!fields.empty()) {
+    const std::string_view line = fields.substr(0, fields.find('\n'));
+    fields.remove_prefix(std::min(line.size() + 1, fields.size()));
+    const std::string_view name = line.substr(0, line.find(':'));
+    if (std::ranges::find(kHeadersRead, name) != std::end(kHeadersRead))
+      headers.emplace(name, line.substr(name.size() + 1));
+  }
+}
 
 // Parses "a=b&c". Text with an invalid escape stays as it is.
 void read_query(std::string_view text, StringMap& query) {
@@ -41,16 +51,18 @@ httpd::Response to_httpd(Response& response, const Request& request) {
   httpd::Response out{.status = response.status};
   for (const auto& [name, value] : response.headers) out.add_header(name, value);
   out.add_header("X-Request-Id", request.request_id);
-  if (!response.stream) out.body = std::move(response.body);
+  if (!response.is_stream()) out.body = std::move(response.body);
   if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
   return out;
 }
 
-httpd::Response rejection(const httpd::InvalidRequest& invalid, const httpd::Limits& limits) {
+httpd::Response rejection(const httpd::InvalidRequest& invalid, const httpd::Limits& limits,
+                          const std::string& body_hint) {
   ProblemDetails details(Problem::invalid_argument, "invalid HTTP request: " + invalid.reason);
   if (invalid.status == 413)
     details = ProblemDetails(Problem::body_too_large,
-                             "the body is larger than " + std::to_string(limits.body) + " bytes");
+                             "the body is larger than " + std::to_string(limits.body) + " bytes")
+                  .with_hint(body_hint);
   else if (invalid.status != 400)
     details = ProblemDetails(Problem::invalid_argument, "the head of the request is larger than " +
                                                             std::to_string(limits.head) + " bytes");
@@ -71,6 +83,11 @@ void write_and_wait(httpd::Stream& stream, std::string text) {
 
 }  // namespace
 
+void send_response(Response response, const Request& request, httpd::Responder& responder) {
+  if (response.subscribe) return response.subscribe(responder.stream(to_httpd(response, request)));
+  responder.send(to_httpd(response, request));
+}
+
 HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
     : kind_(kind),
       options_(std::move(options)),
@@ -79,11 +96,11 @@ HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
 
 Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
                                                       Handle handle) {
-  httpd::ServerOptions served{.name = "goakt-admin", .limits = options.limits, .tls = options.tls};
-  // stop() waits for the workers in any case, so their responses can as well be sent.
-  served.limits.stop = std::chrono::hours(24);
-  served.reject = [limits = options.limits](const httpd::InvalidRequest& invalid) {
-    return rejection(invalid, limits);
+  httpd::ServerOptions served{
+      .name = options.name, .loops = options.loops, .limits = options.limits, .tls = options.tls};
+  served.reject = [limits = options.limits,
+                   hint = options.body_hint](const httpd::InvalidRequest& invalid) {
+    return rejection(invalid, limits, hint);
   };
   const ListenerKind kind = socket.is_unix()                   ? ListenerKind::socket
                             : is_loopback(socket.local().ip()) ? ListenerKind::loopback
@@ -106,21 +123,17 @@ void HttpServer::stop() {
 
 httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
   Request request = request_of(head);
-  std::optional<Response> refusal;
-  if (const auto details =
-          check_head(head, kind_ == ListenerKind::socket, options_.tls != nullptr, options_.names))
-    refusal = details->to_response(request);
-  else if (options_.admit)
-    refusal = options_.admit(request);
+  std::optional<Response> refusal = options_.admit ? options_.admit(head, request) : std::nullopt;
   if (refusal) return tl::unexpected<httpd::Response>(to_httpd(*refusal, request));
   return httpd::Server::Handler([this, request = std::move(request)](
                                     httpd::Request&& received, httpd::Responder responder) mutable {
     request.body = std::move(received.body);
+    if (const Route* const route = request.route; route != nullptr && route->start)
+      return route->start(std::move(request), std::move(responder));
     Quota::Share share = in_pool_.take_request(request.body.size());
     if (!share) {
-      Response busy = ProblemDetails(Problem::rate_limited, "too many requests wait for this node")
-                          .to_response(request);
-      return responder.send(to_httpd(busy, request));
+      const ProblemDetails busy(Problem::rate_limited, "too many requests wait for this node");
+      return send_response(busy.to_response(request), request, responder);
     }
     pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
                   share = std::move(share)]() mutable { serve(admitted, responder); });
@@ -129,9 +142,8 @@ httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
 
 void HttpServer::serve(Request& request, httpd::Responder& responder) const {
   Response response = answer(request);
-  httpd::Response head = to_httpd(response, request);
-  if (!response.stream) return responder.send(std::move(head));
-  httpd::Stream stream = responder.stream(std::move(head));
+  if (!response.stream) return send_response(std::move(response), request, responder);
+  httpd::Stream stream = responder.stream(to_httpd(response, request));
   if (request.method != "HEAD") send_body(*response.stream, stream);
   // Released first, because the client's next request may need its place among the streams.
   response.stream.reset();
@@ -149,8 +161,7 @@ Request HttpServer::request_of(const httpd::Request& received) const {
   request.role = options_.role;
   request.request_id = received.header("x-request-id").substr(0, 128);
   if (request.request_id.empty()) request.request_id = make_ulid();
-  for (const std::string_view name : kHeadersRead)
-    if (received.count(name) != 0) request.headers.emplace(name, received.header(name));
+  read_headers(received.fields, request.headers);
   return request;
 }
 

@@ -10,26 +10,27 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 namespace goakt::rest {
 
-// Runs the handlers of the admin API, which block, behind an httpd::Server. A worker thread is
-// occupied only while a request is handled or a stream is open. The handler is called by several
-// workers at the same time.
+// A listener of either port. Asynchronous routes start on its event loops. All other requests go to
+// `handle`, which may block and is called by several workers at the same time. A worker is occupied
+// only while it handles a request or sends a BodyStream.
 class HttpServer {
  public:
   struct Options {
-    Role role = Role::none;  // of every caller, before credentials are checked
-    std::size_t threads = 64;
+    std::string name = "goakt-admin";  // of the event loops
+    std::size_t loops = 1;
+    Role role = Role::none;    // of every caller, before credentials are checked
+    std::size_t threads = 64;  // workers
     // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
     std::size_t max_request_bytes = Quota::kRequestBytes;
     httpd::Limits limits = {};
-    std::vector<std::string> names;  // accepted in Host, in addition to IP addresses and localhost
-    std::shared_ptr<net::TlsContext> tls;  // null for plain HTTP
+    std::string body_hint = {};                 // for a body that exceeds the limits
+    std::shared_ptr<net::TlsContext> tls = {};  // null for plain HTTP
     // Gets each request before its body, and returns the response if it refuses the request. Its
-    // changes to the request reach the handler. It runs on the event loop and must not block.
-    std::function<std::optional<Response>(Request&)> admit;
+    // changes to the request reach the handler. It runs on an event loop and must not block.
+    std::function<std::optional<Response>(const httpd::Request& head, Request&)> admit = {};
   };
 
   using Handle = std::function<Response(Request&)>;
@@ -45,6 +46,8 @@ class HttpServer {
   const net::ServerSocket& socket() const { return server_->socket(); }
 
   std::string url() const { return server_->url(); }
+
+  std::size_t connections() const { return server_->connections(); }
 
   // The current number of workers, for tests.
   std::size_t threads() const { return pool_.threads(); }
@@ -67,5 +70,8 @@ class HttpServer {
   WorkerPool pool_;
   std::unique_ptr<httpd::Server> server_;
 };
+
+// Sends the response of an asynchronous route, which has no BodyStream. Never blocks.
+void send_response(Response response, const Request& request, httpd::Responder& responder);
 
 }  // namespace goakt::rest

@@ -124,7 +124,7 @@ TEST_CASE("with dryRun every changing route returns its plan or a problem, and c
   prepare(running, client);
   const std::string before = state_of_node(running.node());
   std::size_t plans = 0;
-  for (const auto& route : running.service().router().list()) {
+  for (const auto& route : running.service().router().routes()) {
     if (route.method == "GET") continue;
     const std::string name = route.method + " " + route.path;
     CAPTURE(name);
@@ -224,7 +224,7 @@ TEST_CASE("a route without a plan rejects dryRun and does not run") {
   request.dry_run = true;
   CHECK(router.dispatch(request).status == 400);
   CHECK(!ran);
-  CHECK(!router.list().front().plans);
+  CHECK(!router.routes().front().plans);
 }
 
 }  // namespace dry_run_test

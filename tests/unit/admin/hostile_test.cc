@@ -24,7 +24,7 @@ std::string filled(std::string path, std::string_view value) {
 }
 
 // Known by their work: they would measure, or look at every thread, a thousand times.
-bool takes_its_time(const Router::Entry& entry) {
+bool takes_its_time(const Route& entry) {
   return entry.path == "/v1/bench" || entry.path.starts_with("/v1/debug");
 }
 
@@ -32,8 +32,8 @@ class Hostile {
  public:
   Hostile() { add_routes(router_, running_.node(), admin_metrics_); }
 
-  std::vector<Router::Entry> entries() const {
-    std::vector<Router::Entry> entries = router_.list();
+  std::vector<Route> entries() const {
+    std::vector<Route> entries(router_.routes().begin(), router_.routes().end());
     std::erase_if(entries, takes_its_time);
     REQUIRE(entries.size() > 50);
     return entries;

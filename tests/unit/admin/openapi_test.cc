@@ -54,7 +54,7 @@ std::set<std::string> documented() {
 TEST_CASE("every route is in the document with its role, and every documented one is a route") {
   Running running;
   std::set<std::string> routed;
-  for (const auto& route : running.service().router().list())
+  for (const auto& route : running.service().router().routes())
     routed.insert(route.method + " " + route.path + " " + std::string(role_name(route.role)));
   const auto written = documented();
   CHECK(routed.size() > 80);

@@ -42,7 +42,7 @@ TEST_CASE("the loopback port has the role viewer, the unix socket has all rights
 TEST_CASE("no route fails in itself, whatever method, body and cursor it gets") {
   Running running;
   auto client = running.by_socket();
-  for (const auto& route : running.service().router().list()) {
+  for (const auto& route : running.service().router().routes()) {
     const std::string path =
         replaced(replaced(route.path, "{name}", "no%2Fbody"), "{kind}", "none");
     for (const char* query : {"?page=%00&limit=-1&depth=x&maxAge=1ms",

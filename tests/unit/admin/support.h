@@ -2,6 +2,7 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/backend/http/client.h"
+#include "goakt/rest/auth/request_guard.h"
 #include "goakt/rest/listen_address.h"
 #include "goakt/rest/server.h"
 
@@ -50,6 +51,10 @@ using ServerPtr = std::unique_ptr<HttpServer>;
 
 inline ServerPtr serve_on(net::ServerSocket socket, HttpServer::Options options,
                           HttpServer::Handle handle) {
+  options.admit = [is_tls = options.tls != nullptr](const httpd::Request& head, Request& request) {
+    const auto refusal = check_head(head, request.listener == ListenerKind::socket, is_tls, {});
+    return refusal ? std::optional(refusal->to_response(request)) : std::nullopt;
+  };
   return must(HttpServer::start(std::move(socket), std::move(options), std::move(handle)));
 }
 

@@ -88,7 +88,7 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
                 "node: goaktctl --endpoint. If only trusted machines can connect, set "
                 "remoting.insecure = true")
             .to_response(request);
-  } else if (response.stream) {
+  } else if (response.is_stream()) {
     response =
         ProblemDetails(Problem::peer_unsupported, "streams of another node are not supported")
             .with_hint("use the admin API of that node: goaktctl --endpoint")

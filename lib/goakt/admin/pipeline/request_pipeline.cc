@@ -2,6 +2,7 @@
 
 #include "goakt/admin/console/console.h"
 #include "goakt/admin/pipeline/watch.h"
+#include "goakt/admin/resources/query_check.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/config/settings.h"
@@ -19,6 +20,17 @@ constexpr std::ptrdiff_t kMaxSelectedFields = 64;
 
 bool is_denial(const Response& response) {
   return response.status == 401 || response.status == 403;
+}
+
+std::optional<Response> refusal_of(const Router& router, Request& request) {
+  const auto details = router.match(request);
+  return details ? std::optional(details->to_response(request)) : std::nullopt;
+}
+
+// Reads and checks the parameters that all routes have in common.
+std::optional<ProblemDetails> read_common_parameters(Request& request) {
+  if (auto details = read_dry_run(request)) return details;
+  return check_query_words(request);
 }
 
 std::string seconds_text(Duration wait) {
@@ -68,7 +80,7 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
   // Requests with invalid credentials continue without a role, so that health checks still work.
   access_->identify(request);
   // Not limited, because a page without its script could not report the limit.
-  if (is_console_path(request.path)) return console_routes_.authorize(request);
+  if (is_console_path(request.path)) return refusal_of(console_routes_, request);
   if (request.listener != ListenerKind::socket) {
     const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
     if (wait.count() > 0) {
@@ -83,7 +95,7 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
 
 // The routes for other nodes never require less than those of this node, and check the rest.
 std::optional<Response> RequestPipeline::authorize(Request& request) const {
-  auto refusal = router_.authorize(request);
+  auto refusal = refusal_of(router_, request);
   if (refusal && !is_open_ && !is_served_while_starting(request)) return starting_response(request);
   return refusal;
 }
@@ -101,7 +113,7 @@ Response RequestPipeline::handle_forwarded(Request& request) {
     return *std::move(refusal);
   }
   const auto begin = std::chrono::steady_clock::now();
-  const auto details = read_dry_run(request);
+  const auto details = read_common_parameters(request);
   Response response = !is_open_ ? respond_while_starting(request)
                       : details ? details->to_response(request)
                                 : router_.dispatch(request);
@@ -110,10 +122,9 @@ Response RequestPipeline::handle_forwarded(Request& request) {
 }
 
 bool RequestPipeline::is_served_while_starting(const Request& request) const {
-  const auto routes = startup_routes_.list();
-  const bool is_served = std::any_of(routes.begin(), routes.end(), [&](const Router::Entry& route) {
-    return route.path == request.path;
-  });
+  const auto& routes = startup_routes_.routes();
+  const bool is_served = std::any_of(
+      routes.begin(), routes.end(), [&](const Route& route) { return route.path == request.path; });
   const std::string_view wanted = request.query_value("node");
   const bool is_about_this_node =
       !request.has_query("nodes") && (wanted.empty() || wanted == "self");
@@ -127,8 +138,9 @@ Response RequestPipeline::starting_response(const Request& request) const {
 }
 
 Response RequestPipeline::respond_while_starting(Request& request) const {
-  return is_served_while_starting(request) ? startup_routes_.dispatch(request)
-                                           : starting_response(request);
+  if (!is_served_while_starting(request)) return starting_response(request);
+  if (const auto details = check_query_words(request)) return details->to_response(request);
+  return startup_routes_.dispatch(request);
 }
 
 Response RequestPipeline::process(Request& request) {
@@ -136,7 +148,7 @@ Response RequestPipeline::process(Request& request) {
   if (!is_open_) return respond_while_starting(request);
   if (const auto routed = node_router_.route(request); !routed)
     return routed.error().to_response(request);
-  if (const auto details = read_dry_run(request)) return details->to_response(request);
+  if (const auto details = read_common_parameters(request)) return details->to_response(request);
   const std::string_view fields = request.query_value("fields");
   if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
     return ProblemDetails(
@@ -154,7 +166,7 @@ Response RequestPipeline::process(Request& request) {
                           ? idempotency_.respond(request, run)
                           : run();
   if (request.method == "GET" && !fields.empty() && response.status == 200 &&
-      response.content_type == kJsonType && !response.stream) {
+      response.content_type == kJsonType && !response.is_stream()) {
     if (auto json = Json::parse(response.body)) {
       select_fields(*json, fields);
       response.body = json->dump() + "\n";
@@ -177,8 +189,7 @@ void RequestPipeline::record_refusal(const Request& request, const Response& res
 }
 
 void RequestPipeline::count(const Request& request, const Response& response, Duration took) {
-  admin_metrics_.requests.count(request.route.empty() ? "none" : request.route, response.status,
-                                took);
+  admin_metrics_.requests.count(request.route_path(), response.status, took);
 }
 
 // The id changes while the node joins.

@@ -96,19 +96,15 @@ class WatchStream final : public ObjectStream {
 
 HandlerResult watch(const Request& request, const NodeRouter& router, AdminMetrics& admin_metrics) {
   // Some documents are public, but strangers must not occupy the few streams of a node.
-  if (request.role == Role::none) {
-    Response response = ProblemDetails(Problem::unauthenticated, "watching requires credentials")
-                            .to_response(request);
-    response.set_header("WWW-Authenticate", "Bearer");
-    return response;
-  }
+  if (request.role == Role::none)
+    return problem(Problem::unauthenticated, "watching requires credentials");
   const auto interval = query_number(request, "intervalMs", 2'000, 100, 3'600'000);
   if (!interval) return problem(interval.error());
   Request asked = request;
   // Errors of the request are returned as a response, not in the stream.
   Response first = router.dispatch(asked);
   if (first.status != 200 && first.status != 404) return first;
-  if (first.stream || first.content_type != kJsonType) {
+  if (first.is_stream() || first.content_type != kJsonType) {
     if (first.status == 200)
       return problem(Problem::invalid_argument, "only documents and lists can be watched");
   }

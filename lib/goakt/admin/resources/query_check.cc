@@ -36,8 +36,9 @@ std::optional<ProblemDetails> check_value(std::string_view value, const QueryWor
 
 }  // namespace
 
-std::optional<ProblemDetails> check_query_words(const Request& request, const std::string& route) {
-  const auto known = query_words().find(route);
+std::optional<ProblemDetails> check_query_words(const Request& request) {
+  if (request.route == nullptr) return std::nullopt;
+  const auto known = query_words().find(request.route->method + " " + request.route->path);
   if (known == query_words().end()) return std::nullopt;
   for (const QueryWords& words : known->second) {
     std::string_view rest = request.query_value(words.name);

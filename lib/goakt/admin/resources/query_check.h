@@ -8,7 +8,7 @@
 namespace goakt::admin {
 
 // Checks the query parameters that have a fixed set of values according to docs/openapi.yaml. A
-// wrong value must not look like an empty result. `route` is a method and a path: "GET /v1/actors".
-std::optional<ProblemDetails> check_query_words(const Request& request, const std::string& route);
+// wrong value must not look like an empty result.
+std::optional<ProblemDetails> check_query_words(const Request& request);
 
 }  // namespace goakt::admin

@@ -46,7 +46,7 @@ tl::expected<Members, ProblemDetails> listed_members(std::string_view list, node
 Json member_response_json(const std::string& id, const Response& response) {
   Json json;
   json.set("node", id);
-  if (response.stream) {
+  if (response.is_stream()) {
     json.set("problem",
              ProblemDetails(Problem::peer_unsupported, "streams have one node only").to_json());
   } else if (response.content_type == kJsonType) {  // also the report of a failing health check
@@ -64,7 +64,7 @@ HandlerResult ask_listed(const Request& request, const Router& here, node::Node&
   if (!members) return problem(members.error());
   MemberResponses responses(request, *members, here, node);
   Json items = Json::array();
-  const bool has_records = request.route == kGrainsPath && node.store() != nullptr;
+  const bool has_records = request.route_path() == kGrainsPath && node.store() != nullptr;
   for (const cluster::MemberInfo& member : *members) {
     Response response = responses.next();
     if (has_records && member.node && !member.node->goaktd) {
@@ -107,7 +107,7 @@ void add_member_routes(Router& router, const Router& here, node::Node& node,
     const auto slot = admin_metrics.begin_wait();
     return slot ? ask_listed(request, here, node) : problem(too_many_waits());
   };
-  for (const Router::Entry& entry : here.list())
+  for (const Route& entry : here.routes())
     if (entry.method == "GET") router.forward(entry, std::max(entry.role, Role::viewer), handler);
 }
 

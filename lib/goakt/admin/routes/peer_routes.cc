@@ -389,8 +389,8 @@ void add_peer_routes(Router& router, const Router& here, node::Node& node,
       },
       Router::kMessageBody);
 
-  const auto served = router.list();
-  for (const Router::Entry& entry : here.list()) {
+  const auto served = router.routes();
+  for (const Route& entry : here.routes()) {
     const bool is_served = std::any_of(served.begin(), served.end(), [&](const auto& mine) {
       return mine.method == entry.method && mine.path == entry.path;
     });
