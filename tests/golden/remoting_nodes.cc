@@ -233,7 +233,7 @@ Node::~Node() {
 void Node::spawn_actors() {
   const auto add = [this](const char* name, const char* kind, SpawnOptions options = {}) {
     auto made = make_actor(kind, options);
-    REQUIRE(system_->spawn_recipe(name, *std::move(made), std::move(options)));
+    REQUIRE(internal::spawn_recipe(*system_, name, *std::move(made), std::move(options)));
   };
   add("echo", "main.echo", {.long_lived = true, .stashing = true});
   add("sink", "main.sink");
@@ -268,7 +268,7 @@ void Node::give_stash(int messages) {
 
 void Node::spawn(const char* name) {
   SpawnOptions options;
-  REQUIRE(system_->spawn_recipe(name, *make_actor("main.echo", options), options));
+  REQUIRE(internal::spawn_recipe(*system_, name, *make_actor("main.echo", options), options));
 }
 
 void Node::spawn_child(const char* name) {

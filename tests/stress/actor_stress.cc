@@ -1,6 +1,7 @@
 // Actors on real threads, under load: for ThreadSanitizer, and for invariants that only concurrency
 // can break.
 
+#include "goakt/actor/remote/remote.h"
 #include "tests/stress/support.h"
 
 #include <array>
@@ -192,7 +193,8 @@ TEST_CASE("spawns, stops and restarts of the same few names end in a clean tree"
     }
   });
   CHECK(wrong == 0);
-  for (const Pid& pid : system->user_guardian().children()) CHECK(pid.stop_blocking(30s));
+  for (const Pid& pid : RemoteAccess(*system).user_guardian().children())
+    CHECK(pid.stop_blocking(30s));
   CHECK(system->num_actors() == 0);
   CHECK(system->stop());
 }

@@ -5,11 +5,12 @@
 namespace goakt {
 
 Logger Context::log() const {
-  return system().internals().options.logger.named("actor").with({{"actor", self_.path()}});
+  return internal::System::of(system()).options.logger.named("actor").with(
+      {{"actor", self_.path()}});
 }
 
 const Clock& Context::clock() const {
-  return system().internals().clock;
+  return internal::System::of(system()).clock;
 }
 
 }  // namespace goakt

@@ -20,7 +20,7 @@ namespace {
 
 // An empty handle has no system. Its ask fails when the message is delivered.
 TimePoint time_of_system(const Pid& pid) {
-  return pid ? pid.system()->internals().clock.now() : SystemClock::instance().now();
+  return pid ? internal::System::of(*pid.system()).clock.now() : SystemClock::instance().now();
 }
 
 }  // namespace
@@ -48,14 +48,14 @@ Result<AskFuture> AskFuture::ask(const Pid& to, Message message, std::chrono::na
 Result<AskFuture> AskFuture::ask(const ActorSystem& system, const GrainId& to, Message message,
                                  std::chrono::nanoseconds timeout) {
   if (!message) return fail(ErrorCode::invalid_message);
-  if (system.internals().state < internal::System::State::running)
+  if (internal::System::of(system).state < internal::System::State::running)
     return fail(ErrorCode::actor_system_not_started);
   // As a reply, this error would leave open whether a handler has begun.
-  if (!system.internals().running()) return fail(ErrorCode::system_shutting_down);
+  if (!internal::System::of(system).running()) return fail(ErrorCode::system_shutting_down);
   GOAKT_TRY(AskFuture pending, open(system.no_sender(), message, timeout));
   pending.grain_ = to.path();
   static_cast<void>(
-      system.internals().grains.send(to, std::move(message)));  // An error is the reply.
+      internal::System::of(system).grains.send(to, std::move(message)));  // An error is the reply.
   return pending;
 }
 
@@ -108,7 +108,7 @@ bool AskFuture::ready() const {
 Result<Message> AskFuture::get() {
   if (slot_ == nullptr)
     return fail(ErrorCode::invalid_argument, "the reply has already been fetched");
-  internal::System& system = to_.system()->internals();
+  internal::System& system = internal::System::of(*to_.system());
   const Duration left = std::max(deadline_ - system.clock.now(), Duration::zero());
   ReplySlot& slot = *std::exchange(slot_, nullptr);
   if (!internal::await_reply(system, slot, left)) {

@@ -66,11 +66,11 @@ Result<Pid> find_actor(const ActorSystem& system, std::string_view name, NameMat
                        ActorScope scope) {
   if (!system.is_running()) return fail(ErrorCode::actor_system_not_started);
   if (name.starts_with(kScheme)) {
-    const std::string prefix = system.internals().address_prefix();
+    const std::string prefix = internal::System::of(system).address_prefix();
     if (!name.starts_with(prefix)) return unexpected(errors::actor_not_found(name));
     name.remove_prefix(prefix.size() - 1);  // keeps the slash, which requires an exact match
   }
-  const Matches matches = look_up(system.internals(), name, scope);
+  const Matches matches = look_up(internal::System::of(system), name, scope);
   if (matches.exact) return matches.exact;
   if (match == NameMatch::unambiguous && matches.other_count == 1 && !name.starts_with('/'))
     return matches.others[0];

@@ -84,7 +84,7 @@ Status pipe(ActorSystem& facade, const Pid& from, const Pid& to, PipeTask task,
   const std::uint32_t generation = PidAccess::generation(to);
   if (!target.accepts(generation) && !(target.has(kRemote) && target.is(generation)))
     return fail(refusal_of(target, generation));
-  System& system = facade.internals();
+  System& system = System::of(facade);
   auto pipe = std::make_shared<Pipe>(system, from, to, std::move(task), std::move(options));
   if (pipe->options.breaker) {
     auto permit = pipe->options.breaker->acquire();

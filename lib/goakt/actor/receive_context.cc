@@ -195,7 +195,7 @@ bool needs_directory(const Result<Pid>& local) {
 }  // namespace
 
 Result<Pid> internal::receiver_by_name(const ActorSystem& system, std::string_view name) {
-  Directory* const directory = system.internals().ports.directory.get();
+  Directory* const directory = internal::System::of(system).ports.directory.get();
   if (directory == nullptr) return system.actor_of(name);
   auto local = find_actor(system, name, NameMatch::exact, ActorScope::user);
   if (!needs_directory(local)) return local;
@@ -212,7 +212,7 @@ Pid ReceiveContext::find(std::string_view name) const {
 }
 
 void internal::deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
-  internal::System& runtime = system.internals();
+  internal::System& runtime = internal::System::of(system);
   Directory* const directory = runtime.ports.directory.get();
   auto to = directory == nullptr ? system.actor_of(name)
                                  : find_actor(system, name, NameMatch::exact, ActorScope::user);

@@ -28,7 +28,7 @@ void Span::End::operator()(Open* open) const noexcept {
 Span::Span(const ActorSystem& system, const MessageContext* parent, std::string_view name,
            SpanKind kind)
     : context_(ContextRef::share(parent)) {
-  const std::shared_ptr<Tracer>& tracer = system.internals().options.tracer;
+  const std::shared_ptr<Tracer>& tracer = internal::System::of(system).options.tracer;
   if (!tracer) return;
   if (const auto id = TraceParent::of(parent); id && id->is_sampled) begin(tracer, *id, name, kind);
 }
@@ -45,7 +45,8 @@ Span Span::of_request(const ActorSystem& system, std::string_view name,
     return Span(system, make_context(std::move(values)).get(), name, SpanKind::server);
   }
   Span first;
-  if (const auto& tracer = system.internals().options.tracer; tracer && tracer->should_sample())
+  if (const auto& tracer = internal::System::of(system).options.tracer;
+      tracer && tracer->should_sample())
     first.begin(tracer, {{internal::new_span_id(), internal::new_span_id()}, 0, true}, name,
                 SpanKind::server);
   return first;

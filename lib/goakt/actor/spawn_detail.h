@@ -1,17 +1,36 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/durable.h"
+#include "goakt/actor/grain.h"
+#include "goakt/actor/handlers.h"
+#include "goakt/actor/pid.h"
+#include "goakt/actor/spawn_options.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
 #include "goakt/message/pool.h"
 
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <typeinfo>
+#include <utility>
+#include <vector>
 
+// What the templates that spawn actors and register kinds need. None of this is part of the API.
 namespace goakt {
+
+class ActorSystem;
+struct Arrival;
+
+namespace internal {
 
 // Creates an actor's object again when the actor restarts. Keeps copies of the arguments with which
 // the actor was spawned.
@@ -38,8 +57,6 @@ struct ReleaseFactory {
 
 // Owns a factory, or refers to one that all actors of a class share.
 using ActorFactoryPtr = std::unique_ptr<const ActorFactory, ReleaseFactory>;
-
-namespace internal {
 
 template <class A, class... Kept>
 class FactoryOf final : public ActorFactory {
@@ -94,6 +111,91 @@ ActorFactoryPtr make_factory(const Args&... args) {
     return nullptr;
   }
 }
+
+// What a spawn needs besides the options that users choose.
+struct ActorRecipe {
+  std::unique_ptr<Actor> object;
+  const Behaviour* behaviour;
+  const std::type_info* type = nullptr;
+  std::string_view class_name;
+  std::string_view kind;  // by default, the one of which the class is registered, else the class
+  ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
+  bool starts_async = false;  // the class overrides pre_start_async
+  std::optional<DurableKind> durable{};  // only of a grain
+  // Set by the cluster: for a singleton, and for an actor that moves here from another node.
+  std::optional<Singleton> singleton{};
+  std::shared_ptr<const Arrival> arrival{};
+};
+
+// Returns a recipe without the object and its factory.
+template <class A>
+ActorRecipe recipe_of_class() {
+  static_assert(std::is_base_of_v<Actor, A>, "an actor derives from goakt::Actor");
+  static_assert(!std::is_base_of_v<Actor, A> || HasHandles<A> || overrides_receive<A>(),
+                "this actor handles no messages: declare a public member `static constexpr auto "
+                "handles = goakt::handlers(...)`, or override receive()");
+  ActorRecipe recipe;
+  recipe.behaviour = &behaviour_of<A>();
+  static constexpr std::string_view kName = pretty_name<A>();  // computed at compile time
+  recipe.type = &typeid(A);
+  recipe.class_name = kName;
+  recipe.starts_async = overrides_pre_start_async<A>();
+  recipe.durable = durable_kind_of<A>();
+  return recipe;
+}
+
+template <class A, class... Args>
+ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
+  static_assert(
+      !std::is_base_of_v<DurableActor, A>,
+      "a durable actor is a grain, and is not spawned: register it with plugin.grain<A>() "
+      "or register_grain<A>(), and send to GrainOf<A>(name)");
+  ActorRecipe recipe = recipe_of_class<A>();
+  if (!options.keep_on_restart) recipe.factory = make_factory<A>(args...);
+  recipe.object = std::make_unique<A>(std::forward<Args>(args)...);
+  return recipe;
+}
+
+// A kind of grain, without the static type of its class.
+struct GrainRecipe {
+  std::string kind;
+  GrainOptions options;
+  std::function<ActorRecipe()> make;  // without the object, which the activation creates
+};
+
+template <class A, class... Args>
+GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const Args&... args) {
+  static_assert(CanMakeAgain<A, std::decay_t<const Args&>...>,
+                "each activation constructs the grain from copies of these arguments");
+  return {std::string(kind), std::move(options),
+          [... kept = KeptArgument<std::decay_t<const Args&>>(args)] {
+            ActorRecipe recipe = recipe_of_class<A>();
+            recipe.factory = make_factory<A>(kept...);
+            return recipe;
+          }};
+}
+
+// ActorSystem::spawn, ReceiveContext::spawn and ActorSystem::register_grain without the static
+// type.
+GOAKT_API Result<Pid> spawn_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,
+                                   SpawnOptions options);
+GOAKT_API Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,
+                                  SpawnOptions options);
+GOAKT_API Status register_grain_recipe(ActorSystem& system, GrainRecipe recipe);
+
+// Where the pre_start hooks of several actors run.
+enum class Starts : std::uint8_t {
+  // On the calling thread.
+  in_order,
+  // On as many threads as it takes so that none waits for a slow one.
+  independently,
+};
+
+// `make(i, options)` sets the options of the actor names[i] and creates it.
+GOAKT_API std::vector<Result<Pid>> spawn_recipes(
+    ActorSystem& system, const std::vector<std::string>& names,
+    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
+    Starts starts = Starts::in_order);
 
 }  // namespace internal
 

@@ -127,14 +127,6 @@ std::size_t ActorSystem::num_actors() const {
       std::max<std::int64_t>(0, system_->user_actors.load(std::memory_order_relaxed)));
 }
 
-Result<Pid> ActorSystem::spawn_recipe(std::string_view name, internal::ActorRecipe recipe,
-                                      SpawnOptions options) {
-  if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
-  GOAKT_CHECK(names::check_user_actor(name));
-  return internal::spawn_actor(*system_,
-                               {system_->user, name, std::move(recipe), std::move(options), 0});
-}
-
 Result<Pid> ActorSystem::spawn_on(std::string_view name, std::string_view kind,
                                   const SpawnOnOptions& options) const {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
@@ -148,10 +140,6 @@ Result<Pid> ActorSystem::spawn_singleton(std::string_view name, std::string_view
                                          KindOptions options) const {
   if (!options.singleton) options.singleton.emplace();
   return spawn_on(name, kind, {.actor = std::move(options)});
-}
-
-Status ActorSystem::register_grain_recipe(internal::GrainRecipe recipe) {
-  return system_->grains.add_kind(std::move(recipe));
 }
 
 Status ActorSystem::tell_grain(const GrainId& grain, Message message) const {
@@ -170,10 +158,6 @@ Result<Message> ActorSystem::ask_grain(const GrainId& grain, Message message,
   auto reply = internal::ask_inactive_grain(*system_, grain, std::move(message), timeout);
   internal::end_span(span, reply ? nullptr : &reply.error());
   return reply;
-}
-
-void ActorSystem::name_kind(const std::type_info& actor_class, std::string_view kind) {
-  system_->name_kind(actor_class, kind);
 }
 
 Result<Pid> ActorSystem::actor_of(std::string_view name) const {
@@ -403,18 +387,6 @@ Pid ActorSystem::no_sender() const {
   return system_->no_sender == nullptr ? Pid() : internal::pid_of(*system_->no_sender);
 }
 
-Pid ActorSystem::root_guardian() const {
-  return system_->root == nullptr ? Pid() : internal::pid_of(*system_->root);
-}
-
-Pid ActorSystem::user_guardian() const {
-  return system_->user == nullptr ? Pid() : internal::pid_of(*system_->user);
-}
-
-Pid ActorSystem::system_guardian() const {
-  return system_->system_guardian == nullptr ? Pid() : internal::pid_of(*system_->system_guardian);
-}
-
 bool ActorSystem::run_until_idle(std::size_t max_turns) {
   for (std::size_t i = 0; i < max_turns; ++i) {
     system_->timers.fire_due();
@@ -476,7 +448,7 @@ Result<Pid> ActorSystem::spawn_function(std::string_view name,
   auto recipe = internal::recipe_of<FunctionActor>(options, std::move(function));
   recipe.kind = "goakt.function";
   const std::string actor_name = name.empty() ? Uuid::random().to_string() : std::string(name);
-  return spawn_recipe(actor_name, std::move(recipe), std::move(options));
+  return internal::spawn_recipe(*this, actor_name, std::move(recipe), std::move(options));
 }
 
 }  // namespace goakt

@@ -33,78 +33,8 @@
 
 namespace goakt {
 
-struct Arrival;
-
 namespace internal {
-
 class System;
-
-// What a spawn needs besides the options that users choose.
-struct ActorRecipe {
-  std::unique_ptr<Actor> object;
-  const Behaviour* behaviour;
-  const std::type_info* type = nullptr;
-  std::string_view class_name;
-  std::string_view kind;  // by default, the one of which the class is registered, else the class
-  ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
-  bool starts_async = false;  // the class overrides pre_start_async
-  std::optional<DurableKind> durable{};  // only of a grain
-  // Set by the cluster: for a singleton, and for an actor that moves here from another node.
-  std::optional<Singleton> singleton{};
-  std::shared_ptr<const Arrival> arrival{};
-};
-
-GOAKT_API Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,
-                                  SpawnOptions options);
-
-// Returns a recipe without the object and its factory.
-template <class A>
-ActorRecipe recipe_of_class() {
-  static_assert(std::is_base_of_v<Actor, A>, "an actor derives from goakt::Actor");
-  static_assert(!std::is_base_of_v<Actor, A> || HasHandles<A> || overrides_receive<A>(),
-                "this actor handles no messages: declare a public member `static constexpr auto "
-                "handles = goakt::handlers(...)`, or override receive()");
-  ActorRecipe recipe;
-  recipe.behaviour = &behaviour_of<A>();
-  static constexpr std::string_view kName = pretty_name<A>();  // computed at compile time
-  recipe.type = &typeid(A);
-  recipe.class_name = kName;
-  recipe.starts_async = overrides_pre_start_async<A>();
-  recipe.durable = durable_kind_of<A>();
-  return recipe;
-}
-
-template <class A, class... Args>
-ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
-  static_assert(
-      !std::is_base_of_v<DurableActor, A>,
-      "a durable actor is a grain, and is not spawned: register it with plugin.grain<A>() "
-      "or register_grain<A>(), and send to GrainOf<A>(name)");
-  ActorRecipe recipe = recipe_of_class<A>();
-  if (!options.keep_on_restart) recipe.factory = make_factory<A>(args...);
-  recipe.object = std::make_unique<A>(std::forward<Args>(args)...);
-  return recipe;
-}
-
-// A kind of grain, without the static type of its class.
-struct GrainRecipe {
-  std::string kind;
-  GrainOptions options;
-  std::function<ActorRecipe()> make;  // without the object, which the activation creates
-};
-
-template <class A, class... Args>
-GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const Args&... args) {
-  static_assert(CanMakeAgain<A, std::decay_t<const Args&>...>,
-                "each activation constructs the grain from copies of these arguments");
-  return {std::string(kind), std::move(options),
-          [... kept = KeptArgument<std::decay_t<const Args&>>(args)] {
-            ActorRecipe recipe = recipe_of_class<A>();
-            recipe.factory = make_factory<A>(kept...);
-            return recipe;
-          }};
-}
-
 }  // namespace internal
 
 // An actor system: a tree of actors with its threads and timers (GoAkt's ActorSystem). A process
@@ -150,14 +80,11 @@ class GOAKT_API ActorSystem {
   template <class A, class... Args>
   Result<PidOf<A>> spawn(std::string_view name, SpawnOptions options = {}, Args&&... args) {
     auto recipe = internal::recipe_of<A>(options, std::forward<Args>(args)...);
-    auto pid = spawn_recipe(name, std::move(recipe), std::move(options));
+    auto pid = internal::spawn_recipe(*this, name, std::move(recipe), std::move(options));
     if (!pid) return unexpected(std::move(pid).error());
     return PidOf<A>(*pid);
   }
 
-  // spawn() without the static type. For kinds that are registered by name.
-  Result<Pid> spawn_recipe(std::string_view name, internal::ActorRecipe recipe,
-                           SpawnOptions options = {});
   // Creates an actor from a function that handles all its messages. An error that it returns is a
   // failure of the actor. If `name` is empty, the name is a new UUID.
   Result<Pid> spawn_function(std::string_view name, std::function<Status(ReceiveContext&)> function,
@@ -185,22 +112,15 @@ class GOAKT_API ActorSystem {
   // registered already), and those of invalid kinds and options.
   template <class A, class... Args>
   Status register_grain(GrainOptions options = {}, const Args&... args) {
-    return register_grain_recipe(
-        internal::grain_recipe_of<A>(A::kind, std::move(options), args...));
+    return register_grain<A>(A::kind, std::move(options), args...);
   }
 
   // As above, under another kind.
   template <class A, class... Args>
   Status register_grain(std::string_view kind, GrainOptions options, const Args&... args) {
-    return register_grain_recipe(internal::grain_recipe_of<A>(kind, std::move(options), args...));
+    return internal::register_grain_recipe(
+        *this, internal::grain_recipe_of<A>(kind, std::move(options), args...));
   }
-
-  // register_grain() without the static type. For kinds that plugins register.
-  Status register_grain_recipe(internal::GrainRecipe recipe);
-
-  // Names the kind of a class of actors, for tools and metrics. By default, that is the name of the
-  // C++ class. Call it before start().
-  void name_kind(const std::type_info& actor_class, std::string_view kind);
 
   // Returns the running or suspended user actor of that name: NAME at the top level, PARENT/NAME
   // below another actor. A child is also found by NAME alone if no other actor has that name.
@@ -424,22 +344,14 @@ class GOAKT_API ActorSystem {
 
   // Returns the system actor that stands for the sender of messages that no actor has sent.
   Pid no_sender() const;
-  // Returns the root of the tree of actors, the parent of the two other guardians.
-  Pid root_guardian() const;
-  // Returns the parent of all top-level user actors.
-  Pid user_guardian() const;
-  // Returns the parent of the runtime's own actors.
-  Pid system_guardian() const;
 
   // For systems with SystemOptions::seed only: runs turns on this thread until there is nothing
   // left to do. Returns false if `max_turns` did not suffice.
   bool run_until_idle(std::size_t max_turns = 1'000'000);
 
-  // For the runtime's own components.
-  internal::System& internals() const { return *system_; }
-
  private:
   friend class RemoteAccess;
+  friend class internal::System;
 
   explicit ActorSystem(std::unique_ptr<internal::System> system);
 
@@ -469,24 +381,6 @@ Result<PidOf<A>> ReceiveContext::spawn(std::string_view name, SpawnOptions optio
   if (!pid) return unexpected(std::move(pid).error());
   return PidOf<A>(*pid);
 }
-
-namespace internal {
-
-// Where the pre_start hooks of several actors run.
-enum class Starts : std::uint8_t {
-  // On the calling thread.
-  in_order,
-  // On as many threads as it takes so that none waits for a slow one.
-  independently,
-};
-
-// `make(i, options)` sets the options of the actor names[i] and creates it.
-GOAKT_API std::vector<Result<Pid>> spawn_recipes(
-    ActorSystem& system, const std::vector<std::string>& names,
-    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
-    Starts starts = Starts::in_order);
-
-}  // namespace internal
 
 // Creates a top-level actor for each name. In a cluster, the names are claimed together, which is
 // many times faster than one call of ActorSystem::spawn after the other. All actors get the same

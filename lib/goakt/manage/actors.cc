@@ -92,7 +92,7 @@ Result<Pid> Node::spawn_here(const manage::SpawnRequest& request) {
   GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(*kinds_, request.kind, request.options));
   auto& [recipe, options] = spawn;
   if (request.parent.empty())
-    return system_->spawn_recipe(request.name, std::move(recipe), std::move(options));
+    return internal::spawn_recipe(*system_, request.name, std::move(recipe), std::move(options));
   GOAKT_TRY(const Pid parent, find(request.parent));
   if (auto child = parent.child(request.name); child && child->is_running())
     return unexpected(errors::actor_already_exists(request.name));

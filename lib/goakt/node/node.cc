@@ -444,7 +444,7 @@ bool Node::is_paused(std::string_view remoting_address) const {
 
 std::string Node::id() const {
   if (cluster_) return cluster_->id();
-  const std::string path = system_->user_guardian().path();  // goakt://NAME@HOST:PORT/...
+  const std::string path = system_->no_sender().path();  // goakt://NAME@HOST:PORT/...
   const auto at = path.find('@');
   const auto slash = path.find('/', at);
   return at == std::string::npos ? std::string() : path.substr(at + 1, slash - at - 1);

@@ -123,7 +123,8 @@ class Ender final : public goakt::Actor {
   void end(const cliping::Ping& message, goakt::ReceiveContext& ctx) {
     goakt::PanicSignal signal;
     signal.reason = message.text();
-    ctx.tell(ctx.system().system_guardian(), std::move(signal));
+    // The parent of the system actors is the system guardian.
+    ctx.tell(ctx.system().no_sender().parent(), std::move(signal));
   }
 
  public:

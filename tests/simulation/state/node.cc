@@ -253,7 +253,7 @@ bool Node::is_idle() const {
 
 std::optional<TimePoint> Node::wakeup() const {
   const TimePoint next =
-      std::min(next_turn_.value_or(TimePoint::max()), system_->internals().timers.next());
+      std::min(next_turn_.value_or(TimePoint::max()), internal::System::of(*system_).timers.next());
   return next == TimePoint::max() ? std::nullopt : std::optional(next);
 }
 

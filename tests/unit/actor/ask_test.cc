@@ -288,7 +288,7 @@ TEST_CASE("the first reply wins") {
   auto reply = t.oracle.ask<Answer>(Twice{}, 1s);
   REQUIRE(reply);
   CHECK(reply->value == 1);
-  CHECK(t.system->internals().late_replies.load() == 0);
+  CHECK(internal::System::of(*t.system).late_replies.load() == 0);
 }
 
 TEST_CASE("a late reply is dropped, counted and reported") {
@@ -296,7 +296,7 @@ TEST_CASE("a late reply is dropped, counted and reported") {
   CHECK(text(t.oracle.ask(Late{}, 1s)) == "request timed out");
   t.system.seen<ActorWarning>();
   t.system.advance(10s);
-  CHECK(t.system->internals().late_replies.load() == 1);
+  CHECK(internal::System::of(*t.system).late_replies.load() == 1);
   const auto warnings = t.system.seen<ActorWarning>();
   REQUIRE(warnings.size() == 1);
   CHECK(warnings[0].reason.find("late reply") == 0);

@@ -225,7 +225,7 @@ TEST_CASE("a turn that takes too long is reported with actor and message type") 
     return warning.has_value();
   };
   CHECK(eventually(look));
-  CHECK(system->internals().watchdog.stalls() >= 1);
+  CHECK(internal::System::of(*system).watchdog.stalls() >= 1);
   REQUIRE(warning);
   CHECK(warning->actor_path == pid.path());
   CHECK(warning->reason.find("stalled: at goakt::testing::Do for ") == 0);

@@ -172,7 +172,8 @@ TEST_CASE("subscribers come and go, and a stopped system takes none") {
   REQUIRE(second);
   CHECK((*first)->id() != (*second)->id());
   CHECK((*first)->active());
-  CHECK(system->internals().events.subscribers_count() == 3);  // including that of the fixture
+  // One subscriber is that of the fixture.
+  CHECK(internal::System::of(*system).events.subscribers_count() == 3);
   REQUIRE(system->spawn<Worker>("worker", {.long_lived = true}));
   REQUIRE(system->unsubscribe(**first));
   REQUIRE(system->actor_of("worker")->stop_blocking());
@@ -181,7 +182,7 @@ TEST_CASE("subscribers come and go, and a stopped system takes none") {
   CHECK(names(**second) == "ActorStarted ActorStopped");
   REQUIRE(system->stop());
   CHECK_FALSE((*second)->active());
-  CHECK(system->internals().events.subscribers_count() == 0);
+  CHECK(internal::System::of(*system).events.subscribers_count() == 0);
   CHECK(system->subscribe().error().code() == ErrorCode::actor_system_not_started);
   CHECK(system->unsubscribe(**second).error().code() == ErrorCode::actor_system_not_started);
 }

@@ -39,7 +39,7 @@ void populate(SeededSystem& system, const std::vector<std::pair<std::string, int
     system.clock->advance(1s);
     for (int i = 0; i < messages; ++i) REQUIRE(system->tell(name, Work{}));
     // Do not fire timers: the eviction must not run in between.
-    while (system->internals().dispatcher.run_one()) {
+    while (internal::System::of(*system).dispatcher.run_one()) {
     }
   }
 }

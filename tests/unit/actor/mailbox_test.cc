@@ -376,7 +376,7 @@ TEST_CASE("with any other policy no sender waits for room") {
 TEST_CASE("a mailbox that drops its oldest messages loses only those that it reports") {
   std::atomic<int> handled{0};
   auto system = threaded_system();
-  auto events = system->internals().events.subscribe({.capacity = 1'000'000});
+  auto events = internal::System::of(*system).events.subscribe({.capacity = 1'000'000});
   SpawnOptions options;
   options.mailbox = Mailbox::bounded(8, Overflow::drop_old);
   auto pid = system->spawn_function(
@@ -393,7 +393,7 @@ TEST_CASE("a mailbox that drops its oldest messages loses only those that it rep
       for (int i = 0; i < 5'000; ++i) static_cast<void>(pid->tell(Item{i}));
     });
   for (auto& sender : senders) sender.join();
-  const auto dropped = [&] { return system->internals().dead_letters.total(); };
+  const auto dropped = [&] { return internal::System::of(*system).dead_letters.total(); };
   CHECK(
       eventually([&] { return static_cast<std::uint64_t>(handled.load()) + dropped() == 15'000; }));
   CHECK(pid->mailbox_depth() == 0);

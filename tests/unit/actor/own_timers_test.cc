@@ -120,7 +120,7 @@ TEST_CASE("a cancelled timer has no effect although its message is in the mailbo
     ctx.schedule_once(Note{"new"}, 1s, "other");
   }}));
   stage.system.clock->advance(1s);
-  stage.system->internals().timers.fire_due();
+  internal::System::of(*stage.system).timers.fire_due();
   stage.system.run();
   CHECK(stage.journal.read() == "");
   stage.system.advance(1s);

@@ -204,7 +204,7 @@ TEST_CASE("a long-lived actor is not passivated") {
   system.advance(1'000h);
   CHECK(a.is_running());
   CHECK(b->is_running());
-  CHECK(system->internals().passivator.entries() == 0);
+  CHECK(internal::System::of(*system).passivator.entries() == 0);
 }
 
 TEST_CASE("a paused passivation starts again from the last activity") {
@@ -260,7 +260,7 @@ TEST_CASE("an actor in a long handler is passivated after it, never during it") 
   REQUIRE(pid->tell(Block{}));
   REQUIRE(eventually([&] { return gate.entered.load(); }));
   clock->advance(1h);
-  system->internals().timers.fire_due();
+  internal::System::of(*system).timers.fire_due();
   CHECK(pid->is_running());
   CHECK(journal.size() == 0);
   gate.open = true;
@@ -268,7 +268,7 @@ TEST_CASE("an actor in a long handler is passivated after it, never during it") 
   // From the end of the handler on, it is idle.
   CHECK(eventually([&] {
     clock->advance(1s);
-    system->internals().timers.fire_due();
+    internal::System::of(*system).timers.fire_due();
     return journal.size() == 2;
   }));
   CHECK(journal.read() == "worked stopped");
@@ -351,7 +351,7 @@ TEST_CASE("a passivation publishes ActorPassivated, not ActorStopped") {
 TEST_CASE("a busy actor costs one check per passivation timeout") {
   SeededSystem system({.passivation_timeout = 2min});
   const auto pid = spawn(system);
-  const auto& passivator = system->internals().passivator;
+  const auto& passivator = internal::System::of(*system).passivator;
   for (int i = 0; i < 10'000; ++i) {
     REQUIRE(pid.tell(Work{}));
     system.advance(23ms);
@@ -365,7 +365,7 @@ TEST_CASE("a busy actor costs one check per passivation timeout") {
 
 TEST_CASE("actors that stopped early do not pile up in the manager") {
   SeededSystem system({.passivation_timeout = 2min});
-  const auto& passivator = system->internals().passivator;
+  const auto& passivator = internal::System::of(*system).passivator;
   for (int round = 0; round < 20; ++round) {
     for (int i = 0; i < 5'000; ++i) {
       auto pid = system->spawn<Worker>("w" + std::to_string(i));

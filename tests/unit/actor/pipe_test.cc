@@ -87,7 +87,7 @@ TEST_CASE("a piped task that exceeds its timeout becomes a dead letter, and its 
     // The task outlives the handler, and with it the context.
     auto slow = [&system = ctx.system(), &clock]() {
       clock->advance(3s);
-      system.internals().timers.fire_due();
+      internal::System::of(system).timers.fire_due();
       return Value{1};
     };
     ctx.pipe_to(target, slow, {.timeout = 2s});
@@ -119,7 +119,7 @@ TEST_CASE("a value whose target has died meanwhile becomes a dead letter") {
   Plumbing p([](ReceiveContext& ctx, const Pid& target) {
     ctx.pipe_to(target, [target] {
       CHECK(target.stop());
-      while (target.is_running() && target.system()->internals().dispatcher.run_one()) {
+      while (target.is_running() && internal::System::of(*target.system()).dispatcher.run_one()) {
       }
       return Value{1};
     });

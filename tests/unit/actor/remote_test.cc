@@ -311,7 +311,7 @@ TEST_CASE("an actor is found by its own and its parent's name only") {
   CHECK(f.access.find("", "actor") == *actor);
   CHECK_FALSE(f.access.find("other", "actor"));
   CHECK_FALSE(f.access.find("", "nobody"));
-  CHECK(f.access.find("", "GoAktUserGuardian") == f.seeded.system->user_guardian());
+  CHECK(f.access.find("", "GoAktUserGuardian") == RemoteAccess(*f.seeded.system).user_guardian());
 }
 
 TEST_CASE("the watches of a node end when it has been unreachable for an hour without a break") {

@@ -394,7 +394,7 @@ TEST_CASE("a response to a request that has ended is reported") {
   o.system.seen<ActorWarning>();
   o.system.advance(10s);
   CHECK(o.system.seen<ActorWarning>().size() == 1);
-  CHECK(o.system->internals().late_replies.load() == 1);
+  CHECK(internal::System::of(*o.system).late_replies.load() == 1);
 }
 
 }  // namespace request_test

@@ -536,7 +536,7 @@ Pid spawn_singleton(Stage& stage, const Script& script, Directive directive) {
   auto recipe = internal::recipe_of<Scripted>({}, script);
   recipe.singleton.emplace();
   const auto pid =
-      stage.system->spawn_recipe("a", std::move(recipe), {.supervisor = any(directive)});
+      internal::spawn_recipe(*stage.system, "a", std::move(recipe), {.supervisor = any(directive)});
   REQUIRE(pid);
   stage.system.run();
   return *pid;

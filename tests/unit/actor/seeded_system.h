@@ -30,7 +30,7 @@ class SeededSystem {
     REQUIRE(made);
     system = std::move(*made);
     REQUIRE(system->start());
-    events = system->internals().events.subscribe();
+    events = internal::System::of(*system).events.subscribe();
   }
 
   ActorSystem* operator->() const { return system.get(); }

@@ -242,7 +242,8 @@ TEST_CASE("an empty handle and actors of another system cannot be stopped") {
 
 TEST_CASE("system actors cannot be stopped while the system runs") {
   Stage stage;
-  for (const Pid& pid : {stage.system->user_guardian(), stage.system->root_guardian()}) {
+  for (const Pid& pid :
+       {RemoteAccess(*stage.system).user_guardian(), RemoteAccess(*stage.system).root_guardian()}) {
     CHECK(pid.stop().error().code() == ErrorCode::shutdown_forbidden);
     CHECK(pid.restart().error().code() == ErrorCode::shutdown_forbidden);
     static_cast<void>(pid.tell(PoisonPill{}));
@@ -334,7 +335,7 @@ TEST_CASE("as many actors stopped with a bounded backlog as workers do not hang 
     CHECK(pid.ask<Answer>(Question{}, 20s));
   }
   // Stopped actors do not run.
-  CHECK(eventually([&] { return system->internals().dispatcher.normal().is_idle(); }));
+  CHECK(eventually([&] { return internal::System::of(*system).dispatcher.normal().is_idle(); }));
 }
 
 TEST_CASE("a stop is an event") {

@@ -1,5 +1,6 @@
 #include "goakt/actor/inspection/tap.h"
 
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "seeded_system.h"
 
@@ -115,7 +116,7 @@ TEST_CASE("an actor without a list of handlers cannot be tapped, nor can the run
   const auto tap = Tap::open(pid, {});
   REQUIRE(!tap);
   CHECK(tap.error().is(ErrorCode::invalid_instance));
-  CHECK(!Tap::open(system->user_guardian(), {}));
+  CHECK(!Tap::open(RemoteAccess(*system).user_guardian(), {}));
 }
 
 }  // namespace tap_test

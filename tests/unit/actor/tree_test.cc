@@ -1,3 +1,4 @@
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/names.h"
 #include "tests/unit/actor/scripted.h"
 
@@ -22,10 +23,11 @@ TEST_CASE("guardians and system actors are there and hidden from users") {
     CHECK(stage.system->respawn(name).error().code() == ErrorCode::actor_not_found);
   }
   CHECK(stage.system->actors() == std::vector<Pid>{user});
-  CHECK(stage.system->user_guardian().is_running());
-  CHECK(stage.system->root_guardian().is_running());
-  CHECK(user.parent() == stage.system->user_guardian());
-  CHECK(stage.system->user_guardian().parent() == stage.system->root_guardian());
+  CHECK(RemoteAccess(*stage.system).user_guardian().is_running());
+  CHECK(RemoteAccess(*stage.system).root_guardian().is_running());
+  CHECK(user.parent() == RemoteAccess(*stage.system).user_guardian());
+  CHECK(RemoteAccess(*stage.system).user_guardian().parent() ==
+        RemoteAccess(*stage.system).root_guardian());
 }
 
 TEST_CASE("a name finds the top-level actor, and a child only if no other actor has the name") {

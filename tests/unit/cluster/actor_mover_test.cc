@@ -239,7 +239,7 @@ struct Member {
 
   Pid spawn(const std::string& name, SpawnOptions options = {}) {
     auto recipe = make_ledger(options);
-    const auto pid = system->spawn_recipe(name, std::move(recipe), std::move(options));
+    const auto pid = internal::spawn_recipe(*system, name, std::move(recipe), std::move(options));
     REQUIRE(pid);
     return *pid;
   }

@@ -54,7 +54,7 @@ struct Member {
           auto made_recipe = make_worker(defaults);
           auto [recipe, chosen] = prepare_spawn(*std::move(made_recipe), defaults, wanted);
           chosen.unique = true;
-          return system->spawn_recipe(name, std::move(recipe), std::move(chosen));
+          return internal::spawn_recipe(*system, name, std::move(recipe), std::move(chosen));
         });
     RemoteAccess(*system).set_placer(placer);
     REQUIRE(system->start());

@@ -1,6 +1,7 @@
 #include "goakt/node/node.h"
 
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/logging/log_format.h"
 #include "goakt/plugin/plugin.h"
 
@@ -215,7 +216,7 @@ TEST_CASE("a node has failed if its actor system stops without a request") {
   CHECK(!node->has_failed());
   PanicSignal signal;
   signal.reason = "broken within";
-  REQUIRE(node->system().system_guardian().tell(std::move(signal)));
+  REQUIRE(RemoteAccess(node->system()).system_guardian().tell(std::move(signal)));
   CHECK(eventually([&] { return node->has_ended(); }));
   CHECK(told);
   CHECK(node->has_failed());

@@ -158,7 +158,7 @@ const Arrival* arrival_of(const Pid& actor) {
 
 std::function<void()> begin_move(const Pid& actor, Duration grace,
                                  std::function<void(Result<ActorSnapshot>)> done) {
-  internal::System& system = actor.system()->internals();
+  internal::System& system = internal::System::of(*actor.system());
   const auto departure = std::make_shared<internal::Departure>(std::move(done));
   const TimePoint now = system.clock.now();
   system.timers.at(time_after(now, grace), [departure] {
@@ -205,11 +205,11 @@ void stop_on_this_node(const Pid& actor) {
 }
 
 std::uint64_t messages_to_forward(ActorSystem& system) {
-  return system.internals().forwarders.waiting_messages();
+  return internal::System::of(system).forwarders.waiting_messages();
 }
 
 bool is_forwarding(ActorSystem& system, Duration period) {
-  return system.internals().forwarders.is_busy(period);
+  return internal::System::of(system).forwarders.is_busy(period);
 }
 
 }  // namespace goakt

@@ -8,13 +8,13 @@
 namespace goakt {
 
 state::Client* state_client(const ActorSystem& system) {
-  return system.internals().state_client.get();
+  return internal::System::of(system).state_client.get();
 }
 
 void wake_durable(ActorSystem& system, std::string_view id) {
-  if (!system.internals().running()) return;
+  if (!internal::System::of(system).running()) return;
   const internal::NonBlockingScope non_blocking;
-  static_cast<void>(system.internals().grains.send(GrainId(id), Message::make<WakeUp>()));
+  static_cast<void>(internal::System::of(system).grains.send(GrainId(id), Message::make<WakeUp>()));
 }
 
 bool discard_activation(const Pid& actor) {

@@ -12,7 +12,8 @@ namespace goakt {
 using internal::Cell;
 using internal::GrainKind;
 
-GrainAccess::GrainAccess(const ActorSystem& system) : grains_(system.internals().grains) {}
+GrainAccess::GrainAccess(const ActorSystem& system)
+    : grains_(internal::System::of(system).grains) {}
 
 const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
   const GrainKind* const found = grains_.find_kind(kind);

@@ -69,6 +69,10 @@ Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
 
 // -- Kinds
 
+Status register_grain_recipe(ActorSystem& system, GrainRecipe recipe) {
+  return System::of(system).grains.add_kind(std::move(recipe));
+}
+
 Status Grains::add_kind(GrainRecipe recipe) {
   if (!system_.running()) return fail(ErrorCode::actor_system_not_started);
   MutexLock lock(kinds_mutex_);

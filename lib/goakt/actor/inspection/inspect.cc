@@ -76,7 +76,7 @@ std::uint32_t last_activity_ms(const Pid& pid) {
 }
 
 std::uint32_t activity_clock_ms(const ActorSystem& system) {
-  return system.internals().now_ms();
+  return internal::System::of(system).now_ms();
 }
 
 std::vector<Pid> some_children(const Pid& parent, std::size_t limit, std::size_t& total) {
@@ -112,8 +112,8 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
 void replay_dead_letters_if(ActorSystem& system,
                             const std::function<bool(const Deadletter&)>& chosen,
                             const std::function<bool(const Deadletter&)>& replay) {
-  for (Deadletter& letter : system.internals().dead_letters.take_if(chosen))
-    if (!replay(letter)) system.internals().dead_letters.put_back(std::move(letter));
+  for (Deadletter& letter : internal::System::of(system).dead_letters.take_if(chosen))
+    if (!replay(letter)) internal::System::of(system).dead_letters.put_back(std::move(letter));
 }
 
 Status tell_again(const ActorSystem& system, const Deadletter& letter) {
@@ -129,7 +129,7 @@ Status tell_again(const ActorSystem& system, const Deadletter& letter) {
   GOAKT_TRY(Message copy, letter.message->copy());
   if (!grain) return internal::send(to, copy.release(), named(letter.sender));
 
-  internal::System& runtime = system.internals();
+  internal::System& runtime = internal::System::of(system);
   if (!runtime.ports.grains && runtime.grains.find_kind(grain->kind()) == nullptr)
     return fail(ErrorCode::grain_not_registered);
   copy.get()->origin = internal::origin_of_actor(named(letter.sender));
@@ -144,14 +144,14 @@ Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseco
   auto answer = [waiter = internal::Waiter(completion, ErrorCode::dead)](Cell&) mutable {
     if (const auto waiting = waiter.release()) waiting->finish({});
   };
-  const Pid guardian = system.user_guardian();
+  const Pid guardian = internal::pid_of(*internal::System::of(system).user);
   if (!guardian || !internal::post(guardian, std::move(answer))) return fail(ErrorCode::dead);
-  GOAKT_CHECK(internal::await_completion(system.internals(), *completion, timeout));
+  GOAKT_CHECK(internal::await_completion(internal::System::of(system), *completion, timeout));
   return std::chrono::steady_clock::now() - begin;
 }
 
 DispatcherStats inspect_dispatcher(const ActorSystem& system) {
-  const internal::WorkerPool& pool = system.internals().dispatcher.normal();
+  const internal::WorkerPool& pool = internal::System::of(system).dispatcher.normal();
   DispatcherStats stats;
   stats.workers = pool.size();
   for (std::size_t i = 0; i < pool.size(); ++i) {
@@ -163,31 +163,31 @@ DispatcherStats inspect_dispatcher(const ActorSystem& system) {
   }
   stats.ready += pool.queued();
   for (std::size_t i = 0; i < kThreadPoolNames.size(); ++i) {
-    const auto& threads = system.internals().dispatcher.pool(static_cast<ThreadPool>(i));
+    const auto& threads = internal::System::of(system).dispatcher.pool(static_cast<ThreadPool>(i));
     stats.pools.push_back({kThreadPoolNames[i], threads.threads(), threads.queued()});
   }
   return stats;
 }
 
 std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {
-  return system.internals().dead_letters.by_cause();
+  return internal::System::of(system).dead_letters.by_cause();
 }
 
 std::uint64_t expired_asks(const ActorSystem& system) {
-  return system.internals().expired_asks.load(std::memory_order_relaxed);
+  return internal::System::of(system).expired_asks.load(std::memory_order_relaxed);
 }
 
 void set_stall_warning(ActorSystem& system, std::chrono::milliseconds limit) {
-  system.internals().watchdog.set_limit(limit);
+  internal::System::of(system).watchdog.set_limit(limit);
 }
 
 void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit) {
-  system.internals().mailbox_soft_limit.store(static_cast<std::int64_t>(limit),
-                                              std::memory_order_relaxed);
+  internal::System::of(system).mailbox_soft_limit.store(static_cast<std::int64_t>(limit),
+                                                        std::memory_order_relaxed);
 }
 
 void set_system_threads(ActorSystem& system, std::size_t threads) {
-  system.internals().dispatcher.set_system_threads(threads);
+  internal::System::of(system).dispatcher.set_system_threads(threads);
 }
 
 }  // namespace goakt

@@ -128,8 +128,8 @@ Result<std::unique_ptr<Tap>> Tap::open(const Pid& pid, Options options) {
   if (!internal::post(pid, std::move(task))) return fail(ErrorCode::dead);
   tap->table_ = std::move(table);
   // From here on the destructor removes the table, whenever the task installs it.
-  GOAKT_CHECK(
-      internal::await_completion(pid.system()->internals(), *completion, std::chrono::seconds(5)));
+  GOAKT_CHECK(internal::await_completion(internal::System::of(*pid.system()), *completion,
+                                         std::chrono::seconds(5)));
   return tap;
 }
 

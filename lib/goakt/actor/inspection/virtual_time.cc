@@ -8,7 +8,7 @@
 namespace goakt {
 
 bool run_until(ActorSystem& system, const std::function<bool()>& done, Duration limit) {
-  internal::System& runtime = system.internals();
+  internal::System& runtime = internal::System::of(system);
   Clock& clock = runtime.clock;
   const TimePoint deadline = time_after(clock.now(), limit);
   for (;;) {
@@ -22,7 +22,7 @@ bool run_until(ActorSystem& system, const std::function<bool()>& done, Duration 
 }
 
 TimePoint next_timer(const ActorSystem& system) {
-  return system.internals().timers.next();
+  return internal::System::of(system).timers.next();
 }
 
 }  // namespace goakt

@@ -270,7 +270,7 @@ PendingReply::PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message
 PendingReply::PendingReply(ReceiveContext& ctx, const GrainId& to, Envelope* message,
                            std::chrono::nanoseconds timeout)
     : state_(new_state(ctx)) {
-  Grains& grains = ctx.system().internals().grains;
+  Grains& grains = System::of(ctx.system()).grains;
   Message owned(message);
   if (!begin_ask(ctx, grains.find_active(to), *message, timeout)) return;
   limit_ask(*state_, to, owned.type().name, timeout);
@@ -325,8 +325,9 @@ std::uint64_t PendingReply::open(ReceiveContext& ctx, std::string_view what) {
 
 PendingSleep::PendingSleep(ReceiveContext& ctx, std::chrono::nanoseconds duration) {
   if (const std::uint64_t origin = open(ctx, "sleep"))
-    state_->timer = ctx.system().internals().timers.after(
-        duration, [origin] { complete(origin, Message::make<Ack>().release()); });
+    state_->timer = System::of(ctx.system()).timers.after(duration, [origin] {
+      complete(origin, Message::make<Ack>().release());
+    });
 }
 
 void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
@@ -347,7 +348,7 @@ void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
       complete_with_error(origin, current_exception_error());
     }
   };
-  through_gate([&dispatcher = ctx.system().internals().dispatcher, run = std::move(run)]() mutable {
+  through_gate([&dispatcher = System::of(ctx.system()).dispatcher, run = std::move(run)]() mutable {
     dispatcher.submit(ThreadPool::blocking, std::move(run));
   });
 }

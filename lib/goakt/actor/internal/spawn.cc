@@ -453,13 +453,21 @@ std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> 
   return spawned;
 }
 
+Result<Pid> spawn_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,
+                         SpawnOptions options) {
+  System& runtime = System::of(system);
+  if (!runtime.running()) return fail(ErrorCode::actor_system_not_started);
+  GOAKT_CHECK(names::check_user_actor(name));
+  return spawn_actor(runtime, {runtime.user, name, std::move(recipe), std::move(options), 0});
+}
+
 std::vector<Result<Pid>> spawn_recipes(
     ActorSystem& system, const std::vector<std::string>& names,
     const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
     Starts starts) {
   // So many names are claimed at the same time, so that the last one does not wait for too long.
   constexpr std::size_t kMaxClaims = 1000;
-  System& runtime = system.internals();
+  System& runtime = System::of(system);
   std::vector<Result<Pid>> results;
   results.reserve(names.size());
   std::unordered_set<std::string_view> seen;

@@ -38,7 +38,7 @@ struct Guardian : Actor {};
 struct SystemGuardian final : Actor {
   void panicked(const PanicSignal& signal, ReceiveContext& ctx) {
     ActorSystem& system = ctx.system();
-    system.internals().options.logger.error("a system actor failed: stopping the actor system",
+    System::of(system).options.logger.error("a system actor failed: stopping the actor system",
                                             {{"reason", signal.reason}});
     std::thread([&system] {
       name_thread("goakt-stop", ThreadRole::application);
@@ -53,7 +53,7 @@ struct SystemGuardian final : Actor {
 // Gets the messages that are published on other nodes. Those of this node do not pass it.
 struct TopicActor final : Actor {
   void receive(ReceiveContext& ctx) override {
-    if (TopicRelay* const relay = ctx.system().internals().ports.topic_relay.get())
+    if (TopicRelay* const relay = System::of(ctx.system()).ports.topic_relay.get())
       relay->receive(ctx);
     else
       ctx.unhandled();

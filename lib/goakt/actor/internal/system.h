@@ -71,6 +71,10 @@ class System {
  public:
   enum class State : std::uint8_t { created, starting, running, stopping, stopped };
 
+  // The one way from the public interface to the runtime. Components outside actor/ use
+  // RemoteAccess.
+  static System& of(const ActorSystem& facade) { return *facade.system_; }
+
   System(std::string name, SystemOptions options, ClusterPorts ports);
   ~System();
 

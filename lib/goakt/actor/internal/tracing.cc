@@ -14,7 +14,7 @@ namespace {
 // The name of the span is "VERB TYPE".
 std::unique_ptr<Span> begin_message_span(const ActorSystem& system, Envelope& envelope,
                                          std::string_view verb, SpanKind kind) {
-  if (!system.internals().options.tracer) return nullptr;
+  if (!System::of(system).options.tracer) return nullptr;
   if (const auto parent = TraceParent::of(envelope.context); !parent || !parent->is_sampled)
     return nullptr;
   Message message(&envelope);

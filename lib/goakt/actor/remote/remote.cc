@@ -100,7 +100,24 @@ bool release_if_unused(const Pid& pid) {
 
 }  // namespace internal
 
-RemoteAccess::RemoteAccess(ActorSystem& system) : facade_(system), system_(system.internals()) {}
+RemoteAccess::RemoteAccess(ActorSystem& system)
+    : facade_(system), system_(internal::System::of(system)) {}
+
+void RemoteAccess::name_kind(const std::type_info& actor_class, std::string_view kind) const {
+  system_.name_kind(actor_class, kind);
+}
+
+Pid RemoteAccess::root_guardian() const {
+  return system_.root == nullptr ? Pid() : internal::pid_of(*system_.root);
+}
+
+Pid RemoteAccess::user_guardian() const {
+  return system_.user == nullptr ? Pid() : internal::pid_of(*system_.user);
+}
+
+Pid RemoteAccess::system_guardian() const {
+  return system_.system_guardian == nullptr ? Pid() : internal::pid_of(*system_.system_guardian);
+}
 
 void RemoteAccess::set_placer(std::shared_ptr<Placer> placer) const {
   system_.placer = std::move(placer);

@@ -21,6 +21,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <typeinfo>
 #include <utility>
 #include <vector>
 
@@ -146,6 +147,16 @@ class GOAKT_API RemoteAccess {
   Clock& clock() const;
   // goakt://SYSTEM@HOST:PORT/
   std::string prefix() const;
+
+  // Names the kind of a class of actors, for tools and metrics. By default, that is the name of the
+  // C++ class. Call it before the system starts.
+  void name_kind(const std::type_info& actor_class, std::string_view kind) const;
+
+  // Return the root of the tree of actors and its two children: the parent of the top-level user
+  // actors, and that of the runtime's own. The handles are empty before the start.
+  Pid root_guardian() const;
+  Pid user_guardian() const;
+  Pid system_guardian() const;
 
   // Returns the actor of that name under `parent`, or at the top level if `parent` is empty. Also
   // finds system actors and actors that are suspended or stopping. Returns an empty handle if there

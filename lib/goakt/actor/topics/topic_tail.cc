@@ -69,7 +69,7 @@ class TopicRecorder final : public Actor {
 }  // namespace internal
 
 Result<std::unique_ptr<TopicTail>> TopicTail::open(ActorSystem& system, std::string_view topic) {
-  internal::System& runtime = system.internals();
+  internal::System& runtime = internal::System::of(system);
   if (!runtime.running()) return fail(ErrorCode::actor_system_not_started);
   auto record = std::make_shared<internal::TopicRecord>();
   std::unique_ptr<TopicTail> tail(new TopicTail(record));

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/admin/resources/grain_json.h"
 #include "goakt/admin/resources/member_request.h"
 #include "goakt/admin/resources/query_values.h"
@@ -115,7 +116,7 @@ HandlerResult list_running_names(const Request& request, node::Node& node) {
   std::uint64_t next = 0;
   if (position < kGrainsCursor) {
     const auto page = node.system().scan_actors(position, kNamesPerPage);
-    const Pid guardian = node.system().user_guardian();
+    const Pid guardian = RemoteAccess(node.system()).user_guardian();
     for (const Pid& actor : page.actors)
       if (actor.parent() == guardian && !actor.is_stopping() && !is_moving(actor))
         names.push_back(actor.name());

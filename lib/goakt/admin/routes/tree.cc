@@ -1,4 +1,5 @@
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/grain_json.h"
 #include "goakt/admin/resources/query_values.h"
@@ -100,9 +101,9 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
   }
   ActorSystem& system = node.system();
   Json guardians = Json::array();
-  guardians.push_back(subtree(system.system_guardian(), "system",
+  guardians.push_back(subtree(RemoteAccess(system).system_guardian(), "system",
                               query_flag(request, "system") ? *depth : 0, shape, left));
-  Json user = subtree(system.user_guardian(), "user", *depth, shape, left);
+  Json user = subtree(RemoteAccess(system).user_guardian(), "user", *depth, shape, left);
   user.set("actors", system.num_actors());
   guardians.push_back(std::move(user));
   Json top;

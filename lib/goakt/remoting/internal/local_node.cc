@@ -72,7 +72,7 @@ Pid LocalNode::find(std::string_view address) const {
   }
   if (is_child && parent.empty()) return {};
   // The root guardian has no entry in the table of names.
-  if (!is_child && name == names::kRootGuardian) return system.root_guardian();
+  if (!is_child && name == names::kRootGuardian) return runtime.root_guardian();
   return runtime.find(parent, name);
 }
 

@@ -15,12 +15,12 @@
 
 namespace goakt {
 class Actor;
-class ActorFactory;
 struct Behaviour;
 }  // namespace goakt
 
 namespace goakt::internal {
 
+class ActorFactory;
 struct CellExtension;
 struct KindInfo;
 class System;

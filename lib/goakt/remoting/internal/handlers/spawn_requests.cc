@@ -125,8 +125,9 @@ RequestResult<PreparedSpawn> prepare_top_level(const LocalNode& node,
 RequestResult<RemoteSpawnResponse> spawn(const LocalNode& node, const RemoteSpawnRequest& query) {
   auto prepared = prepare_top_level(node, query);
   if (prepared)
-    return address_response<RemoteSpawnResponse>(node.system.spawn_recipe(
-        query.actor_name(), std::move(prepared->recipe), std::move(prepared->options)));
+    return address_response<RemoteSpawnResponse>(
+        internal::spawn_recipe(node.system, query.actor_name(), std::move(prepared->recipe),
+                               std::move(prepared->options)));
   // Other goaktd nodes could lack a dependency too, but the Go nodes have sent it.
   const bool lacks_dependency =
       std::ranges::any_of(query.dependencies(), [&](const internalpb::Dependency& dependency) {
