@@ -17,6 +17,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/span.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/system_options.h"

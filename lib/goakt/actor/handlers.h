@@ -2,6 +2,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/mutex.h"
 #include "goakt/message/type.h"
@@ -24,6 +25,7 @@
 namespace goakt {
 
 class ReceiveContext;
+struct ActivateGrain;
 
 namespace internal {
 
@@ -353,7 +355,8 @@ struct SentMessage<M, true> {
 template <class A, class M>
 constexpr bool takes() {
   using Sent = typename SentMessage<M>::type;
-  if constexpr (!HasHandles<A> || std::same_as<Sent, Message> || kIsControl<Sent>)
+  if constexpr (!HasHandles<A> || std::same_as<Sent, Message> ||
+                std::same_as<Sent, ActivateGrain> || kIsControl<Sent>)
     return true;
   else
     return ListedReply<A, Sent>::listed;
@@ -380,6 +383,29 @@ template <class A, class M>
 using TypedReply = typename TypedReplyOf<A, M>::type;
 
 struct AsListed;  // stands for the reply type of the list
+
+// The class of the actor at an address of type To. For an untyped address it is Actor, which lists
+// no handlers.
+template <class A>
+A* class_at(const PidOf<A>*);
+template <class A>
+A* class_at(const GrainOf<A>*);
+template <class A>
+A* class_at(const RefOf<A>*);
+Actor* class_at(const void*);
+
+template <class To>
+using ClassAt =
+    std::remove_pointer_t<decltype(internal::class_at(static_cast<const To*>(nullptr)))>;
+
+template <class To, class M>
+constexpr void check_receiver() {
+  check_listed<ClassAt<To>, M>();
+}
+
+// The type of the reply to an ask of M: R if the caller names it, else what the receiver lists.
+template <class To, class M, class R = AsListed>
+using ReplyFrom = std::conditional_t<std::same_as<R, AsListed>, TypedReply<ClassAt<To>, M>, R>;
 
 }  // namespace internal
 
@@ -411,8 +437,7 @@ class PidOf : public Pid {
   template <class R = internal::AsListed, class M>
   auto ask(M&& message, std::chrono::nanoseconds timeout) const {
     internal::check_listed<A, M>();
-    using Reply =
-        std::conditional_t<std::same_as<R, internal::AsListed>, internal::TypedReply<A, M>, R>;
+    using Reply = internal::ReplyFrom<PidOf, M, R>;
     return Pid::template ask<Reply>(std::forward<M>(message), timeout);
   }
 
@@ -420,8 +445,7 @@ class PidOf : public Pid {
   template <class R = internal::AsListed, class M>
   auto ask(M&& message, std::chrono::nanoseconds timeout, const std::stop_token& canceled) const {
     internal::check_listed<A, M>();
-    using Reply =
-        std::conditional_t<std::same_as<R, internal::AsListed>, internal::TypedReply<A, M>, R>;
+    using Reply = internal::ReplyFrom<PidOf, M, R>;
     return Pid::template ask<Reply>(std::forward<M>(message), timeout, canceled);
   }
 };

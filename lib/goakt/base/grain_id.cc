@@ -100,6 +100,15 @@ std::optional<GrainId> GrainId::from_path(std::string_view path) {
   return id;
 }
 
+std::optional<GrainId> GrainId::from_text(std::string_view text) {
+  constexpr std::string_view kScheme = "goakt://";
+  if (text.starts_with(kScheme)) return from_path(text.substr(text.find('/', kScheme.size()) + 1));
+  if (!text.starts_with(kTextPrefix)) return from_path(text);
+  text.remove_prefix(kTextPrefix.size());
+  if (text.find('/') == std::string_view::npos) return std::nullopt;
+  return GrainId(text);
+}
+
 Status GrainId::validate() const {
   const auto invalid = [](const char* why) {
     return fail(ErrorCode::invalid_grain_identity, std::string("invalid id of a grain: ") + why);

@@ -24,6 +24,8 @@ class GOAKT_API GrainId {
  public:
   // The path of each grain in the tree of actors begins with this text, which the kind follows.
   static constexpr std::string_view kPathPrefix = "GoAktGrain.";
+  // Precedes KIND/NAME wherever a text could also be PARENT/NAME of an actor.
+  static constexpr std::string_view kTextPrefix = "grain/";
   // The key of a grain's record, "grains::KIND/NAME", has at most 255 bytes.
   static constexpr std::size_t kMaxSize = 247;
 
@@ -38,6 +40,9 @@ class GOAKT_API GrainId {
   static GrainId from_escaped(std::string_view text);
   // The inverse of path(). Returns nothing if the path is not that of a grain.
   static std::optional<GrainId> from_path(std::string_view path);
+  // The inverse of text(), whose result may be invalid. Also accepts the path or the whole address
+  // of a grain's actor. Returns nothing for any other text.
+  static std::optional<GrainId> from_text(std::string_view text);
 
   // Error: invalid_grain_identity, with the rule that the id breaks.
   [[nodiscard]] Status validate() const;
@@ -49,6 +54,9 @@ class GOAKT_API GrainId {
   std::string name() const;
   // Returns KIND/NAME with that name.
   std::string to_string() const;
+
+  // Returns grain/KIND/NAME, as Ref::to_string does.
+  std::string text() const { return std::string(kTextPrefix).append(to_string()); }
 
   // Returns KIND/NAME with the escaped name.
   const std::string& escaped() const { return escaped_; }
