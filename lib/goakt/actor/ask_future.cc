@@ -3,8 +3,8 @@
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/system.h"
@@ -28,7 +28,7 @@ TimePoint time_of_system(const Pid& pid) {
 Result<AskFuture> AskFuture::open(const Pid& to, Message& message,
                                   std::chrono::nanoseconds timeout) {
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
-  if (internal::this_thread.gate != nullptr)
+  if (internal::is_gated())
     return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
   std::string type(message.type_name());
   ReplySlot* const slot = internal::acquire_slot();

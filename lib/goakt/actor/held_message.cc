@@ -1,7 +1,7 @@
 #include "goakt/actor/held_message.h"
 
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/base/handler_error.h"
@@ -21,18 +21,35 @@ std::uint64_t ask_of(const Message& message) {
   return internal::origin_kind(origin) == internal::OriginKind::slot ? origin : 0;
 }
 
+// Returns false if the message is no open ask.
+bool settle(const Message& message, Result<Message> result) {
+  const std::uint64_t ask = ask_of(message);
+  if (ask == 0) return false;
+  bool was_open = false;
+  internal::emit(
+      [&] {
+        was_open = result ? internal::complete(ask, result->release())
+                          : internal::complete_with_error(ask, std::move(result).error());
+      },
+      [&] {
+        was_open = internal::is_waiting(ask);
+        internal::note_effect(ask);  // Another actor has handled it, which no rollback undoes.
+        return internal::Reply{ask, std::move(result)};
+      });
+  return was_open;
+}
+
 }  // namespace
 
 HeldMessage::HeldMessage(ReceiveContext& ctx) : sender_(ctx.sender()) {
-  if (internal::this_thread.gate != nullptr)
+  if (internal::is_gated())
     throw Error(ErrorCode::invalid_argument, "a durable actor cannot hold a message");
   message_ = Message(std::exchange(ReceiveAccess::envelope(ctx), nullptr));
   ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
 }
 
 HeldMessage::~HeldMessage() {
-  if (const std::uint64_t ask = ask_of(message_))
-    internal::complete_with_error(ask, Error(ErrorCode::no_reply));
+  if (ask_of(message_) != 0) settle(message_, fail(ErrorCode::no_reply));
 }
 
 bool HeldMessage::is_open() const {
@@ -41,13 +58,11 @@ bool HeldMessage::is_open() const {
 }
 
 bool HeldMessage::reject(Error error) {
-  const std::uint64_t ask = ask_of(message_);
-  return ask != 0 && internal::complete_with_error(ask, mark_handler_error(std::move(error)));
+  return settle(message_, unexpected(mark_handler_error(std::move(error))));
 }
 
 bool HeldMessage::send_reply(Message reply) {
-  const std::uint64_t ask = ask_of(message_);
-  return ask != 0 && internal::complete(ask, reply.release());
+  return settle(message_, std::move(reply));
 }
 
 }  // namespace goakt

@@ -1,10 +1,10 @@
 #include "goakt/actor/pid.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/metric.h"
@@ -233,7 +233,7 @@ Status request(const Pid& pid, internal::StopMode mode, std::chrono::nanoseconds
                const internal::CompletionPtr& completion) {
   Cell* cell = internal::PidAccess::cell(pid);
   if (cell == nullptr || cell == cell->system->no_sender) return fail(ErrorCode::undefined_actor);
-  internal::note_immediate_effect();
+  internal::emit(internal::Immediate());
   if (const auto remote = internal::remote_actor(pid)) {
     std::function<void(Status)> done;
     if (completion) done = [completion](Status outcome) { completion->finish(std::move(outcome)); };
@@ -284,7 +284,7 @@ Status Pid::restart_blocking(std::chrono::nanoseconds timeout) const {
 
 Status Pid::reinstate() const {
   if (cell_ == nullptr) return fail(ErrorCode::undefined_actor);
-  internal::note_immediate_effect();
+  internal::emit(internal::Immediate());
   if (const auto remote = internal::remote_actor(*this)) {
     remote->route->command(remote->address, RemoteCommand::reinstate, kCommandTimeout, {});
     return {};

@@ -1,9 +1,9 @@
 #include "goakt/actor/pipe.h"
 
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
@@ -98,8 +98,7 @@ Status pipe(ActorSystem& facade, const Pid& from, const Pid& to, PipeTask task,
     pipe->timer = system.timers.after(pipe->options.timeout, [pipe] {
       if (pipe->end()) pipe->failed(Error(ErrorCode::request_timeout, "context deadline exceeded"));
     });
-  through_gate(
-      [pipe] { pipe->system.dispatcher.submit(ThreadPool::blocking, [pipe] { pipe->run(); }); });
+  emit([pipe] { pipe->system.dispatcher.submit(ThreadPool::blocking, [pipe] { pipe->run(); }); });
   return {};
 }
 

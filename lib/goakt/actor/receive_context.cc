@@ -1,7 +1,6 @@
 #include "goakt/actor/receive_context.h"
 
 #include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
@@ -11,6 +10,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
@@ -41,10 +41,10 @@ void report_late(const ReceiveContext& ctx, const MessageType& type) {
   });
 }
 
-// A durable actor stores the result of such a tell, because its repetition may be an ask.
-bool is_keyed_in_durable(const Envelope& message) {
-  return message.context != nullptr && !message.context->idempotency_key.empty() &&
-         this_thread.gate != nullptr;
+// Returns true if a gate takes the result of this tell. It is stored, because a repetition with the
+// same key may be an ask.
+bool has_key(const Envelope& tell) {
+  return tell.context != nullptr && !tell.context->idempotency_key.empty();
 }
 
 }  // namespace
@@ -53,18 +53,18 @@ void answer(ReceiveContext& ctx, Envelope* reply) {
   Envelope* message = Access::envelope(ctx);
   const std::uint8_t before = std::exchange(
       Access::outcome(ctx), static_cast<std::uint8_t>(Access::outcome(ctx) | Access::kAnswered));
+  const auto describe = [=] { return Reply{message->origin, Message(reply)}; };
   if (message == nullptr || origin_kind(message->origin) != OriginKind::slot) {
-    if (GOAKT_UNLIKELY(message != nullptr && is_keyed_in_durable(*message)))
-      return this_thread.gate->hold(OutputGate::Reply{message->origin, Message(reply)});
-    delete_envelope(reply);  // a tell has no reply
-    return;
+    const auto drop = [&] { delete_envelope(reply); };  // a tell has no reply
+    return GOAKT_UNLIKELY(message != nullptr && has_key(*message)) ? emit(drop, describe) : drop();
   }
   Access::answered(ctx) = sender_of(message->origin);  // the slot does not know it afterwards
-  if (GOAKT_UNLIKELY(this_thread.gate != nullptr))
-    return this_thread.gate->hold(OutputGate::Reply{message->origin, Message(reply)});
-  const bool first = (before & Access::kAnswered) == 0;
-  const MessageType& type = *reply->type;
-  if (GOAKT_UNLIKELY(!complete(message->origin, reply)) && first) report_late(ctx, type);
+  const auto send = [&] {
+    const bool first = (before & Access::kAnswered) == 0;
+    const MessageType& type = *reply->type;
+    if (GOAKT_UNLIKELY(!complete(message->origin, reply)) && first) report_late(ctx, type);
+  };
+  emit(send, describe);
 }
 
 void reject(ReceiveContext& ctx, Error error) {
@@ -73,17 +73,16 @@ void reject(ReceiveContext& ctx, Error error) {
   if (message == nullptr) return;
   error = mark_handler_error(std::move(error));
   if (const auto& span = Access::span(ctx)) span->set_error(error.message());
-  if (origin_kind(message->origin) == OriginKind::slot) {
-    Access::answered(ctx) = sender_of(message->origin);
-    if (this_thread.gate == nullptr) {
-      complete_with_error(message->origin, std::move(error));
-      return;
-    }
-    this_thread.gate->hold(OutputGate::Reply{message->origin, unexpected(error.clone())});
-  } else if (is_keyed_in_durable(*message)) {
-    this_thread.gate->hold(OutputGate::Reply{message->origin, unexpected(error.clone())});
-  }
-  Access::rejection(ctx) = std::make_unique<Error>(std::move(error));
+  // conclude() acts on the rejection: it makes a dead letter, or rolls a transaction back.
+  const auto keep = [&] { Access::rejection(ctx) = std::make_unique<Error>(std::move(error)); };
+  const auto describe = [&] {
+    keep();
+    return Reply{message->origin, unexpected(Access::rejection(ctx)->clone())};
+  };
+  if (origin_kind(message->origin) != OriginKind::slot)
+    return has_key(*message) ? emit(keep, describe) : keep();
+  Access::answered(ctx) = sender_of(message->origin);
+  emit([&] { complete_with_error(message->origin, std::move(error)); }, describe);
 }
 
 const Behaviour& receive_behaviour() {
@@ -211,7 +210,9 @@ Pid ReceiveContext::find(std::string_view name) const {
   return resolve(name).value_or(Pid());
 }
 
-void internal::deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
+namespace {
+
+void deliver_by_name_now(ActorSystem& system, std::string_view name, Message message) {
   internal::System& runtime = internal::System::of(system);
   Directory* const directory = runtime.ports.directory.get();
   auto to = directory == nullptr ? system.actor_of(name)
@@ -228,15 +229,21 @@ void internal::deliver_by_name(ActorSystem& system, std::string_view name, Messa
                         to.error().message());
 }
 
+}  // namespace
+
+void internal::deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
+  emit([&] { deliver_by_name_now(system, name, std::move(message)); },
+       [&] {
+         return Dispatch{std::move(message), [&system, name = std::string(name)](Message held) {
+                           deliver_by_name_now(system, name, std::move(held));
+                         }};
+       });
+}
+
 void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
   if (envelope == nullptr) return send_or_bury(find(name), envelope);
   address(*envelope);
-  if (GOAKT_LIKELY(internal::this_thread.gate == nullptr))
-    return internal::deliver_by_name(system(), name, Message(envelope));
-  internal::through_gate([&system = system(), name = std::string(name),
-                          message = std::make_shared<Message>(envelope)] {
-    internal::deliver_by_name(system, name, std::move(*message));
-  });
+  internal::deliver_by_name(system(), name, Message(envelope));
 }
 
 void ReceiveContext::tell_grain(const GrainId& grain, Message message) {

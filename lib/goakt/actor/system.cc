@@ -1,11 +1,11 @@
 #include "goakt/actor/system.h"
 
 #include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/completion.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
@@ -132,7 +132,7 @@ Result<Pid> ActorSystem::spawn_on(std::string_view name, std::string_view kind,
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   GOAKT_CHECK(names::check_user_actor(name));
   if (!system_->placer) return fail(ErrorCode::type_not_registered);
-  internal::note_immediate_effect();
+  internal::emit(internal::Immediate());
   return system_->placer->spawn(name, kind, options);
 }
 

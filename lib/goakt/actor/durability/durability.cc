@@ -18,6 +18,7 @@
 #include "goakt/state/message_body.h"
 
 #include <chrono>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -315,8 +316,15 @@ void Durability::check_database() {
   advance();
 }
 
-void Durability::on_immediate_effect() const {
-  if (handling_) note_effect(handling_->origin);
+void Durability::hold(Output output) {
+  std::visit(
+      [this]<class Kind>(Kind& kind) {
+        if constexpr (!std::is_same_v<Kind, Immediate>)
+          gate_.hold(std::move(kind));
+        else if (handling_)
+          note_effect(handling_->origin);
+      },
+      output);
 }
 
 // For a step after which the message has no result yet. If it is discarded, nothing has left.
@@ -417,14 +425,15 @@ void Durability::end_message(ReceiveContext& ctx) {
   if (forwards && !is_rolled_back) {
     // The reply leaves first, and the next receiver would take the message for an expired ask.
     if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
-    gate_.hold(Access::forward_to(ctx), message.release(), !is_ask && !handling.due_message);
+    gate_.hold(Delivery{Access::forward_to(ctx), std::move(message)},
+               !is_ask && !handling.due_message);
   } else if (is_ask) {
     if (failure)
-      gate_.hold(OutputGate::Reply{origin, unexpected(mark_handler_error(failure->clone()))});
+      gate_.hold(Reply{origin, unexpected(mark_handler_error(failure->clone()))});
     else if (rejection)
-      gate_.hold(OutputGate::Reply{origin, unexpected(rejection->clone())});
+      gate_.hold(Reply{origin, unexpected(rejection->clone())});
     else if ((Access::outcome(ctx) & Access::kAnswered) == 0)
-      gate_.hold(OutputGate::Reply{origin, fail(ErrorCode::no_reply)});
+      gate_.hold(Reply{origin, fail(ErrorCode::no_reply)});
   } else if (!handling.due_message) {
     gate_.hold(OutputGate::Handled{std::move(message),
                                    rejection ? std::optional(rejection->message()) : std::nullopt});
@@ -474,7 +483,7 @@ Envelope* Durability::begin_keyed(Message message) {
 // Gives a message its result without a handler, in the order of all output.
 void Durability::replay(Message message, Result<Message> result) {
   if (const std::uint64_t origin = message.get()->origin; origin_kind(origin) == OriginKind::slot)
-    gate_.hold(OutputGate::Reply{origin, std::move(result)});
+    gate_.hold(Reply{origin, std::move(result)});
   else if (!result && !is_result_of_applied(result.error()))
     gate_.hold(OutputGate::Handled{std::move(message), result.error().message()});
   else
@@ -496,7 +505,7 @@ void Durability::store_key(Handling& handling, const Result<Message>& result,
 
 Durability& Durability::of_handler(DurableActor& actor) {
   Durability* const self = actor.durability_;
-  if (self == nullptr || this_thread.gate != &self->gate_ || !self->handling_)
+  if (self == nullptr || this_thread.gate != self || !self->handling_)
     throw Error(ErrorCode::invalid_argument, "durable state can be changed only in a handler");
   // The reply may have left, and would acknowledge a change that is not committed.
   if (self->handling_->has_replied)

@@ -4,6 +4,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/task.h"
 #include "goakt/state/activation.h"
@@ -21,7 +22,7 @@ namespace goakt::internal {
 // Connects a durable actor to the store: runs the requests of its state::Activation, turns each
 // message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
 // and has a new activation after each restart. For the thread that runs the actor's turn.
-class Durability {
+class Durability final : public Gate {
  public:
   Durability(Cell& cell, const DurableKind& kind);
   Durability(const Durability&) = delete;
@@ -39,7 +40,9 @@ class Durability {
   void abort(const Error& cause);
 
   // Returns the gate for the actor's code. It is null in hooks whose state is committed.
-  OutputGate* gate() { return handling_ || !activation_ ? &gate_ : nullptr; }
+  Gate* gate() { return handling_ || !activation_ ? this : nullptr; }
+
+  void hold(Output output) override;
 
   // -- Messages
 
@@ -72,8 +75,6 @@ class Durability {
     return handling_ ? handling_->due_message : std::nullopt;
   }
 
-  // Records that the running handler has had an effect that the gate does not hold.
-  void on_immediate_effect() const;
   // Ends a step because the handler is going to wait. Throws if it has made a change.
   void before_wait();
   // Takes the place of conclude() (runner.h).
@@ -168,17 +169,9 @@ inline Durability* durability_of(const Cell& cell) {
 }
 
 // Returns the gate for code of the actor, or null.
-inline OutputGate* gate_of(const Cell& cell) {
+inline Gate* gate_of(const Cell& cell) {
   Durability* const durability = durability_of(cell);
   return durability == nullptr ? nullptr : durability->gate();
-}
-
-// Call it before an effect that does not wait for a commit, such as a spawn. If the handler of a
-// durable actor causes it, its caller can no longer be told that the message was not applied.
-inline void note_immediate_effect() {
-  if (this_thread.gate == nullptr || this_thread.running == nullptr) return;
-  if (const Durability* const durability = durability_of(*this_thread.running))
-    durability->on_immediate_effect();
 }
 
 }  // namespace goakt::internal

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/remote/remote_cell.h"
 
@@ -13,7 +14,7 @@ namespace {
 struct Release {
   Cell& cell;
 
-  void operator()(OutputGate::Reply& reply) const {
+  void operator()(Reply& reply) const {
     if (origin_kind(reply.origin) != OriginKind::slot) return;
     if (reply.result)
       complete(reply.origin, reply.result->release());
@@ -21,15 +22,17 @@ struct Release {
       complete_with_error(reply.origin, std::move(reply.result).error());
   }
 
-  void operator()(OutputGate::Delivery& delivery) const {
-    deliver_or_dead_letter(*cell.system, delivery.to, delivery.message.release());
+  void operator()(OutputGate::Parcel& parcel) const {
+    deliver_or_dead_letter(*cell.system, parcel.to, parcel.message.release());
   }
 
   void operator()(OutputGate::Handled& tell) const {
     if (tell.rejection) dead_letter(cell, tell.message.release(), *tell.rejection);
   }
 
-  void operator()(OutputGate::Action& action) const { action(); }
+  void operator()(Dispatch& dispatch) const { dispatch.send(std::move(dispatch.message)); }
+
+  void operator()(Action& action) const { action(); }
 
   void operator()(Span& commit) const { commit.end(); }
 };
@@ -38,42 +41,45 @@ struct Discard {
   Cell& cell;
   Error error;
 
-  void operator()(OutputGate::Reply& reply) {
+  void operator()(Reply& reply) {
     if (origin_kind(reply.origin) == OriginKind::slot)
       complete_with_error(reply.origin, std::move(error));
   }
 
-  void operator()(OutputGate::Delivery& delivery) {
-    if (delivery.is_handled_tell)
-      dead_letter(cell, delivery.message.release(), error.message());
+  void operator()(OutputGate::Parcel& parcel) {
+    if (parcel.is_handled_tell)
+      dead_letter(cell, parcel.message.release(), error.message());
     else
-      fail_ask(*delivery.message.get(), std::move(error));
+      fail_ask(*parcel.message.get(), std::move(error));
   }
 
   void operator()(OutputGate::Handled& tell) {
     dead_letter(cell, tell.message.release(), error.message());
   }
 
-  void operator()(OutputGate::Action&) {}
+  void operator()(Dispatch& dispatch) { fail_ask(*dispatch.message.get(), std::move(error)); }
+
+  void operator()(Action&) {}
 
   void operator()(Span& commit) { commit.set_error(error.message()); }
 };
 
 }  // namespace
 
-void OutputGate::hold(const Pid& to, Envelope* message, bool is_handled_tell) {
-  hold(Delivery{to, Message(message), remote_actor(to), is_handled_tell});
+void OutputGate::hold(Delivery delivery, bool is_handled_tell) {
+  hold(
+      Parcel{delivery.to, std::move(delivery.message), remote_actor(delivery.to), is_handled_tell});
 }
 
 const Result<Message>* OutputGate::staged_reply(std::uint64_t origin) const {
-  for (const Output& output : staged_)
+  for (const Entry& output : staged_)
     if (const auto* reply = std::get_if<Reply>(&output); reply && reply->origin == origin)
       return &reply->result;
   return nullptr;
 }
 
 void OutputGate::seal(std::uint64_t step) {
-  for (Output& output : staged_) held_.push_back({step, std::move(output)});
+  for (Entry& output : staged_) held_.push_back({step, std::move(output)});
   staged_.clear();
 }
 

@@ -1,11 +1,11 @@
 #include "goakt/actor/grains/grains.h"
 
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
@@ -144,14 +144,14 @@ Pid Grains::find_active(const GrainId& id) const {
 }
 
 Status Grains::send(const GrainId& id, Message message) {
-  if (GOAKT_UNLIKELY(this_thread.gate != nullptr)) {
-    through_gate([this, id, held = std::make_shared<Message>(std::move(message))] {
-      static_cast<void>(send(id, std::move(*held)));
-    });
-    return {};
-  }
-  if (const Pid actor = find_active(id)) return deliver_or_report(actor, message.release());
-  return route(id, std::move(message));
+  const auto now = [&]() -> Status {
+    if (const Pid actor = find_active(id)) return deliver_or_report(actor, message.release());
+    return route(id, std::move(message));
+  };
+  return emit(now, [&] {
+    return Dispatch{std::move(message),
+                    [this, id](Message held) { static_cast<void>(send(id, std::move(held))); }};
+  });
 }
 
 Status Grains::route(const GrainId& id, Message message) {

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/remote/remote_cell.h"
@@ -89,7 +90,7 @@ Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nano
   GOAKT_ASSERT(thread_role != ThreadRole::control);  // It would run the handler, or wait for it.
   System& system = *cell->system;
   if (Cell* self = this_thread.running; GOAKT_UNLIKELY(self != nullptr)) {
-    if (this_thread.gate != nullptr) {
+    if (is_gated()) {
       delete_envelope(message);
       return blocking_ask_in_durable_actor();
     }
@@ -155,7 +156,7 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
                                    const std::stop_token* canceled) {
   if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
   if (system.state < System::State::running) return fail(ErrorCode::actor_system_not_started);
-  if (this_thread.gate != nullptr) return blocking_ask_in_durable_actor();
+  if (is_gated()) return blocking_ask_in_durable_actor();
   ReplySlot* const acquired = acquire_slot();
   if (acquired == nullptr) return unexpected(too_many_asks());
   ReplySlot& slot = *acquired;

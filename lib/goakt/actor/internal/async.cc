@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
@@ -348,7 +349,7 @@ void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
       complete_with_error(origin, current_exception_error());
     }
   };
-  through_gate([&dispatcher = System::of(ctx.system()).dispatcher, run = std::move(run)]() mutable {
+  emit([&dispatcher = System::of(ctx.system()).dispatcher, run = std::move(run)]() mutable {
     dispatcher.submit(ThreadPool::blocking, std::move(run));
   });
 }

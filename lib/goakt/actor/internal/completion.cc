@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/completion.h"
 
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/inspection/virtual_time.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"

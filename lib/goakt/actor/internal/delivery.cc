@@ -1,11 +1,11 @@
 #include "goakt/actor/internal/delivery.h"
 
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery_steps.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/messages.h"
@@ -58,11 +58,7 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
 }
 
 template <Refused kThen>
-[[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message) {
-  if (GOAKT_UNLIKELY(this_thread.gate != nullptr)) {
-    this_thread.gate->hold(to, message);
-    return {};
-  }
+[[gnu::always_inline]] inline Status deliver_now(const Pid& to, Envelope* message) {
   Cell* cell = PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   const std::uint32_t flags = cell->flags.load(std::memory_order_acquire);
@@ -91,6 +87,15 @@ template <Refused kThen>
   return {};
 }
 
+template <Refused kThen>
+[[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message) {
+  return emit(
+      [&]() __attribute__((always_inline)) { return deliver_now<kThen>(to, message); },
+      [&]() __attribute__((always_inline)) {
+        return Delivery{to, Message(message)};
+      });
+}
+
 // Returns true if the message would wait for room while the target's mailbox is full.
 bool may_block(const Pid& to, const Message& message) {
   const Cell* cell = PidAccess::cell(to);
@@ -98,7 +103,7 @@ bool may_block(const Pid& to, const Message& message) {
                                ? extension_or_null(*cell)
                                : nullptr;
   return x != nullptr && x->admission != nullptr && x->admission->overflow == Overflow::block &&
-         !message.type().is_control && this_thread.gate == nullptr;
+         !message.type().is_control && !is_gated();
 }
 
 // Requires may_block(). Takes the message only if it returns true.
@@ -115,9 +120,7 @@ Result<bool> enqueue_if_room(const Pid& to, Message& message) {
   return true;
 }
 
-}  // namespace
-
-Status deliver_early(const Pid& to, Message& message) {
+Status deliver_early_now(const Pid& to, Message& message) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   if (message.type().is_control)
@@ -126,6 +129,19 @@ Status deliver_early(const Pid& to, Message& message) {
   GOAKT_CHECK(enqueue(cell, generation, message.get()));
   static_cast<void>(message.release());
   return {};
+}
+
+}  // namespace
+
+Status deliver_early(const Pid& to, Message& message) {
+  const auto later = [to](Message held) {
+    if (const Status sent = deliver_early_now(to, held); !sent && held)
+      static_cast<void>(refuse(to, held.release(), sent.error().clone(), Refused::dead_letter));
+  };
+  return emit([&] { return deliver_early_now(to, message); },
+              [&] {
+                return Dispatch{std::move(message), later};
+              });
 }
 
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,

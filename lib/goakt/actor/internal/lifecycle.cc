@@ -8,6 +8,7 @@
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"

@@ -10,6 +10,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/start.h"
 #include "goakt/actor/internal/system.h"
@@ -249,7 +250,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
                     ": a restart cannot copy these constructor arguments; pass references as "
                     "std::ref(object), or set SpawnOptions::keep_on_restart");
 
-  note_immediate_effect();
+  emit(Immediate());
   Reserved reserved;
   Status claimed = claim_name(system, request, reserved.cell, reserved.existing);
   if (!claimed || reserved.existing) {

@@ -1,8 +1,8 @@
 #include "goakt/actor/timers/scheduler.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/remote/remote_cell.h"
@@ -86,7 +86,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
     return fail(ErrorCode::schedule_reference_empty);
   if (job->kind != Kind::once)
     if (auto copy = job->message.copy(); !copy) return unexpected(std::move(copy).error());
-  note_immediate_effect();
+  emit(Immediate());
   job->sender = options.sender;
   job->pinned_target = remote_actor(job->target);
   job->pinned_sender = remote_actor(job->sender);
@@ -193,7 +193,7 @@ Result<Scheduler::JobPtr> Scheduler::find(std::string_view reference) const {
 }
 
 Status Scheduler::cancel(std::string_view reference) {
-  note_immediate_effect();
+  emit(Immediate());
   MutexLock lock(mutex_);
   GOAKT_TRY(const JobPtr job, find(reference));
   erase(job);
@@ -201,7 +201,7 @@ Status Scheduler::cancel(std::string_view reference) {
 }
 
 Status Scheduler::pause(std::string_view reference) {
-  note_immediate_effect();
+  emit(Immediate());
   MutexLock lock(mutex_);
   GOAKT_TRY(const JobPtr job, find(reference));
   if (job->paused) return fail(ErrorCode::schedule_suspended);
@@ -212,7 +212,7 @@ Status Scheduler::pause(std::string_view reference) {
 }
 
 Status Scheduler::resume(std::string_view reference) {
-  note_immediate_effect();
+  emit(Immediate());
   MutexLock lock(mutex_);
   GOAKT_TRY(const JobPtr job, find(reference));
   if (!job->paused) return fail(ErrorCode::schedule_active);

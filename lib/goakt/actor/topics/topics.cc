@@ -1,9 +1,9 @@
 #include "goakt/actor/topics/topics.h"
 
-#include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/topics/topic_relay.h"
 #include "goakt/base/names.h"
@@ -70,13 +70,18 @@ void Topics::remove(const Pid& subscriber, std::string_view topic) {
 Status Topics::publish(const Pid& publisher, std::string_view topic, Message message,
                        const PublishOptions& options) {
   GOAKT_CHECK(check_publishable(message));
-  if (this_thread.gate != nullptr) {
-    through_gate([this, publisher, options, topic = std::string(topic),
-                  held = std::make_shared<Message>(std::move(message))] {
-      static_cast<void>(publish(publisher, topic, std::move(*held), options));
-    });
-    return {};
-  }
+  emit([&] { publish_now(publisher, topic, std::move(message), options); },
+       [&] {
+         return Dispatch{std::move(message),
+                         [this, publisher, options, topic = std::string(topic)](Message held) {
+                           publish_now(publisher, topic, std::move(held), options);
+                         }};
+       });
+  return {};
+}
+
+void Topics::publish_now(const Pid& publisher, std::string_view topic, Message message,
+                         const PublishOptions& options) {
   std::string identity;
   if (!options.id.empty())
     identity =
@@ -88,7 +93,6 @@ Status Topics::publish(const Pid& publisher, std::string_view topic, Message mes
     relay->publish({topic, options.id, identity, message, is_repeated},
                    pid_of(*system_.topic_actor));
   if (!is_repeated) deliver(topic, std::move(message));
-  return {};
 }
 
 void Topics::deliver(std::string_view topic, Message message) {

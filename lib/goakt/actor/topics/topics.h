@@ -47,6 +47,8 @@ class Topics {
   std::vector<TopicInfo> list() const;
 
  private:
+  void publish_now(const Pid& publisher, std::string_view topic, Message message,
+                   const PublishOptions& options);
   void remove(const Pid& subscriber, std::string_view topic) GOAKT_REQUIRES(mutex_);
 
   System& system_;

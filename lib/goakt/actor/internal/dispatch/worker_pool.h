@@ -44,13 +44,13 @@ struct alignas(64) Worker {
   std::thread thread;
 };
 
-class OutputGate;
+class Gate;
 
 // What the runtime knows about the current thread.
 struct ThreadState {
   Worker* worker = nullptr;      // null outside the pools
   Cell* running = nullptr;       // the actor whose turn this thread runs
-  OutputGate* gate = nullptr;    // set while code of a durable actor runs
+  Gate* gate = nullptr;          // takes the output of the code that runs (output.h)
   bool gone = false;             // that actor has ended during the turn: its cell is not ours now
   std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
   Lane* lane = nullptr;

@@ -1,0 +1,90 @@
+#pragma once
+
+#include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/pid.h"
+#include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
+
+#include <cstdint>
+#include <functional>
+#include <utility>
+#include <variant>
+
+// Everything by which the code of an actor affects others passes emit(). The output of most actors
+// leaves at once. That of a durable actor waits behind a gate until the state that it may reveal is
+// committed, and is discarded if the commit fails.
+namespace goakt::internal {
+
+// The result of an ask. That of a tell with an idempotency key is only stored, not sent.
+struct Reply {
+  std::uint64_t origin;
+  Result<Message> result;
+};
+
+// A message for a handle. If it is discarded, its ask fails.
+struct Delivery {
+  Pid to;
+  Message message;
+};
+
+// As Delivery, for a message that takes another way, such as to a name, a grain or a topic.
+struct Dispatch {
+  Message message;
+  std::function<void(Message)> send;
+};
+
+// Output that is no message, such as the start of a task.
+using Action = std::function<void()>;
+
+// Announces an effect that cannot wait, such as a spawn. The caller of a durable actor can then no
+// longer be told that its message was not applied.
+struct Immediate {
+  void operator()() const {}
+};
+
+using Output = std::variant<Reply, Delivery, Dispatch, Action, Immediate>;
+
+// Takes the output of the calling thread while ThreadState::gate points to it.
+class Gate {
+ public:
+  virtual void hold(Output output) = 0;
+
+ protected:
+  ~Gate() = default;
+};
+
+// Returns true if output would wait. Only for refusing what cannot, such as an ask that blocks.
+inline bool is_gated() {
+  return this_thread.gate != nullptr;
+}
+
+// Returns the result of send(). Behind a gate, it holds the Output that describe() returns instead,
+// and reports success. The functions may borrow their data, but the Output must own it.
+template <class Send, class Describe>
+[[gnu::always_inline]] inline auto emit(Send&& send, Describe&& describe) -> decltype(send()) {
+  if (GOAKT_LIKELY(!is_gated())) return send();
+  this_thread.gate->hold(describe());
+  return decltype(send())();
+}
+
+// The same for Immediate, and for a function that owns its data.
+template <class Effect>
+void emit(Effect effect) {
+  emit(effect, [&] { return Output(std::move(effect)); });
+}
+
+// Sets the gate of the calling thread; null lets all output pass.
+class GateScope {
+ public:
+  explicit GateScope(Gate* gate) : outer_(std::exchange(this_thread.gate, gate)) {}
+
+  GateScope(const GateScope&) = delete;
+  GateScope& operator=(const GateScope&) = delete;
+
+  ~GateScope() { this_thread.gate = outer_; }
+
+ private:
+  Gate* const outer_;
+};
+
+}  // namespace goakt::internal
