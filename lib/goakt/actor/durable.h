@@ -103,7 +103,9 @@ class Durable : public internal::DurableActor {
   // Returns the state. It is empty for a new actor.
   const State& state() const { return state_; }
 
-  // Returns the state for writing, until the handler ends.
+  // Returns the state for writing, until the handler ends. A later handler that writes through a
+  // kept reference without calling change() fails with invalid_argument. For a state above 4 KiB,
+  // the write may be found only in a following handler.
   State& change() {
     mark_changed();
     return state_;

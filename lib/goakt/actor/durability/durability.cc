@@ -38,6 +38,12 @@ Error state_error(ErrorCode code, const std::string& reason) {
   return Error(code, std::string(error_text(code)) + ": " + reason);
 }
 
+Error stray_change() {
+  return Error(ErrorCode::invalid_argument,
+               "the state was changed through a reference that was kept from an earlier change(); "
+               "call change() in each handler that writes");
+}
+
 Effect failure_of(std::int64_t message, const Error& error) {
   constexpr std::size_t kMaxText = 1'024;
   return {Effect::Op::fail, error.message().substr(0, kMaxText), message};
@@ -152,6 +158,9 @@ bool Durability::drain() {
   // A handler that was destroyed while it waited has made no changes.
   handling_.reset();
   gate_.drop_staged();
+  if (std::exchange(audit_, {}).is_behind() && has_stray_change())
+    cell_.system->options.logger.log(LogLevel::error, "a durable actor has lost a change",
+                                     stray_change(), {{"actor", id_}});
   if (!activation_ || activation_->unconfirmed() == 0) return true;
   watch_drain();
   return false;
@@ -336,6 +345,11 @@ void Durability::before_wait() {
   if (!handling_) return;
   if (handling_->has_changes())
     throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
+  if (gate_.has_staged() && audit_.is_due(this_thread.handling, encoded_.size()) &&
+      has_stray_change()) {
+    handling_->write = Write::changed;
+    throw stray_change();
+  }
   state::Transaction changes;
   if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
     handling_->has_replied = true;
@@ -353,8 +367,10 @@ Result<state::Transaction> Durability::commit(Handling& handling) {
     auto& [type, bytes] = changes.state.emplace();
     if (!codec.serialize(object().state_value(), bytes))
       return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
-    // Protobuf writes some values that it refuses to read. The actor could never start again.
-    if (!codec.parse(object().state_value(), bytes))
+    // Protobuf writes some values that it refuses to read. The actor could never start again. The
+    // test uses another object, so that pointers into the state stay valid.
+    GOAKT_TRY(Message copy, Message::of_type(*kind_.state));
+    if (!codec.parse(copy.mutable_value(), bytes))
       return unexpected(mark_handler_error(
           Error(ErrorCode::invalid_argument,
                 "the state has a string that is not UTF-8, or is nested too deeply")));
@@ -371,7 +387,17 @@ Result<state::Transaction> Durability::commit(Handling& handling) {
 
 void Durability::roll_back() {
   gate_.drop_staged();
-  static_cast<void>(kind_.state->codec->parse(object().state_value(), encoded_));
+  const WireCodec& codec = *kind_.state->codec;
+  void* const value = object().state_value();
+  // The entries of a map have a new order now, which has_stray_change() must not take for a change.
+  if (codec.parse(value, encoded_)) static_cast<void>(codec.serialize(value, encoded_));
+}
+
+// Returns true if the state differs from the accepted one. Requires that this object has encoded
+// that one, which holds after a commit of the state and after a rollback.
+bool Durability::has_stray_change() const {
+  std::string bytes;
+  return !kind_.state->codec->serialize(object().state_value(), bytes) || bytes != encoded_;
 }
 
 void Durability::end_message(ReceiveContext& ctx) {
@@ -379,8 +405,17 @@ void Durability::end_message(ReceiveContext& ctx) {
   const GateScope open(nullptr);
   Handling handling = *std::exchange(handling_, std::nullopt);
   Message message(std::exchange(Access::envelope(ctx), nullptr));
-  const std::unique_ptr<Error> failure = std::move(Access::error(ctx));
+  std::unique_ptr<Error> failure = std::move(Access::error(ctx));
   std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
+  if (handling.write == Write::none) {
+    const bool is_due = audit_.is_due(&message.type(), encoded_.size());
+    if (is_due && has_stray_change()) {
+      handling.write = Write::changed;  // It is rolled back like any other.
+      if (!failure) failure = std::make_unique<Error>(stray_change());
+    } else {
+      audit_.on_read(&message.type(), is_due);
+    }
+  }
   const bool has_changes = handling.has_changes();
 
   const bool forwards = (Access::outcome(ctx) & Access::kForward) != 0;
@@ -516,6 +551,10 @@ Durability& Durability::of_handler(DurableActor& actor) {
 
 void Durability::write_state(bool is_erased) {
   handling_->write = is_erased ? Write::erased : Write::changed;
+  // The last chance to tell an earlier write from those of this handler.
+  const bool is_stray = audit_.is_behind() && has_stray_change();
+  audit_.on_change();
+  if (is_stray) throw stray_change();
 }
 
 void Durability::add_effect(Effect effect) {

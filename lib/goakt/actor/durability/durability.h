@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/durability/output_gate.h"
+#include "goakt/actor/durability/state_audit.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
@@ -126,6 +127,7 @@ class Durability final : public Gate {
   Duration key_retention() const;
   Result<state::Transaction> commit(Handling& handling);
   void roll_back();
+  bool has_stray_change() const;
   void note_effect_on_release(std::uint64_t origin);
   void end_step(state::Transaction changes);
   void advance();
@@ -146,6 +148,7 @@ class Durability final : public Gate {
 
   std::optional<state::Activation> activation_;
   std::string encoded_;  // the state after the last message that was accepted
+  StateAudit audit_;
   std::optional<Handling> handling_;
   state::KnownKeys keys_;
   std::optional<LookedUp> looked_up_;
