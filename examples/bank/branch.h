@@ -24,7 +24,7 @@ class Branch final : public goakt::Durable<Orders> {
     if (m.transfers() < 1 || m.accounts() < 2)
       return goakt::fail("bank.InvalidOrders", "orders need a transfer and two accounts");
     change() = m;
-    remind("round", kPause, NextRound());
+    remind(this, NextRound(), kPause, "round");
     return m;
   }
 
@@ -33,7 +33,7 @@ class Branch final : public goakt::Durable<Orders> {
     for (int i = 0; i < count; ++i) send_transfer();
     change().set_transfers(state().transfers() - count);
     if (state().transfers() > 0)
-      remind("round", kPause, NextRound());
+      remind(this, NextRound(), kPause, "round");
     else
       erase();
   }

@@ -12,7 +12,7 @@ class Cart final : public goakt::Durable<Items> {
   Items add(const Add& m) {
     change().add_articles(m.article());
     const std::chrono::seconds keep(m.keep_seconds() > 0 ? m.keep_seconds() : 3600);
-    remind("expiry", keep, Expire());  // replaces the previous reminder of that name
+    remind(this, Expire(), keep, "expiry");  // replaces the previous reminder of that name
     return state();
   }
 

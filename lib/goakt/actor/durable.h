@@ -121,9 +121,12 @@ class Durable : public internal::DurableActor {
   }
 
   // Sends a durable message to this actor after `delay`, by the clock of the database. Replaces the
-  // reminder of that name, which must not be empty.
-  template <internal::ProtobufMessage M>
-  void remind(std::string_view name, Duration delay, const M& message) {
+  // reminder of that name, which must not be empty. The first argument is `this`, from which the
+  // compiler learns the class and checks that it handles the message.
+  template <class A, internal::ProtobufMessage M>
+  void remind(A* /*self*/, const M& message, Duration delay, std::string_view name) {
+    static_assert(std::is_base_of_v<Durable, A>, "the first argument of remind() is `this`");
+    internal::check_listed<A, M>();
     add_reminder(name, delay, Message::of(message));
   }
 

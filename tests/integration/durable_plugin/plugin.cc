@@ -41,7 +41,7 @@ class Counter final : public goakt::Durable<Count> {
     if (order.cancel())
       cancel_reminder(order.name());
     else
-      remind(order.name(), std::chrono::milliseconds(order.delay_ms()), later);
+      remind(this, later, std::chrono::milliseconds(order.delay_ms()), order.name());
     return state();
   }
 

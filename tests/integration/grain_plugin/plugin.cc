@@ -79,7 +79,7 @@ class DurableCounter final : public goakt::Durable<Total> {
     Add add;
     add.set_amount(order.amount());
     if (order.to().empty())
-      remind("later", order.delay_ms() * 1ms, add);
+      remind(this, add, order.delay_ms() * 1ms, "later");
     else
       send<DurableCounter>(order.to(), add);
     return {};

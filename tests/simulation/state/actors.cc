@@ -252,7 +252,7 @@ struct CachedSubject final : Subject {
 template <class M>
 void Subject::store(const Letter& letter, const M& message) {
   if (letter.kind == Letter::Kind::reminder)
-    remind(letter.reminder, letter.delay, message);
+    remind(this, message, letter.delay, letter.reminder);
   else if (has_cached_reads(letter.to))
     send<CachedSubject>(name_of(letter.to), message);
   else

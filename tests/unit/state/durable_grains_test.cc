@@ -46,7 +46,7 @@ class Purse final : public Durable<Int64Value> {
   }
 
   Status postpone(const Postpone&) {
-    remind("later", 1min, amount_of(7));
+    remind(this, amount_of(7), 1min, "later");
     return {};
   }
 

@@ -127,7 +127,7 @@ TEST_CASE_FIXTURE(Fixture,
     kit.tell(actor, script([text](Journal& self, ReceiveContext&) {
                self.append(text);
                self.send<Journal>("b", text_of(text));
-               self.remind(text, 1h, text_of(text));
+               self.remind(&self, text_of(text), 1h, text);
                self.record(text_of(text));
              }));
   kit.run();
@@ -564,9 +564,9 @@ TEST_CASE_FIXTURE(Fixture, "a rejected durable message is retried, and later one
 TEST_CASE_FIXTURE(Fixture, "a reminder fires once and not early, unless it is cancelled") {
   const auto actor = start();
   kit.ask(actor, script([](Journal& self, ReceiveContext&) {
-            self.remind("replaced", 1s, text_of("old"));
-            self.remind("replaced", 10s, text_of("new"));
-            self.remind("cancelled", 1s, text_of("cancelled"));
+            self.remind(&self, text_of("old"), 1s, "replaced");
+            self.remind(&self, text_of("new"), 10s, "replaced");
+            self.remind(&self, text_of("cancelled"), 1s, "cancelled");
             self.cancel_reminder("cancelled");
           }));
   kit.crash(actor);
@@ -579,8 +579,9 @@ TEST_CASE_FIXTURE(Fixture, "a reminder fires once and not early, unless it is ca
 
 TEST_CASE_FIXTURE(Fixture, "a reminder that becomes due during an outage fires afterwards") {
   const auto actor = start();
-  kit.ask(actor,
-          script([](Journal& self, ReceiveContext&) { self.remind("r", 10s, text_of("x")); }));
+  kit.ask(actor, script([](Journal& self, ReceiveContext&) {
+            self.remind(&self, text_of("x"), 10s, "r");
+          }));
   database->hold();
   kit.advance(1min);
   database->resume();
@@ -591,8 +592,9 @@ TEST_CASE_FIXTURE(Fixture, "a reminder that becomes due during an outage fires a
 
 TEST_CASE_FIXTURE(Fixture, "a reminder that is cancelled during its fetch has no effect") {
   const auto actor = start();
-  kit.ask(actor,
-          script([](Journal& self, ReceiveContext&) { self.remind("r", {}, text_of("x")); }));
+  kit.ask(actor, script([](Journal& self, ReceiveContext&) {
+            self.remind(&self, text_of("x"), {}, "r");
+          }));
   database->hold();
   wake_durable(kit.system(), "journal/a");
   kit.tell(actor, script([](Journal& self, ReceiveContext&) { self.cancel_reminder("r"); }));
@@ -606,7 +608,7 @@ TEST_CASE_FIXTURE(Fixture, "an erased actor leaves only its events") {
   const auto actor = start();
   kit.ask(actor, script([](Journal& self, ReceiveContext&) {
             self.append("x");
-            self.remind("r", 1h, text_of("x"));
+            self.remind(&self, text_of("x"), 1h, "r");
             self.record(text_of("event"));
           }));
   kit.ask(actor, script([](Journal& self, ReceiveContext&) { self.erase(); }));

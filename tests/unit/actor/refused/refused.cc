@@ -2,7 +2,10 @@
 // expects an error with the text behind `expect:`, or with `expect only:` just that error. CASE 0
 // must compile.
 
+#include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
+
+#include <google/protobuf/wrappers.pb.h>
 
 #include <memory>
 #include <string>
@@ -39,11 +42,11 @@ class Wrong final : public Actor {
 
   void swapped(ReceiveContext&, const Text&) {}
 
-#if CASE < 8
+#if CASE < 8 || CASE > 12
  public:
   static constexpr auto handles = handlers(&Wrong::text);
 #elif CASE == 8   // expect only: this actor handles no messages
-  static constexpr auto handles = handlers(&Wrong::text);             // private
+  static constexpr auto handles = handlers(&Wrong::text);  // private
 #elif CASE == 9   // expect only: this actor handles no messages
  public:
   static constexpr auto handels = handlers(&Wrong::text);
@@ -64,6 +67,20 @@ class Wrong final : public Actor {
 // All messages in one function, as in GoAkt.
 class Generic final : public Actor {
   void receive(ReceiveContext&) override {}
+};
+
+class Alarm final : public Durable<google::protobuf::BoolValue> {
+  void ring(const google::protobuf::Int32Value& m) {
+#if CASE != 30
+    remind(this, m, 1s, "again");
+#elif CASE == 30  // expect only: this actor does not list that message in its `handles`
+    remind(this, state(), 1s * m.value(), "again");
+#endif
+  }
+
+ public:
+  static constexpr std::string_view kind = "alarm";
+  static constexpr auto handles = handlers(&Alarm::ring);
 };
 
 [[maybe_unused]] void spawns(ActorSystem& system) {
