@@ -1,6 +1,6 @@
 // Compares hashes and data formats of the distributed map with recordings of Olric's members.
 
-#include "goakt/base/msgpack.h"
+#include "goakt/base/formats/msgpack.h"
 #include "goakt/dmap/fragment_pack.h"
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/resp.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/extension.h"
 #include "goakt/actor/held_message.h"
-#include "goakt/actor/remote.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/net/connect.h"

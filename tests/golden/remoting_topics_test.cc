@@ -1,6 +1,6 @@
 // Sends recorded messages of GoAkt's topic actor to a node with subscribers.
 
-#include "goakt/actor/topic_tail.h"
+#include "goakt/actor/topics/topic_tail.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/remoting_nodes.h"
 

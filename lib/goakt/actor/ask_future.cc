@@ -54,8 +54,8 @@ Result<AskFuture> AskFuture::ask(const ActorSystem& system, const GrainId& to, M
   if (!internal::System::of(system).running()) return fail(ErrorCode::system_shutting_down);
   GOAKT_TRY(AskFuture pending, open(system.no_sender(), message, timeout));
   pending.grain_ = to.path();
-  static_cast<void>(
-      internal::System::of(system).grains.send(to, std::move(message)));  // An error is the reply.
+  static_cast<void>(internal::System::of(system).hooks.grains->send(
+      to, std::move(message)));  // An error is the reply.
   return pending;
 }
 

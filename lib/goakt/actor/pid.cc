@@ -2,13 +2,13 @@
 
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/metric.h"
-#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/errors.h"
 
 #include <algorithm>
@@ -35,10 +35,7 @@ std::string_view Pid::name() const {
 
 std::string Pid::path() const {
   if (cell_ == nullptr) return {};
-  if (!is_local()) {
-    const auto remote = internal::remote_actor(*this);
-    return remote ? remote->address.text() : std::string();
-  }
+  if (!is_local()) return cell_->system->hooks.remote->address_of(*this);
   if (cell_->is(generation_)) return internal::path_of(*cell_);
   const std::string_view kept = name();
   return kept.empty() ? std::string() : internal::path_of(*cell_);
@@ -234,12 +231,11 @@ Status request(const Pid& pid, internal::StopMode mode, std::chrono::nanoseconds
   Cell* cell = internal::PidAccess::cell(pid);
   if (cell == nullptr || cell == cell->system->no_sender) return fail(ErrorCode::undefined_actor);
   internal::emit(internal::Immediate());
-  if (const auto remote = internal::remote_actor(pid)) {
-    std::function<void(Status)> done;
-    if (completion) done = [completion](Status outcome) { completion->finish(std::move(outcome)); };
-    const bool restarts = mode == internal::StopMode::restart;
-    remote->route->command(remote->address, restarts ? RemoteCommand::restart : RemoteCommand::stop,
-                           timeout, std::move(done));
+  if (const auto pinned = internal::pin(pid)) {
+    const auto command = mode == internal::StopMode::restart
+                             ? internal::RemoteHooks::Command::restart
+                             : internal::RemoteHooks::Command::stop;
+    cell->system->hooks.remote->command(pid, command, timeout, completion);
     return {};
   }
   if (cell->has(internal::kSystemActor) && cell->is(internal::PidAccess::generation(pid)))
@@ -285,8 +281,9 @@ Status Pid::restart_blocking(std::chrono::nanoseconds timeout) const {
 Status Pid::reinstate() const {
   if (cell_ == nullptr) return fail(ErrorCode::undefined_actor);
   internal::emit(internal::Immediate());
-  if (const auto remote = internal::remote_actor(*this)) {
-    remote->route->command(remote->address, RemoteCommand::reinstate, kCommandTimeout, {});
+  if (const auto pinned = internal::pin(*this)) {
+    cell_->system->hooks.remote->command(*this, internal::RemoteHooks::Command::reinstate,
+                                         kCommandTimeout, nullptr);
     return {};
   }
   if (!internal::post(*this, [](Cell& cell) { internal::reinstate(cell); }))

@@ -7,7 +7,6 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/thread_role.h"
 
 #include <atomic>
@@ -29,7 +28,7 @@ struct Pipe {
   System& system;
   const Pid from;
   const Pid to;
-  const std::shared_ptr<const RemoteActor> pinned_to = remote_actor(to);
+  const std::shared_ptr<const void> pinned_to = pin(to);
   PipeTask task;
   const PipeOptions options;
   std::optional<CircuitBreaker::Permit> permit;  // for the thread that has set `ended`

@@ -1,7 +1,5 @@
 #include "goakt/actor/receive_context.h"
 
-#include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
@@ -14,10 +12,8 @@
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/watch.h"
 #include "goakt/actor/lookup.h"
-#include "goakt/actor/remote/remote_cell.h"
-#include "goakt/actor/remote/remote_watches.h"
-#include "goakt/actor/timers/own_timers.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/handler_error.h"
 
@@ -182,24 +178,8 @@ Task<Status> ReceiveContext::send_when_room(Pid to, Message message) {
   }
 }
 
-namespace {
-
-// Returns true if messages by name go through the directory, given the result of the local search.
-// Around a move or a start, the directory keeps messages from overtaking earlier ones.
-bool needs_directory(const Result<Pid>& local) {
-  if (!local) return local.error().is(ErrorCode::actor_not_found);
-  return internal::PidAccess::cell(*local)->has(internal::kDeparting | internal::kArrived);
-}
-
-}  // namespace
-
 Result<Pid> internal::receiver_by_name(const ActorSystem& system, std::string_view name) {
-  Directory* const directory = internal::System::of(system).ports.directory.get();
-  if (directory == nullptr) return system.actor_of(name);
-  auto local = find_actor(system, name, NameMatch::exact, ActorScope::user);
-  if (!needs_directory(local)) return local;
-  if (local) return directory->handle_of(local->name()).value_or(*local);
-  return directory->handle_of(name);
+  return find_by_name(System::of(system), name, NameUse::route);
 }
 
 Result<Pid> ReceiveContext::resolve(std::string_view name) const {
@@ -214,19 +194,16 @@ namespace {
 
 void deliver_by_name_now(ActorSystem& system, std::string_view name, Message message) {
   internal::System& runtime = internal::System::of(system);
-  Directory* const directory = runtime.ports.directory.get();
-  auto to = directory == nullptr ? system.actor_of(name)
-                                 : find_actor(system, name, NameMatch::exact, ActorScope::user);
-  if (directory != nullptr && needs_directory(to)) {
-    Status sent = directory->tell(to ? to->name() : name, message);
-    if (sent) return;
-    // A local actor does not depend on the cluster.
-    if (!to || !sent.error().is(ErrorCode::cluster_quorum))
-      to = unexpected(std::move(sent).error());
-  }
-  if (to) return internal::deliver_or_dead_letter(runtime, *to, message.release());
-  internal::dead_letter(runtime, runtime.address_prefix().append(name), message.release(),
-                        to.error().message());
+  Status sent;
+  if (runtime.hooks.names)
+    sent = runtime.hooks.names->deliver(name, message);
+  else if (auto to = system.actor_of(name))
+    deliver_or_dead_letter(runtime, *to, message.release());
+  else
+    sent = unexpected(std::move(to).error());
+  if (sent) return;
+  dead_letter(runtime, runtime.address_prefix().append(name), message.release(),
+              sent.error().message());
 }
 
 }  // namespace
@@ -249,7 +226,7 @@ void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
 void ReceiveContext::tell_grain(const GrainId& grain, Message message) {
   if (!message) return send_or_bury(Pid(), nullptr);
   address(*message.get());
-  static_cast<void>(cell_of(*this).system->grains.send(grain, std::move(message)));
+  static_cast<void>(cell_of(*this).system->hooks.grains->send(grain, std::move(message)));
 }
 
 void ReceiveContext::pipe_to_name(std::string_view name, internal::PipeTask task,
@@ -271,77 +248,6 @@ void ReceiveContext::check_pipe(Status status) {
 GrainId Context::grain() const {
   const Cell& cell = *internal::PidAccess::cell(self_);
   return cell.has(internal::kGrain) ? internal::grain_id_of(cell) : GrainId();
-}
-
-void Context::subscribe(std::string_view topic) const {
-  Cell& cell = *internal::PidAccess::cell(self_);
-  cell.system->topics.subscribe(cell, topic);
-}
-
-void ReceiveContext::unsubscribe(std::string_view topic) {
-  Cell& cell = cell_of(*this);
-  cell.system->topics.unsubscribe(cell, topic);
-}
-
-void ReceiveContext::publish_message(std::string_view topic, Message message,
-                                     const PublishOptions& options) {
-  internal::System& runtime = *cell_of(*this).system;
-  const std::string type(message ? message.type_name() : goakt::message_type<NoMessage>().name);
-  if (message) address(*message.get());
-  const Status published = runtime.topics.publish(self_, topic, std::move(message), options);
-  if (!published)
-    internal::dead_letter(runtime, self_.path(), path_of(*runtime.topic_actor), type,
-                          published.error().message());
-}
-
-namespace internal {
-
-namespace {
-
-OwnTimers& timers_of(Cell& cell) {
-  CellExtension& x = extension_of(cell);
-  if (!x.timers) x.timers = std::make_unique<OwnTimers>();
-  return *x.timers;
-}
-
-}  // namespace
-
-}  // namespace internal
-
-void ReceiveContext::set_timer(std::string_view reference, Message message,
-                               std::chrono::nanoseconds time, bool is_repeated) {
-  if (!message) return err(Error(ErrorCode::invalid_message));
-  if (is_repeated) {
-    if (time.count() <= 0) return err(Error(ErrorCode::invalid_timer_interval));
-    if (auto copy = message.copy(); !copy) return err(std::move(copy).error());
-  }
-  Cell& cell = cell_of(*this);
-  internal::OwnTimer timer;
-  timer.reference = reference;
-  timer.message = std::move(message);
-  timer.due = time_after(cell.system->clock.now(), std::max(time, Duration::zero()));
-  if (is_repeated) timer.interval = time;
-  internal::timers_of(cell).set(cell, std::move(timer));
-}
-
-Status ReceiveContext::set_cron(std::string_view reference, Message message,
-                                std::string_view expression, Zone zone) {
-  GOAKT_TRY(CronExpression parsed, CronExpression::parse(expression));
-  if (!message) return goakt::fail(ErrorCode::invalid_message);
-  if (auto copy = message.copy(); !copy) return unexpected(std::move(copy).error());
-  Cell& cell = cell_of(*this);
-  internal::OwnTimer timer;
-  GOAKT_TRY(timer.times,
-            internal::CronSchedule::start(std::move(parsed), zone, cell.system->clock));
-  timer.reference = reference;
-  timer.message = std::move(message);
-  internal::timers_of(cell).set(cell, std::move(timer));
-  return {};
-}
-
-void ReceiveContext::cancel_schedule(std::string_view reference) {
-  CellExtension* x = extension_or_null(cell_of(*this));
-  if (x != nullptr && x->timers) x->timers->cancel(cell_of(*this), std::string(reference));
 }
 
 void ReceiveContext::batch_tell(const Pid& to, std::vector<Message> messages) {
@@ -428,19 +334,11 @@ void ReceiveContext::shutdown() {
 }
 
 void ReceiveContext::watch(const Pid& pid) {
-  if (!pid || pid == self_) return;
-  CellExtension& x = extension_of(cell_of(*this));
-  if (!x.watched.insert(pid)) return;
-  internal::count_watch(pid);
-  if (!pid.is_local()) cell_of(*this).system->remote_watches.add(self_);
-  internal::send_watch(pid, self_);
+  internal::watch(cell_of(*this), pid);
 }
 
 void ReceiveContext::unwatch(const Pid& pid) {
-  CellExtension* x = extension_or_null(cell_of(*this));
-  if (x == nullptr || !x->watched.erase(pid)) return;
-  internal::send_unwatch(pid, self_);
-  internal::uncount_watch(pid);
+  internal::unwatch(cell_of(*this), pid);
 }
 
 void ReceiveContext::reinstate(const Pid& pid) {

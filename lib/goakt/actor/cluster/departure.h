@@ -1,12 +1,17 @@
 #pragma once
 
+#include "goakt/actor/cluster/forwarders.h"
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/base/async/first_result.h"
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <string>
 #include <utility>
 
 // An actor on its way to another node (actor/cluster/move.h), until it runs there or here again:
@@ -17,8 +22,10 @@
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
 
-struct Departure : FirstResult<ActorSnapshot> {
+struct Departure final : FirstResult<ActorSnapshot>, Attachment {
   using FirstResult::FirstResult;
+
+  void on_detach(Cell&) override { report(fail(ErrorCode::dead)); }
 
   // For the thread that runs the actor's turn.
   ActorSnapshot snapshot;
@@ -28,8 +35,32 @@ struct Departure : FirstResult<ActorSnapshot> {
   bool forwards_stop = false;  // nor on another one
 };
 
-// Continues the move of an actor whose post_stop has run.
-void on_stopped_for_move(Cell& cell);
+// Returns null unless the actor moves. The second function also removes it from the cell.
+inline Departure* departure_of(Cell& cell) {
+  return static_cast<Departure*>(extension_of(cell).departure.get());
+}
+
+inline std::shared_ptr<Departure> take_departure(Cell& cell) {
+  return std::static_pointer_cast<Departure>(std::exchange(extension_of(cell).departure, nullptr));
+}
+
+// The actors of a system that move away, and those that have moved.
+class Moves final : public MoveHooks {
+ public:
+  explicit Moves(System& system) : forwarders(system) {}
+
+  void on_actors_stopped(TimePoint deadline) override { forwarders.stop(deadline); }
+
+  void on_destroy() override;
+  void on_stopped_for_move(Cell& cell) override;
+  void stop(Cell& cell, StopMode mode, CompletionPtr completion) override;
+
+  const std::string& new_address(const Cell& cell) const override { return new_address_of(cell); }
+
+  Status restore(Cell& cell, const Arrival& arrival) override;
+
+  Forwarders forwarders;
+};
 
 // Calls `step` in the actor's turn, at once and then at short intervals, until it returns true or
 // the actor is gone. Polling keeps moves out of the path that every message takes.

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/dispatch/turn.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -9,6 +10,7 @@
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/limits.h"
 
 #include <algorithm>
@@ -29,7 +31,7 @@ class Forwarder final : public Actor {
 
   ~Forwarder() override {
     if (!next_) return;
-    cell_.system->forwarders.note_kept(false);
+    forwarders_of(*cell_.system).note_kept(false);
     dead_letter(cell_, next_.release(), error_text(ErrorCode::dead));
   }
 
@@ -45,7 +47,7 @@ class Forwarder final : public Actor {
     ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
     if (in_flight_ < kWindow) return send_next();
     cell_.masked |= kMaskDeparting;
-    cell_.system->forwarders.note_kept(true);
+    forwarders_of(*cell_.system).note_kept(true);
     command(RemoteCommand::flush, [self = pid_of(cell_)](const Status&) {
       post(self, [](Cell& cell) { of(cell).on_flushed(); });
     });
@@ -72,13 +74,13 @@ class Forwarder final : public Actor {
     cell_.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
     in_flight_ = 0;
     send_next();
-    cell_.system->forwarders.note_kept(false);
+    forwarders_of(*cell_.system).note_kept(false);
     for (auto& done : std::exchange(flushes_, {})) flush(std::move(done));
   }
 
   void send_next() {
     ++in_flight_;
-    cell_.system->forwarders.note_message(next_.get()->origin);
+    forwarders_of(*cell_.system).note_message(next_.get()->origin);
     static_cast<void>(
         route_or_dead_letter(*cell_.system, *route_, address_, next_.release(), true));
   }
@@ -136,7 +138,7 @@ void Forwarders::convert(Cell& cell, const std::string& address,
 
 void Forwarders::add_unstarted(Cell& cell, const Address& source,
                                std::shared_ptr<RemoteRoute> route) {
-  system_.topics.forget(cell);
+  detach(cell, &CellExtension::subscriptions);
   end_life(cell);
   extension_of(cell).arrival.reset();
   cell.flags.fetch_or(kDeparting | kStoppedForMove | kRunning, std::memory_order_release);
@@ -148,7 +150,7 @@ void Forwarders::add_unstarted(Cell& cell, const Address& source,
 
 void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route) {
   CellExtension& x = extension_of(cell);
-  const auto departure = std::exchange(x.departure, nullptr);
+  const auto departure = take_departure(cell);
   departure->snapshot.reset();
   convert(cell, address, std::move(route));
   leave_after_move(cell);
@@ -191,8 +193,7 @@ bool Forwarders::is_busy(Duration period) const {
   if (waiting_messages() != 0) return true;
   MutexLock lock(mutex_);
   return (last_use_ && system_.clock.now() - *last_use_ < period) ||
-         std::any_of(asks_.begin(), asks_.end(), is_waiting) ||
-         system_.grains.has_waiting_messages();
+         std::any_of(asks_.begin(), asks_.end(), is_waiting);
 }
 
 std::vector<Pid> Forwarders::running() const {
@@ -207,6 +208,10 @@ void Forwarders::stop(TimePoint deadline) {
   for (const Pid& forwarder : running()) stops.push_back(stop_forwarder(forwarder));
   for (const CompletionPtr& stopped : stops)
     static_cast<void>(await_completion(system_, *stopped, deadline - system_.clock.now()));
+}
+
+Forwarders& forwarders_of(const System& system) {
+  return static_cast<Moves&>(*system.hooks.moves).forwarders;
 }
 
 const std::string& new_address_of(const Cell& forwarder) {

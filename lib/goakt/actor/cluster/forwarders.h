@@ -51,7 +51,7 @@ class Forwarders {
 
   // See messages_to_forward().
   std::uint64_t waiting_messages() const;
-  // See is_forwarding().
+  // See is_forwarding() of grains/grain_access.h.
   bool is_busy(Duration period) const;
 
   // Stops all forwarders and waits for that until `deadline`. Their messages become dead letters.
@@ -70,6 +70,8 @@ class Forwarders {
   std::optional<TimePoint> last_use_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::uint64_t> asks_ GOAKT_GUARDED_BY(mutex_);  // origins; some are over
 };
+
+Forwarders& forwarders_of(const System& system);
 
 // For the turn of a forwarder: the address to which its actor has moved, and a command for the
 // actor.

@@ -38,14 +38,14 @@ Result<ActorSnapshot> call_save_snapshot(const Cell& cell) {
 void stay(Cell& cell, Error why) {
   cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
   cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
-  std::exchange(extension_of(cell).departure, nullptr)->report(unexpected(std::move(why)));
+  take_departure(cell)->report(unexpected(std::move(why)));
 }
 
 // Returns true if the actor has no work left that cannot move. From `hurry_at` on, the rest of a
 // long mailbox is left to the new node.
 Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint hurry_at) {
   const CellExtension& x = extension_of(cell);
-  if (x.departure->is_reported()) return fail(ErrorCode::request_timeout);
+  if (departure_of(cell)->is_reported()) return fail(ErrorCode::request_timeout);
   if (cell.has(kStopping)) return fail(ErrorCode::dead);
   if (cell.has(kSuspended)) return fail(ErrorCode::suspended);
   if (mark.is_reached(cell) || cell.system->clock.now() >= hurry_at) cell.masked |= kMaskDeparting;
@@ -79,24 +79,24 @@ class DescendantProbe {
 void stop_for_move(Cell& cell) {
   auto snapshot = call_save_snapshot(cell);
   if (!snapshot) return stay(cell, std::move(snapshot).error());
-  extension_of(cell).departure->snapshot = *std::move(snapshot);
+  departure_of(cell)->snapshot = *std::move(snapshot);
   // The new object subscribes again. Both at once would get a published message twice.
-  cell.system->topics.forget(cell);
+  detach(cell, &CellExtension::subscriptions);
   begin_stop(cell, StopMode::move, nullptr);
 }
 
 // An actor that has not started since its last move has failed is stopped already.
 void move_unstarted(Cell& cell) {
   CellExtension& x = extension_of(cell);
-  x.departure->snapshot = x.start->after_move->snapshot;
+  departure_of(cell)->snapshot = x.start->after_move->snapshot;
   x.start.reset();
   cancel_async(cell);
   finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
   x.stop_mode = StopMode::move;
   cell.masked |= kMaskDeparting;
-  cell.system->topics.forget(cell);
+  detach(cell, &CellExtension::subscriptions);
   end_life(cell);
-  on_stopped_for_move(cell);
+  cell.system->hooks.moves->on_stopped_for_move(cell);
 }
 
 void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint hurry_at) {
@@ -123,7 +123,7 @@ void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint h
 // Ends a move after the actor has been stopped for it.
 void continue_here(Cell& cell) {
   CellExtension& x = extension_of(cell);
-  const auto departure = std::exchange(x.departure, nullptr);
+  const auto departure = take_departure(cell);
   if (departure->must_stop) return end_stopped(cell);
   cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
   cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
@@ -138,8 +138,33 @@ void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step) {
   poll_at_intervals(cell, std::move(step), std::chrono::milliseconds(1));
 }
 
-void on_stopped_for_move(Cell& cell) {
-  Departure& departure = *extension_of(cell).departure;
+void Moves::on_destroy() {
+  for (const Pid& forwarder : forwarders.running()) discard_unstopped(*PidAccess::cell(forwarder));
+}
+
+Status Moves::restore(Cell& cell, const Arrival& arrival) {
+  return arrival.snapshot ? cell.actor->restore_snapshot(*arrival.snapshot) : Status();
+}
+
+void Moves::stop(Cell& cell, StopMode mode, CompletionPtr completion) {
+  if (cell.has(kMoved))
+    return forward_command(cell,
+                           mode == StopMode::restart ? RemoteCommand::restart : RemoteCommand::stop,
+                           std::move(completion));
+  if (mode != StopMode::stop) {
+    if (completion) completion->finish(fail(ErrorCode::relocation_in_progress));
+    return;
+  }
+  // The stop waits until it is known which node has the actor, unless this node stops.
+  if (completion) extension_of(cell).completions.push_back(std::move(completion));
+  Departure& departure = *departure_of(cell);
+  departure.must_stop = true;
+  departure.forwards_stop = true;
+  if (departure.has_stopped && !cell.system->running()) end_stopped(cell);
+}
+
+void Moves::on_stopped_for_move(Cell& cell) {
+  Departure& departure = *departure_of(cell);
   departure.has_stopped = true;
   if (departure.must_stop) return end_stopped(cell);
   if (!departure.report(departure.snapshot)) continue_here(cell);
@@ -183,7 +208,7 @@ void finish_move(const Pid& actor, std::string address, std::shared_ptr<RemoteRo
   // Calls `done` when the task is destroyed, also if the actor has stopped with the system.
   const std::shared_ptr<void> finally(nullptr, [done = std::move(done)](void*) { done(); });
   internal::post(actor, [address = std::move(address), route = std::move(route), finally](
-                            Cell& cell) { cell.system->forwarders.add(cell, address, route); });
+                            Cell& cell) { forwarders_of(*cell.system).add(cell, address, route); });
 }
 
 void cancel_move(const Pid& actor) {
@@ -197,19 +222,15 @@ bool is_moving(const Pid& actor) {
 void stop_on_this_node(const Pid& actor) {
   internal::post(actor, [](Cell& cell) {
     if (cell.has(internal::kMoved)) return;
-    if (cell.has(internal::kStoppedForMove) && extension_of(cell).departure)
-      extension_of(cell).departure->must_stop = true;
+    if (cell.has(internal::kStoppedForMove) && departure_of(cell))
+      departure_of(cell)->must_stop = true;
     else
       begin_stop(cell, internal::StopMode::stop, nullptr);
   });
 }
 
 std::uint64_t messages_to_forward(ActorSystem& system) {
-  return internal::System::of(system).forwarders.waiting_messages();
-}
-
-bool is_forwarding(ActorSystem& system, Duration period) {
-  return internal::System::of(system).forwarders.is_busy(period);
+  return forwarders_of(internal::System::of(system)).waiting_messages();
 }
 
 }  // namespace goakt

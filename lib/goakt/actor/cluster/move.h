@@ -69,8 +69,4 @@ GOAKT_API void stop_on_this_node(const Pid& actor);
 // route yet.
 GOAKT_API std::uint64_t messages_to_forward(ActorSystem& system);
 
-// Returns true if an actor has moved away or a message was forwarded to one within `period`, or if
-// a forwarded ask is open.
-GOAKT_API bool is_forwarding(ActorSystem& system, Duration period);
-
 }  // namespace goakt

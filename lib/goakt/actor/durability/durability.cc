@@ -1,7 +1,6 @@
 #include "goakt/actor/durability/durability.h"
 
 #include "goakt/actor/durability/stored_reply.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"

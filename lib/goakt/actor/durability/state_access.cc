@@ -1,6 +1,7 @@
 #include "goakt/actor/durability/state_access.h"
 
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/system.h"
@@ -14,7 +15,8 @@ state::Client* state_client(const ActorSystem& system) {
 void wake_durable(ActorSystem& system, std::string_view id) {
   if (!internal::System::of(system).running()) return;
   const internal::NonBlockingScope non_blocking;
-  static_cast<void>(internal::System::of(system).grains.send(GrainId(id), Message::make<WakeUp>()));
+  static_cast<void>(
+      grains_of(internal::System::of(system)).send(GrainId(id), Message::make<WakeUp>()));
 }
 
 bool discard_activation(const Pid& actor) {

@@ -1,6 +1,8 @@
 #include "goakt/actor/grains/grain_access.h"
 
+#include "goakt/actor/cluster/forwarders.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 
@@ -13,7 +15,7 @@ using internal::Cell;
 using internal::GrainKind;
 
 GrainAccess::GrainAccess(const ActorSystem& system)
-    : grains_(internal::System::of(system).grains) {}
+    : grains_(grains_of(internal::System::of(system))) {}
 
 const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
   const GrainKind* const found = grains_.find_kind(kind);
@@ -43,7 +45,8 @@ GrainAccess::Page GrainAccess::scan(std::uint64_t cursor, std::size_t limit) con
 std::vector<GrainKindMetric> GrainAccess::metrics() const {
   std::vector<GrainKindMetric> metrics;
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
-    metrics.push_back({kind->recipe.kind, kind->active, kind->activations, kind->failures});
+    metrics.push_back(
+        {kind->recipe.kind, kind->active, kind->activations, kind->info->failed_activations});
   std::ranges::sort(metrics, {}, &GrainKindMetric::kind);
   return metrics;
 }
@@ -89,6 +92,11 @@ void GrainAccess::evacuate_some(Duration grace) const {
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
     for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
       internal::request_deactivation(grain, grace, kind->recipe.options.eager);
+}
+
+bool is_forwarding(ActorSystem& system, Duration period) {
+  const internal::System& runtime = internal::System::of(system);
+  return forwarders_of(runtime).is_busy(period) || grains_of(runtime).has_waiting_messages();
 }
 
 }  // namespace goakt

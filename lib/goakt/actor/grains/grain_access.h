@@ -77,4 +77,8 @@ class GOAKT_API GrainAccess {
   internal::Grains& grains_;
 };
 
+// Returns true if an actor has moved away or a message was forwarded to one within `period`, if a
+// forwarded ask is open, or if messages wait for a grain to be found.
+GOAKT_API bool is_forwarding(ActorSystem& system, Duration period);
+
 }  // namespace goakt

@@ -10,6 +10,8 @@
 
 namespace goakt::internal {
 
+struct KindInfo;
+
 // A registered kind of grain. Its options are kept here and not in each cell, so that a grain is no
 // larger than a plain actor. Constant but for its atomics; exists as long as its system.
 struct GrainKind {
@@ -19,10 +21,10 @@ struct GrainKind {
   // The system actor whose children the grains are.
   Pid parent = {};
   std::unique_ptr<GrainKind> next = {};
+  const KindInfo* info = nullptr;  // what the core counts
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};
-  mutable std::atomic<std::uint64_t> failures{0};
   mutable std::atomic<bool> is_trimming{false};  // see keep_within_limit()
 };
 

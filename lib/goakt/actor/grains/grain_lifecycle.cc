@@ -1,5 +1,6 @@
 #include "goakt/actor/grains/grain_lifecycle.h"
 
+#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -97,20 +98,6 @@ const GrainKind& grain_kind_of(const Cell& cell) {
   return *cell.kind->grain;
 }
 
-GrainId grain_id_of(const Cell& cell) {
-  return GrainId::from_escaped(std::string(cell.kind->name).append("/").append(cell.name()));
-}
-
-std::optional<GrainId> grain_of(const Pid& actor) {
-  const Cell* const cell = PidAccess::cell(actor);
-  if (cell == nullptr || !cell->has(kGrain)) return std::nullopt;
-  std::optional<GrainId> id;
-  cell->system->cells.unless_reused(actor, [&] {
-    if (cell->has(kGrain)) id = grain_id_of(*cell);
-  });
-  return id;
-}
-
 Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   Cell& parent = *PidAccess::cell(kind.parent);
   const std::size_t limit = kind.recipe.options.max_active;
@@ -159,7 +146,11 @@ std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {
   return grains;
 }
 
-void leave_mailbox(Cell& cell, Envelope* closed_inbox) {
+void Grains::deactivate(Cell& cell) {
+  request_deactivation(pid_of(cell), system_.options.ask_timeout);
+}
+
+void Grains::take_mailbox(Cell& cell, Envelope* closed_inbox) {
   CellExtension* const x = extension_or_null(cell);
   // The next activation would end in the same way, again and again.
   const bool is_futile =
@@ -178,17 +169,17 @@ void leave_mailbox(Cell& cell, Envelope* closed_inbox) {
     fail_ask(*message, why.clone());
     dead_letter(cell, message, why.message());
   });
-  if (!mailbox.empty()) cell.system->grains.take_back(grain_id_of(cell), std::move(mailbox));
+  if (!mailbox.empty()) take_back(grain_id_of(cell), std::move(mailbox));
 }
 
-void release_grain(Cell& cell) {
+void Grains::release(Cell& cell) {
   System& system = *cell.system;
   const GrainId id = grain_id_of(cell);
   // In this order, because the name is claimed again only when the table no longer has the cell.
   if (system.ports.grains) system.ports.grains->release(id);
   system.names.erase(cell);
   --grain_kind_of(cell).active;
-  system.grains.resume(id);
+  resume(id);
 }
 
 }  // namespace goakt::internal

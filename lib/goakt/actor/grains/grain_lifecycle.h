@@ -7,7 +7,6 @@
 #include "goakt/base/result.h"
 
 #include <cstddef>
-#include <optional>
 #include <vector>
 
 // How the life of a grain differs from that of other actors. It starts as after a restart
@@ -15,13 +14,8 @@
 // Grains when it ends.
 namespace goakt::internal {
 
-// These require a cell with the flag kGrain.
+// Requires a cell with the flag kGrain.
 const GrainKind& grain_kind_of(const Cell& cell);
-GrainId grain_id_of(const Cell& cell);
-
-// Returns the id if the handle is that of a grain of this node. That may have ended, until its cell
-// is reused. Thread-safe.
-std::optional<GrainId> grain_of(const Pid& actor);
 
 // Creates the actor of a grain, which is kStarting. The caller owns its turn. Errors: those of
 // GrainAccess::activate.
@@ -34,9 +28,5 @@ void request_deactivation(const Pid& grain, Duration grace, bool activates_again
 void keep_within_limit(const GrainKind& kind);
 // Returns at most `limit` of the latest grains that are not being deactivated. Thread-safe.
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit);
-
-// For a grain that ends, in its turn: returns its messages to Grains, and releases its name.
-void leave_mailbox(Cell& cell, Envelope* closed_inbox);
-void release_grain(Cell& cell);
 
 }  // namespace goakt::internal

@@ -1,5 +1,6 @@
 #include "goakt/actor/grains/grains.h"
 
+#include "goakt/actor/cluster/forwarders.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -10,6 +11,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"
 #include "goakt/state/client.h"
@@ -70,7 +72,7 @@ Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
 // -- Kinds
 
 Status register_grain_recipe(ActorSystem& system, GrainRecipe recipe) {
-  return System::of(system).grains.add_kind(std::move(recipe));
+  return grains_of(System::of(system)).add_kind(std::move(recipe));
 }
 
 Status Grains::add_kind(GrainRecipe recipe) {
@@ -102,8 +104,10 @@ Status Grains::add_kind(GrainRecipe recipe) {
   owned_kinds_.reset(
       new GrainKind{std::move(recipe), std::move(of_cells), parent, std::move(owned_kinds_)});
   const ActorRecipe example = owned_kinds_->recipe.make();
-  system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind).grain =
-      owned_kinds_.get();
+  KindInfo& info = system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind);
+  info.grain = owned_kinds_.get();
+  info.grain_options = &owned_kinds_->recipe.options;
+  owned_kinds_->info = &info;
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
   // Stored reminders fire even if nobody calls a grain. The first poll leaves time to register the
   // other kinds, and a member of a cluster begins to poll when it has joined.
@@ -218,7 +222,7 @@ void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   queue = std::move(mailbox);
 }
 
-void Grains::stop() {
+void Grains::on_actors_stopped(TimePoint) {
   for (Shard& shard : shards_) {
     MutexLock lock(shard.mutex);
     auto queues = std::exchange(shard.queues, {});
@@ -287,7 +291,7 @@ void Grains::pass_on(const RemoteActor& owner, Message message) {
   // sender stops with it.
   const Pid sender = sender_of(message.get()->origin);
   if (!sender.is_local() || sender.is_system())
-    system_.forwarders.note_message(message.get()->origin);
+    forwarders_of(system_).note_message(message.get()->origin);
   static_cast<void>(
       route_or_dead_letter(system_, *owner.route, owner.address, message.release(), true));
 }

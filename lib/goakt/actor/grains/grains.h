@@ -3,6 +3,8 @@
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/grains/grain_kind.h"
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/system.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -24,7 +26,7 @@ namespace goakt::internal {
 // grain that is not active here waits in a queue of its id until the GrainDirectory has found the
 // grain or activated it. So do the messages that a grain leaves behind. Invariant: the queue of a
 // grain that accepts messages is empty, so that none is overtaken. Thread-safe.
-class Grains {
+class Grains final : public GrainHooks {
  public:
   explicit Grains(System& system) : system_(system) {}
 
@@ -44,13 +46,9 @@ class Grains {
 
   // Returns the actor of a grain of this node in any state, or an empty handle.
   Pid find(const GrainId& id) const;
-  // The same for senders: faster, and only if the grain accepts messages.
-  Pid find_active(const GrainId& id) const;
-
-  // Sends a message whose origin is set. After an error, it has become a dead letter.
-  Status send(const GrainId& id, Message message);
-  // As send(), for a grain that was not found to be active. Never blocks.
-  Status route(const GrainId& id, Message message);
+  Pid find_active(const GrainId& id) const override;
+  Status send(const GrainId& id, Message message) override;
+  Status route(const GrainId& id, Message message) override;
 
   bool has_waiting_messages() const { return waiting_ != 0; }
 
@@ -58,16 +56,16 @@ class Grains {
 
   // See GrainAccess::activate.
   Result<Pid> activate(const GrainId& id);
-  // The end of an activation calls these before and after its cell leaves the table of names.
-  void take_back(const GrainId& id, std::vector<Message> mailbox);
-  void resume(const GrainId& id);
+  void deactivate(Cell& cell) override;
+  void take_mailbox(Cell& cell, Envelope* closed_inbox) override;
+  void release(Cell& cell) override;
 
   // Returns the system actor in whose turns a queue is served. The callers of this class may be
   // handlers or the threads of the cluster's protocols, which must not be held up.
   Pid worker_of(const GrainId& id) const;
 
   // Makes dead letters of the messages that wait.
-  void stop();
+  void on_actors_stopped(TimePoint deadline) override;
 
  private:
   // Further messages are refused with mailbox_full.
@@ -89,6 +87,9 @@ class Grains {
 
   // Returns the waiting messages of the grain, without the asks that are over.
   std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
+  // The end of an activation calls these before and after its cell leaves the table of names.
+  void take_back(const GrainId& id, std::vector<Message> mailbox);
+  void resume(const GrainId& id);
   // Begins to locate as many of the backlog as may be.
   void locate_more();
   void locate(const GrainId& id);
@@ -107,5 +108,9 @@ class Grains {
   std::deque<GrainId> backlog_ GOAKT_GUARDED_BY(backlog_mutex_);
   std::size_t locating_ GOAKT_GUARDED_BY(backlog_mutex_) = 0;
 };
+
+inline Grains& grains_of(const System& system) {
+  return static_cast<Grains&>(*system.hooks.grains);
+}
 
 }  // namespace goakt::internal

@@ -1,6 +1,7 @@
 #include "goakt/actor/inspection/inspect.h"
 
 #include "goakt/actor/extension.h"
+#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -8,6 +9,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/thread_role.h"
@@ -130,11 +132,11 @@ Status tell_again(const ActorSystem& system, const Deadletter& letter) {
   if (!grain) return internal::send(to, copy.release(), named(letter.sender));
 
   internal::System& runtime = internal::System::of(system);
-  if (!runtime.ports.grains && runtime.grains.find_kind(grain->kind()) == nullptr)
+  if (!runtime.ports.grains && grains_of(runtime).find_kind(grain->kind()) == nullptr)
     return fail(ErrorCode::grain_not_registered);
   copy.get()->origin = internal::origin_of_actor(named(letter.sender));
   // A message that does not reach the grain becomes a new letter, so this one must not be kept.
-  static_cast<void>(runtime.grains.send(*grain, std::move(copy)));
+  static_cast<void>(grains_of(runtime).send(*grain, std::move(copy)));
   return {};
 }
 
@@ -170,7 +172,10 @@ DispatcherStats inspect_dispatcher(const ActorSystem& system) {
 }
 
 std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {
-  return internal::System::of(system).dead_letters.by_cause();
+  std::vector<DeadletterCount> counts;
+  for (const auto& [cause, count] : internal::System::of(system).dead_letters.by_cause())
+    counts.push_back({cause, count});
+  return counts;
 }
 
 std::uint64_t expired_asks(const ActorSystem& system) {
@@ -188,6 +193,18 @@ void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit) {
 
 void set_system_threads(ActorSystem& system, std::size_t threads) {
   internal::System::of(system).dispatcher.set_system_threads(threads);
+}
+
+Result<std::size_t> ActorSystem::replay_dead_letters(const DeadletterQuery& query) {
+  if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
+  std::size_t sent = 0;
+  for (Deadletter& letter : system_->dead_letters.take(query)) {
+    if (tell_again(*this, letter))
+      ++sent;
+    else
+      system_->dead_letters.put_back(std::move(letter));
+  }
+  return sent;
 }
 
 }  // namespace goakt

@@ -1,7 +1,5 @@
 #include "goakt/actor/internal/ask.h"
 
-#include "goakt/actor/grains/grain_lifecycle.h"
-#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
@@ -10,7 +8,6 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/tracing.h"
-#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
@@ -52,7 +49,8 @@ class BlockedActor {
 // Takes ownership.
 Status send_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
   if (GOAKT_UNLIKELY(cell.has(kRemote)))
-    return deliver_to_remote(PidAccess::make(&cell, generation), message);
+    return cell.system->hooks.remote->deliver(PidAccess::make(&cell, generation), message,
+                                              Refused::destroyed);
   Status sent = enqueue(cell, generation, message);
   if (GOAKT_LIKELY(sent.has_value())) return sent;
   if (follow_grain(PidAccess::make(&cell, generation), message, sent.error())) return {};
@@ -165,7 +163,7 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
   const std::string_view type = message.type().name;
   std::optional<std::stop_callback<AskCanceled>> on_cancel;
   if (canceled != nullptr) on_cancel.emplace(*canceled, AskCanceled{origin_of(slot)});
-  static_cast<void>(system.grains.route(id, std::move(message)));  // An error is the reply.
+  static_cast<void>(system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
   if (await_reply(system, slot, timeout)) return take_reply(slot);
   release_slot(slot);
   dead_letter(system, path_of(*system.no_sender), system.address_prefix() + id.path(), type,
@@ -178,7 +176,7 @@ bool await_reply(System& system, ReplySlot& slot, std::chrono::nanoseconds timeo
   const auto is_done = [&] {
     return ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) == ReplySlot::done;
   };
-  return run_until(*system.facade, is_done, timeout) || !abandon(slot);
+  return system.run_until(is_done, timeout) || !abandon(slot);
 }
 
 Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanoseconds timeout) {

@@ -271,7 +271,7 @@ PendingReply::PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message
 PendingReply::PendingReply(ReceiveContext& ctx, const GrainId& to, Envelope* message,
                            std::chrono::nanoseconds timeout)
     : state_(new_state(ctx)) {
-  Grains& grains = System::of(ctx.system()).grains;
+  GrainHooks& grains = *System::of(ctx.system()).hooks.grains;
   Message owned(message);
   if (!begin_ask(ctx, grains.find_active(to), *message, timeout)) return;
   limit_ask(*state_, to, owned.type().name, timeout);

@@ -1,6 +1,5 @@
 #include "goakt/actor/internal/completion.h"
 
-#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/assert.h"
@@ -38,8 +37,7 @@ Status await_completion(System& system, Completion& completion, Duration timeout
   const GateScope ungated(nullptr);
   Dispatcher& dispatcher = system.dispatcher;
   if (dispatcher.seeded()) {
-    run_until(
-        *system.facade, [&] { return completion.done(); }, timeout);
+    system.run_until([&] { return completion.done(); }, timeout);
     return completion.wait({});
   }
   Worker* worker = this_thread.worker;

@@ -3,7 +3,6 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/remote/remote_cell.h"
 
 namespace goakt::internal {
 
@@ -24,7 +23,9 @@ void drop_control(Envelope* message) {
 
 bool post_control(Cell& cell, std::uint32_t generation, Envelope* envelope, ControlFn run) {
   if (GOAKT_UNLIKELY(cell.has(kRemote)) && run == nullptr)
-    return deliver_to_remote(PidAccess::make(&cell, generation), envelope).has_value();
+    return cell.system->hooks.remote
+        ->deliver(PidAccess::make(&cell, generation), envelope, Refused::destroyed)
+        .has_value();
   if (run != nullptr) {
     envelope->origin = kTaskOrigin;
     envelope->context = reinterpret_cast<const MessageContext*>(run);

@@ -1,12 +1,12 @@
 #include "goakt/actor/internal/dead_letters.h"
 
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/timers/own_timers.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
 
@@ -40,8 +40,8 @@ std::size_t cause_of(std::string_view reason) {
 
 }  // namespace
 
-std::vector<DeadletterCount> DeadLetters::by_cause() const {
-  std::vector<DeadletterCount> counts;
+std::vector<std::pair<std::string_view, std::uint64_t>> DeadLetters::by_cause() const {
+  std::vector<std::pair<std::string_view, std::uint64_t>> counts;
   MutexLock lock(mutex_);
   for (std::size_t i = 0; i < kCauses; ++i)
     counts.push_back({i < kNamedCauses.size() ? kNamedCauses[i].name : kOtherCause, by_cause_[i]});
@@ -190,12 +190,6 @@ void dead_letter(System& system, std::string_view sender, std::string_view recei
   letter.send_time = system.clock.wall();
   letter.reason = reason;
   record(system, std::move(letter));
-}
-
-void undeliverable(Cell& cell, std::uint64_t, Envelope* message) {
-  dead_letter(
-      cell, message,
-      error_text(cell.system->running() ? ErrorCode::dead : ErrorCode::system_shutting_down));
 }
 
 }  // namespace goakt::internal

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/event_stream.h"
-#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/mutex.h"
 
@@ -13,6 +12,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::internal {
@@ -34,7 +34,7 @@ class DeadLetters {
   std::uint64_t total() const { return total_.load(std::memory_order_relaxed); }
 
   std::uint64_t count_for(std::string_view receiver) const;
-  std::vector<DeadletterCount> by_cause() const;
+  std::vector<std::pair<std::string_view, std::uint64_t>> by_cause() const;
   // Returns the matching letters, the newest last.
   std::vector<Deadletter> kept(const DeadletterQuery& query = {}) const;
   // Removes the matching letters and returns them.
@@ -73,7 +73,5 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
 // Records a dead letter whose message no longer exists, for example of an ask that timed out.
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
                  std::string_view type, std::string_view reason);
-// Makes a dead letter of a message for an earlier generation of the cell. Takes ownership.
-void undeliverable(Cell& cell, std::uint64_t generation16, Envelope* message);
 
 }  // namespace goakt::internal

@@ -1,6 +1,5 @@
 #include "goakt/actor/internal/delivery.h"
 
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery_steps.h"
@@ -8,17 +7,14 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote_cell.h"
 
 #include <utility>
 
 namespace goakt::internal {
 
 namespace {
-
-// What happens to a message that its target does not accept.
-enum class Refused : std::uint8_t { destroyed, dead_letter };
 
 Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
   if (follow_grain(to, message, error)) return {};
@@ -32,20 +28,12 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
   return unexpected(std::move(error));
 }
 
-// Sends a message to another node, which destroys it in any case.
-Status deliver_remotely(const Pid& to, Envelope* message, Refused then) {
-  if (then == Refused::destroyed) return deliver_to_remote(to, message);
-  const auto remote = remote_actor(to);
-  if (!remote) return refuse(to, message, Error(ErrorCode::dead), then);
-  return route_or_dead_letter(*PidAccess::cell(to)->system, *remote->route, remote->address,
-                              message, false);
-}
-
 // Delivers control messages, and messages for remote actors.
 Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, Refused then) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
-  if ((flags & kRemote) != 0 && cell.is(generation)) return deliver_remotely(to, message, then);
+  if ((flags & kRemote) != 0 && cell.is(generation))
+    return cell.system->hooks.remote->deliver(to, message, then);
   if (!message->type->is_control)
     return refuse(to, message, Error(refusal_of(cell, generation)), then);
   // A suspended actor takes control messages; that is how it comes back.
@@ -144,18 +132,14 @@ Status deliver_early(const Pid& to, Message& message) {
               });
 }
 
-Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
-                            Envelope* message, bool was_held) {
-  const Pid sender = sender_of(message->origin);
-  const std::uint64_t origin = message->origin;
-  const MessageType& type = *message->type;
-  __builtin_prefetch(to.text().data());  // as deliver_to_remote() does
-  Status sent = was_held ? route.deliver_held(to, message) : route.deliver(to, message);
-  if (sent) return sent;
-  if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
-  dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,
-              sent.error().message());
-  return sent;
+std::shared_ptr<const void> pin(const Pid& actor) {
+  const Cell* const cell = PidAccess::cell(actor);
+  return cell != nullptr && cell->has(kRemote) ? cell->system->hooks.remote->pin(actor) : nullptr;
+}
+
+Result<Pid> find_by_name(const System& system, std::string_view name, NameUse use) {
+  if (system.hooks.names) return system.hooks.names->find(name, use);
+  return find_actor(*system.facade, name, NameMatch::unambiguous, ActorScope::user);
 }
 
 Status deliver_or_report(const Pid& to, Envelope* message) {
@@ -167,7 +151,7 @@ bool follow_grain(const Pid& to, Envelope* message, const Error& refusal) {
       refusal.code() == ErrorCode::dead || refusal.code() == ErrorCode::suspended;
   const auto grain = is_ending ? grain_of(to) : std::nullopt;
   if (!grain) return false;
-  static_cast<void>(PidAccess::cell(to)->system->grains.route(*grain, Message(message)));
+  static_cast<void>(PidAccess::cell(to)->system->hooks.grains->route(*grain, Message(message)));
   return true;
 }
 

@@ -1,15 +1,17 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/message/envelope.h"
 
+#include <memory>
+#include <string_view>
+
 namespace goakt {
 class ActorSystem;
-class Address;
-class RemoteRoute;
 }  // namespace goakt
 
 // How a message gets into the mailbox of its target. Thread-safe. The origin of the message must be
@@ -34,6 +36,10 @@ void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message);
 // mailbox that blocks its senders takes the message beyond its capacity, within a limit.
 void deliver_held(System& system, const Pid& to, Message message);
 
+// Finds the user actor of that name on any node of the cluster. Errors: those of
+// ActorSystem::actor_of.
+Result<Pid> find_by_name(const System& system, std::string_view name, NameUse use);
+
 // As ActorSystem::actor_of, but never blocks, and its messages follow those of deliver_by_name().
 Result<Pid> receiver_by_name(const ActorSystem& system, std::string_view name);
 
@@ -44,9 +50,8 @@ void deliver_by_name(ActorSystem& system, std::string_view name, Message message
 // starting.
 bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message);
 
-// As deliver_or_dead_letter(), for an actor on another node. Returns the error of the route.
-Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
-                            Envelope* message, bool was_held);
+// Keeps the handle of a remote actor valid while the result exists. Returns null for other handles.
+std::shared_ptr<const void> pin(const Pid& actor);
 
 inline bool is_starting(const Pid& actor) {
   const Cell* cell = PidAccess::cell(actor);

@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/extension.h"
 
-#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/internal/system.h"
 
 #include <utility>
@@ -21,7 +21,7 @@ const Supervisor& supervisor_of(const Cell& cell) {
   if (const auto* extension = extension_or_null(cell);
       extension != nullptr && extension->supervisor)
     return *extension->supervisor;
-  if (cell.has(kGrain)) return *grain_kind_of(cell).recipe.options.supervisor;
+  if (cell.has(kGrain)) return *grain_options_of(cell).supervisor;
   if (const auto& system_default = cell.system->options.default_supervisor) return *system_default;
   return kDefault;
 }
@@ -43,6 +43,29 @@ Duration init_timeout_of(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   return x != nullptr && x->init_timeout ? *x->init_timeout
                                          : cell.system->options.actor_init_timeout;
+}
+
+void delete_remains(Cell& cell) {
+  if (cell.has(kRemote)) delete cell.actor;
+  delete cell.extension.exchange(nullptr, std::memory_order_acq_rel);
+}
+
+const GrainOptions& grain_options_of(const Cell& cell) {
+  return *cell.kind->grain_options;
+}
+
+GrainId grain_id_of(const Cell& cell) {
+  return GrainId::from_escaped(std::string(cell.kind->name).append("/").append(cell.name()));
+}
+
+std::optional<GrainId> grain_of(const Pid& actor) {
+  const Cell* const cell = PidAccess::cell(actor);
+  if (cell == nullptr || !cell->has(kGrain)) return std::nullopt;
+  std::optional<GrainId> id;
+  cell->system->cells.unless_reused(*cell, PidAccess::generation(actor), [&] {
+    if (cell->has(kGrain)) id = grain_id_of(*cell);
+  });
+  return id;
 }
 
 }  // namespace goakt::internal

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/envelope_list.h"
 #include "goakt/actor/internal/completion.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/pid_set.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/mailbox.h"
@@ -11,8 +12,8 @@
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/supervisor.h"
-#include "goakt/actor/timers/own_timers.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
@@ -23,6 +24,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace goakt {
@@ -30,22 +32,14 @@ class Actor;
 class Dependency;
 struct Arrival;
 struct Behaviour;
+struct GrainOptions;
 }  // namespace goakt
 
 namespace goakt::internal {
 
 struct AsyncReceive;
-struct Departure;
 struct RequestRecord;
 class Durability;
-
-// Why an actor is being stopped.
-enum class StopMode : std::uint8_t {
-  stop,
-  passivate,  // as stop, but published as ActorPassivated
-  restart,    // the actor starts again when it has stopped
-  move,       // as restart, but on another node
-};
 
 // The second half of a restart. pre_start is tried in rounds, each with GoAkt's number of tries.
 struct StartTries {
@@ -86,14 +80,14 @@ struct CellExtension {
   EnvelopeList stash;
   std::atomic<std::uint32_t> stash_size{0};  // any thread may read
 
-  std::unique_ptr<OwnTimers> timers;
+  std::unique_ptr<TimerHooks> timers;
   std::unique_ptr<ActivationTime> activation_time;  // of a grain, if there is a tracer
   // Not shared; this type of pointer needs no definition of the class.
   std::shared_ptr<Durability> durability;
 
   PidSet watchers;
   PidSet watched;
-  std::vector<std::string> topics;  // the subscriptions (topics.h)
+  std::shared_ptr<Attachment> subscriptions;  // to topics
 
   std::optional<Reentrancy> reentrancy;
   AsyncReceive* async = nullptr;      // running coroutine handlers
@@ -106,7 +100,7 @@ struct CellExtension {
   TimePoint last_fault{};
   std::vector<TimePoint> recent_restarts;  // within the window of Supervisor::retry, oldest first
 
-  std::shared_ptr<Departure> departure;    // while the actor moves to another node
+  std::shared_ptr<Attachment> departure;   // while the actor moves to another node
   std::shared_ptr<const Arrival> arrival;  // until it has started after a move
 
   // The stop or restart in progress.
@@ -145,5 +139,32 @@ inline CellExtension* extension_or_null(const Cell& cell) {
 // The supervisor that applies: the actor's own, else the system's, else GoAkt's default.
 const Supervisor& supervisor_of(const Cell& cell);
 Duration init_timeout_of(const Cell& cell);
+
+// Lets a feature end what it keeps for the actor in that member, if there is anything.
+inline void detach(Cell& cell, std::shared_ptr<Attachment> CellExtension::*member) {
+  CellExtension* const x = extension_or_null(cell);
+  if (x != nullptr && x->*member) std::exchange(x->*member, nullptr)->on_detach(cell);
+}
+
+// Destroys the actor's object and its factory.
+void delete_object(Cell& cell);
+// Destroys what a cell keeps beyond the end of its actor, for CellStore.
+void delete_remains(Cell& cell);
+
+// -- The identity of the actor in a cell
+
+inline Pid pid_of(Cell& cell) {
+  return PidAccess::make(&cell, cell.generation.load(std::memory_order_relaxed));
+}
+
+std::string path_of(const Cell& cell);
+
+// Both require a cell with the flag kGrain.
+GrainId grain_id_of(const Cell& cell);
+const GrainOptions& grain_options_of(const Cell& cell);
+
+// Returns the id if the handle is that of a grain of this node. That may have ended, until its cell
+// is reused. Thread-safe.
+std::optional<GrainId> grain_of(const Pid& actor);
 
 }  // namespace goakt::internal

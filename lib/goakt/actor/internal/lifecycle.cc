@@ -1,9 +1,6 @@
 #include "goakt/actor/internal/lifecycle.h"
 
-#include "goakt/actor/cluster/departure.h"
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/durability/durability.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
@@ -12,9 +9,8 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/watch.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote_cell.h"
-#include "goakt/actor/remote/remote_watches.h"
 
 #include <algorithm>
 #include <utility>
@@ -28,7 +24,7 @@
 //     stop, passivate  → leave: empties the mailbox, removes the actor from the tree and releases
 //                        its cell
 //     restart          → begin_start (start.cc): the mailbox waits
-//     move             → on_stopped_for_move (departure.h): the same
+//     move             → MoveHooks::on_stopped_for_move: the same
 
 namespace goakt::internal {
 
@@ -80,27 +76,11 @@ void child_stopped(Cell& child) {
   });
 }
 
-// Returns the actors to notify of the end of this one.
-std::vector<Pid> take_watchers(Cell& cell) {
-  CellExtension* const x = extension_or_null(cell);
-  // A parent watches its children, except those that it stops as part of its own stop or restart.
-  Cell& parent = *cell.parent;
-  const std::uint32_t flags = parent.flags.load(std::memory_order_acquire);
-  const Pid parent_pid = pid_of(parent);
-  const bool tells_parent =
-      (flags & (kSystemActor | kStopping | kRestarting | kStoppedForMove | kRunning)) == kRunning;
-  if (x == nullptr) return tells_parent ? std::vector<Pid>{parent_pid} : std::vector<Pid>();
-  if (tells_parent) x->watchers.insert(parent_pid);
-  std::vector<Pid> watchers = x->watchers.take();
-  for (const Pid& watcher : watchers) release_watcher(cell, watcher);
-  return watchers;
-}
-
 // Releases what the extension of a stopped actor owns. Threads that found the actor a moment ago
 // may still read the rest; its memory is released when the cell is reused.
-void retire(CellExtension& x) {
+void retire(Cell& cell, CellExtension& x) {
   x.supervisor.reset();
-  if (x.departure) std::exchange(x.departure, nullptr)->report(fail(ErrorCode::dead));
+  detach(cell, &CellExtension::departure);
   {
     MutexLock lock(x.shared_mutex);
     x.dependencies = {};
@@ -126,7 +106,7 @@ void close_cell(Cell& cell) {
   close_admission(cell);
   Envelope* waiting = cell.inbox.close(count);
   if (cell.has(kGrain) && cell.system->running())
-    leave_mailbox(cell, waiting);
+    cell.system->hooks.grains->take_mailbox(cell, waiting);
   else
     drain_to_dead_letters(cell, waiting, drain_reason(*cell.system));
   close_control(cell);
@@ -144,11 +124,11 @@ void unregister(Cell& cell, const std::string& path) {
   if (!cell.has(kSystemActor | kInternal | kGrain))
     system.user_actors.fetch_sub(1, std::memory_order_relaxed);
 
-  system.topics.forget(cell);
-  if (has_cluster_name(cell) && !cell.has(kMoved)) system.ports.directory->release(cell.name());
+  detach(cell, &CellExtension::subscriptions);
+  if (has_cluster_name(cell) && !cell.has(kMoved)) system.hooks.names->release(cell);
   // From here on the name is free, and the parent may end, too.
   if (cell.has(kGrain))
-    release_grain(cell);
+    system.hooks.grains->release(cell);
   else
     system.names.erase(cell);
   system.actor_stopped(cell);
@@ -170,31 +150,18 @@ void leave(Cell& cell) {
   if (CellExtension* x = extension_or_null(cell)) {
     completions = std::move(x->completions);
     stop_error = std::move(x->stop_error);
-    retire(*x);
+    retire(cell, *x);
   }
   system.cells.release(cell);
   finish_all(std::move(completions), stop_error);
   notify_terminated(watchers, self, path, system.clock.wall());
 }
 
-// Handles a stop of an actor that has been stopped for a move. It waits until it is known which
-// node has the actor, unless this node stops.
-void stop_moving(Cell& cell, StopMode mode, CompletionPtr completion) {
-  CellExtension& x = extension_of(cell);
-  if (mode != StopMode::stop) {
-    if (completion) completion->finish(fail(ErrorCode::relocation_in_progress));
-    return;
-  }
-  if (completion) x.completions.push_back(std::move(completion));
-  x.departure->must_stop = true;
-  x.departure->forwards_stop = true;
-  if (x.departure->has_stopped && !cell.system->running()) end_stopped(cell);
-}
-
 // Handles a stop of an actor that is stopping or restarting already. A restart may become a stop.
 void change_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
   CellExtension& x = extension_of(cell);
-  if (x.stop_mode == StopMode::move) return stop_moving(cell, mode, std::move(completion));
+  if (x.stop_mode == StopMode::move)
+    return cell.system->hooks.moves->stop(cell, mode, std::move(completion));
   const bool restarts = x.stop_mode == StopMode::restart;
   if (completion) {
     if (mode == StopMode::restart && !restarts)
@@ -232,46 +199,11 @@ void end_life(Cell& cell) {
   CellExtension* x = extension_or_null(cell);
   if (x == nullptr) return;
   if (x->timers) x->timers->cancel_all(cell);
-  for (const Pid& target : x->watched.take()) {
-    if (!target.is_local()) cell.system->remote_watches.remove(pid_of(cell));
-    send_unwatch(target, pid_of(cell));
-    uncount_watch(target);
-  }
-}
-
-void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const std::string& path,
-                       WallTime at, const std::string& moved_to) {
-  for (const Pid& watcher : watchers) {
-    Message notice = Message::make<Terminated>(path, at, moved_to);
-    notice.get()->origin = origin_of_actor(ended);
-    post_control(*PidAccess::cell(watcher), PidAccess::generation(watcher), notice.release(),
-                 nullptr);
-  }
-}
-
-void add_watcher(Cell& cell, const Pid& watcher) {
-  System& system = *cell.system;
-  if (cell.has(kMoved))
-    return notify_terminated({watcher}, pid_of(cell), path_of(cell), system.clock.wall(),
-                             new_address_of(cell));
-  PidSet& watchers = extension_of(cell).watchers;
-  if (watchers.contains(watcher)) return;
-  if (!watcher.is_local() &&
-      !system.remote_watches.add_remote_watcher(pid_of(cell), remote_node_of(watcher))) {
-    system.options.logger.warn("refused a watch, because this node has too many remote watchers",
-                               {{"actor", path_of(cell)}, {"watcher", watcher.path()}});
-    return notify_terminated({watcher}, pid_of(cell), path_of(cell), system.clock.wall());
-  }
-  watchers.insert(watcher);
-  count_watch(watcher);
-  if (!watcher.is_local()) system.remote_watches.keep_probing(system, watcher);
+  unwatch_all(cell);
 }
 
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
-  if (cell.has(kMoved))
-    return forward_command(cell,
-                           mode == StopMode::restart ? RemoteCommand::restart : RemoteCommand::stop,
-                           std::move(completion));
+  if (cell.has(kMoved)) return cell.system->hooks.moves->stop(cell, mode, std::move(completion));
   if ((cell.masked & kMaskStopping) != 0) return change_stop(cell, mode, std::move(completion));
   if (completion || mode != StopMode::stop || extension_or_null(cell) != nullptr) {
     CellExtension& x = extension_of(cell);
@@ -302,7 +234,7 @@ void finish_stop(Cell& cell) {
   if (mode == StopMode::restart)
     begin_start(cell);
   else if (mode == StopMode::move)
-    on_stopped_for_move(cell);
+    cell.system->hooks.moves->on_stopped_for_move(cell);
   else
     leave(cell);
 }
@@ -316,15 +248,24 @@ void leave_after_move(Cell& cell) {
   const std::string path = path_of(cell);
   const std::vector<Pid> watchers = take_watchers(cell);
   unregister(cell, path);
-  notify_terminated(watchers, pid_of(cell), path, cell.system->clock.wall(), new_address_of(cell));
+  notify_terminated(watchers, pid_of(cell), path, cell.system->clock.wall(),
+                    cell.system->hooks.moves->new_address(cell));
 }
 
 void end_forwarder(Cell& cell) {
   close_cell(cell);
   this_thread.gone = true;
-  cell.system->scheduler.target_stopped(pid_of(cell));
-  retire(extension_of(cell));
+  cell.system->hooks.schedules->target_stopped(pid_of(cell));
+  retire(cell, extension_of(cell));
   cell.system->cells.release(cell);
+}
+
+void discard_unstopped(Cell& cell) {
+  close_control(cell);
+  std::int64_t count;
+  drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));
+  delete_object(cell);
+  delete cell.extension.exchange(nullptr);
 }
 
 void abandon_start(Cell& cell, Error error) {
@@ -366,7 +307,7 @@ Status call_restore_snapshot(Cell& cell) {
   if (x == nullptr || !x->arrival) return {};
   const auto arrival = std::exchange(x->arrival, nullptr);
   try {
-    return arrival->snapshot ? cell.actor->restore_snapshot(*arrival->snapshot) : Status();
+    return cell.system->hooks.moves->restore(cell, *arrival);
   } catch (...) {
     return unexpected(current_exception_error());
   }

@@ -30,6 +30,8 @@ void end_stopped(Cell& cell);
 // Removes an actor that has moved from the tree. Its cell remains until end_forwarder().
 void leave_after_move(Cell& cell);
 void end_forwarder(Cell& cell);
+// Destroys an actor that has never stopped, when the threads of its system have ended.
+void discard_unstopped(Cell& cell);
 
 // Ends what the actor has begun and what would outlive its object: its timers and watches.
 void end_life(Cell& cell);
@@ -38,12 +40,6 @@ void end_life(Cell& cell);
 void await_restart(Cell& cell, std::string_view reason);
 // Restarts an actor by decision of its supervisor.
 void supervised_restart(Cell& cell);
-
-// Sends Terminated to the watchers of an actor that has ended.
-void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const std::string& path,
-                       WallTime at, const std::string& moved_to = {});
-// Notifies the watcher at once if the actor has moved.
-void add_watcher(Cell& cell, const Pid& watcher);
 
 // A suspended actor handles no messages until it is restarted, reinstated or stopped.
 void suspend(Cell& cell, std::string_view reason);

@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/mailbox_queues.h"
 
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/timers/own_timers.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/passivator.h"
 
 #include "goakt/actor/durability/durability.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
@@ -19,12 +19,12 @@ constexpr std::int64_t kMaxSpan = std::chrono::milliseconds(std::chrono::hours(2
 std::int64_t timeout_of(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   if (x != nullptr && x->passivation) return x->passivation->timeout().count();
-  if (cell.has(kGrain)) return grain_kind_of(cell).recipe.options.deactivate_after.count();
+  if (cell.has(kGrain)) return grain_options_of(cell).deactivate_after.count();
   return cell.system->options.passivation_timeout.count();
 }
 
 bool are_timers_work(const Cell& cell) {
-  return !cell.has(kGrain) || grain_kind_of(cell).recipe.options.timers_keep_alive;
+  return !cell.has(kGrain) || grain_options_of(cell).timers_keep_alive;
 }
 
 std::uint32_t last_activity_of(const Cell& cell) {

@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/pause.h"
 
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
 
 #include <chrono>
 #include <cstdint>

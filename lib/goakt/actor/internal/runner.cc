@@ -2,12 +2,13 @@
 
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durability/state_access.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
@@ -15,8 +16,8 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
+#include "goakt/actor/internal/watch.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote_watches.h"
 #include "goakt/base/handler_error.h"
 
 #include <algorithm>
@@ -323,7 +324,7 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
   if (message->type == &message_type<PoisonPill>()) {
     discard_control(message);
     if (cell.has(kGrain))
-      request_deactivation(pid_of(cell), cell.system->options.ask_timeout);
+      cell.system->hooks.grains->deactivate(cell);
     else if (!cell.has(kSystemActor))
       begin_stop(cell, StopMode::stop, nullptr);
   } else if (message->type == &message_type<WakeUp>()) {
@@ -499,6 +500,13 @@ TurnEnd Runner::turn(Cell& cell) {
   return turn(cell, cell.system->options.throughput_budget);
 }
 
+void run_turns(Worker& worker) {
+  WorkerPool& pool = *worker.pool;
+  Runner runner(worker.turn);
+  while (Cell* const cell = pool.next_turn(worker))
+    if (runner.turn(*cell) == TurnEnd::yielded) pool.requeue(worker, *cell);
+}
+
 void release_turn(Cell& cell) {
   if (has_waiting(cell) || cell.control.load(std::memory_order_acquire) != nullptr)
     return cell.system->dispatcher.schedule(cell);
@@ -510,7 +518,7 @@ void release_turn(Cell& cell) {
 
 void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds timeout) {
   System& system = *cell.system;
-  const Pid pid = pid_of(cell);
+  const std::uint32_t generation = cell.generation.load(std::memory_order_relaxed);
   const MessageType* const type = message->type;
   ensure_signal_stack();
   enqueue_received(cell, message);
@@ -520,8 +528,8 @@ void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds t
   this_thread.gone = false;
   if (end == TurnEnd::yielded) release_turn(cell);
   if (GOAKT_UNLIKELY(state.now_ms != began))
-    system.watchdog.turn_ended({pid, type, std::chrono::milliseconds(state.now_ms - began)},
-                               timeout);
+    system.watchdog.turn_ended(
+        {&cell, generation, type, std::chrono::milliseconds(state.now_ms - began)}, timeout);
 }
 
 TurnEnd run_turn(Cell& cell) {
@@ -582,6 +590,12 @@ void conclude(Cell& cell, ReceiveContext& ctx) {
 void enqueue_received(Cell& cell, Envelope* first, Envelope* last, std::int64_t count) {
   last->next = nullptr;
   enter_mailbox(cell, extension_or_null(cell), first, last, count);
+}
+
+void undeliverable(Cell& cell, Envelope* message) {
+  dead_letter(
+      cell, message,
+      error_text(cell.system->running() ? ErrorCode::dead : ErrorCode::system_shutting_down));
 }
 
 void prepend_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t count) {

@@ -67,9 +67,8 @@ void prepend_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t cou
 void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t count);
 // Returns true if messages have been taken out of the inbox and not been handled yet.
 bool has_waiting(const Cell& cell);
-// As append_local(), for received messages that bypass the inbox: checks the soft limit, too.
-void enqueue_received(Cell& cell, Envelope* first, Envelope* last, std::int64_t count);
 
+// As enqueue_received() of turn.h, for one message.
 inline void enqueue_received(Cell& cell, Envelope* message) {
   if (GOAKT_UNLIKELY(cell.local_head != nullptr ||
                      cell.extension.load(std::memory_order_relaxed) != nullptr))

@@ -1,7 +1,5 @@
 #include "goakt/actor/internal/spawn.h"
 
-#include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/cluster/move.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
@@ -155,7 +153,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
 
 // Releases the cell of an actor that has never run.
 void discard_cell(Cell& cell) {
-  cell.system->topics.forget(cell);
+  detach(cell, &CellExtension::subscriptions);
   if (CellExtension* x = extension_or_null(cell)) x->durability.reset();
   std::int64_t count;
   close_admission(cell);
@@ -260,9 +258,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
   }
   if (has_cluster_name(*reserved.cell)) {
     reserved.claim = std::make_shared<Completion>();
-    system.ports.directory->claim(pid_of(*reserved.cell), [claim = reserved.claim](Status done) {
-      claim->finish(std::move(done));
-    });
+    system.hooks.names->claim(*reserved.cell, reserved.claim);
   }
   return reserved;
 }
@@ -273,35 +269,17 @@ Status await_claim(System& system, const Reserved& reserved) {
   Status claimed = await_completion(system, *reserved.claim, system.options.ask_timeout);
   // The claim may have succeeded since the wait has ended, so done() does not tell.
   if (!claimed && claimed.error().is(ErrorCode::request_timeout))
-    system.ports.directory->release(reserved.cell->name());
+    system.hooks.names->release(*reserved.cell);
   return claimed;
-}
-
-// The address of a new actor may have belonged to one that has moved away. Local senders use
-// the route of its name for as long as they could overtake earlier messages.
-void take_address(Cell& cell, bool has_moved) {
-  // Longer than a route waits for messages that were sent to an earlier node.
-  constexpr auto kArrivalTime = std::chrono::seconds(30);
-  constexpr auto end_arrival = [](Cell& arrived) {
-    arrived.flags.fetch_and(~std::uint32_t{kArrived}, std::memory_order_relaxed);
-  };
-  System& system = *cell.system;
-  system.forwarders.forget(cell.name());
-  // The actor is running, so a route that is idle now will hold no message.
-  if (!has_moved && !system.ports.directory->is_routing(cell.name())) return end_arrival(cell);
-  system.timers.after(kArrivalTime, [end_arrival, pid = pid_of(cell)] { post(pid, end_arrival); });
 }
 
 // Frees the name of an actor that has not started. If it was to move here, its messages go back.
 void abandon_cell(Cell& cell, const Arrival* arrival) {
   System& system = *cell.system;
   if (cell.has(kStartsAsync)) end_life(cell);
-  // An earlier forwarder has got the messages instead of this cell.
-  const bool forwards = arrival != nullptr && has_cluster_name(cell) && system.running() &&
-                        !system.forwarders.find(cell.name());
-  if (auto route = forwards ? system.ports.directory->route_to_source(pid_of(cell), arrival->source)
-                            : nullptr)
-    return system.forwarders.add_unstarted(cell, arrival->source, std::move(route));
+  if (arrival != nullptr && has_cluster_name(cell) &&
+      system.hooks.names->on_arrival_failed(cell, *arrival))
+    return;
   system.names.erase(cell);
   discard_cell(cell);
 }
@@ -317,7 +295,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
     return unexpected(std::move(in_cluster).error());
   }
   const auto discard = [&](Error error) {
-    if (has_cluster_name(*cell)) system.ports.directory->release(cell->name());
+    if (has_cluster_name(*cell)) system.hooks.names->release(*cell);
     abandon_cell(*cell, arrival.get());
     return unexpected(std::move(error));
   };
@@ -345,7 +323,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
                        std::memory_order_relaxed);
   cell->flags.fetch_and(~std::uint32_t{kStarting}, std::memory_order_release);
   system.actor_started(*cell);
-  if (has_cluster_name(*cell)) take_address(*cell, arrival != nullptr);
+  if (has_cluster_name(*cell)) system.hooks.names->on_started(*cell, arrival != nullptr);
   release_turn(*cell);
   return pid;
 }

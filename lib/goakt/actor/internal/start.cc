@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/start.h"
 
 #include "goakt/actor/durability/durability.h"
-#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
@@ -144,7 +144,7 @@ void finish_activation(Cell& cell) {
 
 // The messages that wait for the grain fail with the error.
 void abandon_activation(Cell& cell, Error error) {
-  ++grain_kind_of(cell).failures;
+  ++cell.kind->failed_activations;
   // The node reports an outage of the database once, not for each grain.
   if (!error.is(ErrorCode::state_unavailable)) {
     cell.system->observe_failure(cell, error);
@@ -269,7 +269,7 @@ void begin_activation(Cell& cell) {
   x.stop_mode = StopMode::restart;
   x.start = StartTries{.after_move = nullptr, .is_activation = true};
   if (!waits) return end_try(cell, std::move(status));
-  const Duration timeout = grain_kind_of(cell).recipe.options.activation_timeout;
+  const Duration timeout = grain_options_of(cell).activation_timeout;
   cell.system->timers.after(timeout, [grain = pid_of(cell)] {
     post(grain, [](Cell& late) {
       if (const auto& start = extension_of(late).start; start && start->is_activation)

@@ -8,7 +8,6 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/topics/topic_relay.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
@@ -50,16 +49,6 @@ struct SystemGuardian final : Actor {
   static constexpr auto handles = handlers(&SystemGuardian::panicked);
 };
 
-// Gets the messages that are published on other nodes. Those of this node do not pass it.
-struct TopicActor final : Actor {
-  void receive(ReceiveContext& ctx) override {
-    if (TopicRelay* const relay = System::of(ctx.system()).ports.topic_relay.get())
-      relay->receive(ctx);
-    else
-      ctx.unhandled();
-  }
-};
-
 const Behaviour& no_behaviour() {
   static const Behaviour behaviour;
   return behaviour;
@@ -67,10 +56,11 @@ const Behaviour& no_behaviour() {
 
 }  // namespace
 
-System::System(std::string system_name, SystemOptions system_options, ClusterPorts cluster_ports)
+System::System(std::string system_name, SystemOptions system_options,
+               std::shared_ptr<const ClusterPorts> cluster_ports)
     : name(std::move(system_name)),
       options(std::move(system_options)),
-      ports(std::move(cluster_ports)),
+      ports_owner(std::move(cluster_ports)),
       mailbox_soft_limit(static_cast<std::int64_t>(options.mailbox_soft_limit)),
       clock_owner(options.clock),
       clock(clock_owner ? *clock_owner : SystemClock::instance()),
@@ -79,19 +69,18 @@ System::System(std::string system_name, SystemOptions system_options, ClusterPor
       started_coarse_ms(clock.coarse_ms()),
       dispatcher({options.workers == 0 ? usable_cpus() : options.workers, options.blocking_threads,
                   options.seed}),
-      watchdog(dispatcher.normal(), options.stall_warning,
-               [this](const Watchdog::Stall& stall) {
-                 const std::string message = stall.message == nullptr
-                                                 ? std::string("a control message")
-                                                 : stall.message->name;
-                 publish([&] {
-                   return ActorWarning{stall.actor.path(), clock.wall(),
-                                       "stalled: at " + message + " for " +
-                                           std::to_string(stall.age.count()) + " ms"};
-                 });
-               }),
+      watchdog(
+          dispatcher.normal(), options.stall_warning,
+          [this](const Watchdog::Stall& stall) {
+            const std::string message =
+                stall.message == nullptr ? std::string("a control message") : stall.message->name;
+            publish([&] {
+              return ActorWarning{
+                  PidAccess::make(stall.cell, stall.generation).path(), clock.wall(),
+                  "stalled: at " + message + " for " + std::to_string(stall.age.count()) + " ms"};
+            });
+          }),
       timers(clock),
-      scheduler(clock, timers, ports.directory),
       passivator(*this),
       evictor(*this),
       // Callbacks of subscribers may block.
@@ -101,8 +90,7 @@ System::System(std::string system_name, SystemOptions system_options, ClusterPor
         else
           dispatcher.submit(ThreadPool::blocking, std::move(call));
       }),
-      dead_letters(options.dead_letters_kept),
-      topics(*this) {
+      dead_letters(options.dead_letters_kept) {
   for (const auto& extension : options.extensions) extensions[extension->id()] = extension;
 }
 
@@ -110,17 +98,12 @@ System::~System() {
   if (running()) static_cast<void>(stop());
   dispatcher.stop(std::chrono::steady_clock::time_point::max());
   // Actors that have never stopped: those whose handlers did not return, and their parents.
-  const auto discard = [](Cell& cell) {
-    close_control(cell);
-    std::int64_t count;
-    drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));
-    delete_object(cell);
-    delete cell.extension.exchange(nullptr);
+  names.scan(0, SIZE_MAX, [](Cell& cell) {
+    discard_unstopped(cell);
     return true;
-  };
-  names.scan(0, SIZE_MAX, discard);
-  for (const Pid& forwarder : forwarders.running()) discard(*PidAccess::cell(forwarder));
-  if (root != nullptr && root->has(kRunning)) discard(*root);
+  });
+  hooks.notify(&Feature::on_destroy);
+  if (root != nullptr && root->has(kRunning)) discard_unstopped(*root);
 }
 
 std::string System::address_prefix() const {
@@ -224,6 +207,12 @@ Cell& make_guardian(System& system, Cell* parent, std::string_view name,
 
 }  // namespace
 
+Cell& System::add_system_actor(std::string_view actor_name, std::unique_ptr<Actor> object,
+                               const Behaviour& behaviour) {
+  return make_guardian(*this, system_guardian, actor_name, std::move(object), behaviour,
+                       Directive::resume, dispatcher.seeded() ? std::uint32_t{kDirectTell} : 0);
+}
+
 Status System::start() {
   State expected = State::created;
   if (!state.compare_exchange_strong(expected, State::starting)) {
@@ -253,13 +242,8 @@ Status System::start() {
                                std::make_unique<Guardian>(), nothing, Directive::escalate);
   dead_letter_actor = &make_guardian(*this, system_guardian, names::kDeadletter,
                                      std::make_unique<Guardian>(), nothing, Directive::resume);
-  // Published messages must not delay supervision, so this actor runs on the normal workers.
-  const std::uint32_t normal_pool = dispatcher.seeded() ? std::uint32_t{kDirectTell} : 0;
-  topic_actor =
-      &make_guardian(*this, system_guardian, names::kTopicActor, std::make_unique<TopicActor>(),
-                     behaviour_of<TopicActor>(), Directive::resume, normal_pool);
   state_client = make_state_client(*this);
-  scheduler.start();
+  hooks.notify(&Feature::on_start);
   passivator.start();
   state.store(State::running, std::memory_order_release);
   evictor.start();
@@ -276,7 +260,7 @@ Status System::stop() {
   Shutdown shutdown(*this);
   evictor.stop();
   passivator.stop();
-  scheduler.stop();
+  hooks.notify(&Feature::on_stopping);
   // Hooks may use four fifths of the time, so that some is left for the actors and the last hooks.
   shutdown.run(ShutdownPhase::before_unbind, ShutdownPhase::before_actors_stop,
                time_after(begin, timeout / 5 * 4));
@@ -292,17 +276,14 @@ Status System::stop() {
       stopped = unexpected(Error(ErrorCode::request_timeout)
                                .while_doing("stopping the actor system: " + stuck_actors()));
     shutdown.add(std::move(stopped));
-    if (guardian == user) {
-      forwarders.stop(deadline);
-      grains.stop();
-    }
+    if (guardian == user) hooks.notify(&Feature::on_actors_stopped, deadline);
     if (!all_stopped) break;
   }
   shutdown.run(ShutdownPhase::after_actors_stop, ShutdownPhase::after_actors_stop,
                std::max(deadline, time_after(clock.now(), timeout / 10)));
   dispatcher.normal().drain_lanes();
-  callback_asks.close();
   timers.stop();
+  hooks.notify(&Feature::on_stopped);
   if (state_client) state_client->close();
   watchdog.stop();
   // A thread cannot end until its handler or blocking call returns. After the deadline, only the
@@ -318,9 +299,21 @@ Status System::stop() {
   return shutdown.result();
 }
 
+bool System::run_until(const std::function<bool()>& done, Duration limit) {
+  const TimePoint deadline = time_after(clock.now(), limit);
+  for (;;) {
+    timers.fire_due();
+    if (done()) return true;
+    if (dispatcher.run_one()) continue;
+    const TimePoint now = clock.now();
+    if (now >= deadline) return false;
+    clock.sleep_for(std::min(deadline, timers.next()) - now);
+  }
+}
+
 void System::actor_stopped(Cell& cell) {
   passivator.removed(cell);
-  if (!cell.has(kMoved)) scheduler.target_stopped(pid_of(cell));
+  if (!cell.has(kMoved)) hooks.schedules->target_stopped(pid_of(cell));
   KindInfo& info = *cell.kind;
   info.processed.fetch_add(cell.processed.load(std::memory_order_relaxed),
                            std::memory_order_relaxed);

@@ -1,9 +1,6 @@
 #pragma once
 
-#include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/cluster/forwarders.h"
 #include "goakt/actor/event_stream.h"
-#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/cell_store.h"
 #include "goakt/actor/internal/cell/name_table.h"
@@ -13,15 +10,12 @@
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/dispatch/watchdog.h"
 #include "goakt/actor/internal/evictor.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/passivator.h"
 #include "goakt/actor/internal/pause.h"
 #include "goakt/actor/metric.h"
-#include "goakt/actor/remote/callback_asks.h"
-#include "goakt/actor/remote/remote.h"
-#include "goakt/actor/remote/remote_watches.h"
 #include "goakt/actor/system.h"
-#include "goakt/actor/timers/scheduler.h"
-#include "goakt/actor/topics/topics.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
@@ -37,6 +31,10 @@
 #include <utility>
 #include <vector>
 
+namespace goakt {
+struct ClusterPorts;
+}
+
 namespace goakt::state {
 class Client;
 }
@@ -44,13 +42,18 @@ class Client;
 namespace goakt::internal {
 
 class HookExecution;
+struct GrainKind;
 
 // The name and the counters of one kind of actor.
 struct KindInfo {
   std::string name;
   const std::type_info* type = nullptr;  // the class of its actors
   std::atomic<std::int64_t> actors{0};
-  const GrainKind* grain = nullptr;  // for its cells with the flag kGrain
+
+  // For its cells with the flag kGrain. The first is opaque to the core.
+  const GrainKind* grain = nullptr;
+  const GrainOptions* grain_options = nullptr;
+  std::atomic<std::uint64_t> failed_activations{0};
 
   // Sums of the actors that have stopped.
   std::atomic<std::uint64_t> processed{0};
@@ -75,18 +78,23 @@ class System {
   // RemoteAccess.
   static System& of(const ActorSystem& facade) { return *facade.system_; }
 
-  System(std::string name, SystemOptions options, ClusterPorts ports);
+  System(std::string name, SystemOptions options, std::shared_ptr<const ClusterPorts> ports);
   ~System();
 
   Status start();
   Status stop();
+  // Runs a seeded system on the calling thread until `done` returns true. Whenever there is nothing
+  // to do, the clock advances to the next timer. Returns false if `limit` has passed on that clock.
+  bool run_until(const std::function<bool()>& done, Duration limit);
 
   // -- Properties
   ActorSystem* facade = nullptr;
   const std::string name;
   const SystemOptions options;
   const bool is_instrumented = options.metrics || options.tracer != nullptr;
-  const ClusterPorts ports;
+  // For the features. The core only keeps them for as long as its cells and timers exist.
+  const std::shared_ptr<const ClusterPorts> ports_owner;
+  const ClusterPorts& ports = *ports_owner;
   std::atomic<std::int64_t> mailbox_soft_limit;  // initially that of the options
   const std::shared_ptr<Clock> clock_owner;
   Clock& clock;
@@ -106,22 +114,16 @@ class System {
   std::atomic<State> state{State::created};
   const std::int64_t started_coarse_ms;
   Pause pause{clock};
-  CellStore cells;
+  CellStore cells{&delete_remains};
   NameTable names;
   Dispatcher dispatcher;
   Watchdog watchdog;  // observes the dispatcher's normal workers
   Timers timers;
-  Scheduler scheduler;
   Passivator passivator;
   Evictor evictor;
   EventStream events;
   DeadLetters dead_letters;
-  RemoteWatches remote_watches;
-  Forwarders forwarders{*this};
-  Grains grains{*this};
-  CallbackAsks callback_asks;
-  std::shared_ptr<Placer> placer;  // constant after the start
-  Topics topics;
+  Hooks hooks;
   std::shared_ptr<goakt::state::Client>
       state_client;  // null without an engine; constant after the start
   std::atomic<std::uint64_t> spawn_sequence{0};
@@ -137,7 +139,11 @@ class System {
   Cell* no_sender = nullptr;
   Cell* death_watch = nullptr;
   Cell* dead_letter_actor = nullptr;
-  Cell* topic_actor = nullptr;  // the sender of published messages
+
+  // Adds a child to the system guardian, for Feature::on_start. Its failures are ignored. It runs
+  // on the normal workers, so that it cannot delay supervision.
+  Cell& add_system_actor(std::string_view actor_name, std::unique_ptr<Actor> object,
+                         const Behaviour& behaviour);
 
   // The lock that guards the child list of `parent`. Several actors may share one.
   SpinLock& children_lock(const Cell& parent) {
@@ -189,8 +195,8 @@ class System {
 
 // Returns true if the actor's name is unique in the whole cluster, not only on this node.
 inline bool has_cluster_name(const Cell& cell) {
-  return GOAKT_UNLIKELY(cell.system->ports.directory != nullptr) &&
-         cell.parent == cell.system->user && !cell.has(kSystemActor | kInternal);
+  return GOAKT_UNLIKELY(cell.system->hooks.names != nullptr) && cell.parent == cell.system->user &&
+         !cell.has(kSystemActor | kInternal);
 }
 
 }  // namespace goakt::internal

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/remote/remote.h"
+#include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
@@ -57,12 +58,12 @@ class CallbackAsk final : public RemoteAskHandler {
         started_(origin) {}
 
   void on_started(std::uint64_t origin) override {
-    runtime_.callback_asks.add(started_ = origin_ = origin);
+    remotes_of(runtime_).callback_asks.add(started_ = origin_ = origin);
   }
 
   void on_reply(Result<Message> reply) override {
     const std::unique_ptr<CallbackAsk> self(this);
-    runtime_.callback_asks.remove(origin_);
+    remotes_of(runtime_).callback_asks.remove(origin_);
     end_span(span_, reply ? nullptr : &reply.error());
     // A control thread can end an ask by making it a dead letter.
     if (thread_role != ThreadRole::control) return callback_(std::move(reply));
@@ -98,7 +99,8 @@ void ActorSystem::ask_with_callback(const AskTarget& to, Message message,
   if (timeout.count() <= 0) return callback(fail(ErrorCode::invalid_timeout));
   if (system_->state < internal::System::State::running)
     return callback(fail(ErrorCode::actor_system_not_started));
-  if (system_->callback_asks.is_closed()) return callback(fail(ErrorCode::system_shutting_down));
+  if (remotes_of(*system_).callback_asks.is_closed())
+    return callback(fail(ErrorCode::system_shutting_down));
   Result<Pid> actor = std::holds_alternative<Pid>(to) ? std::get<Pid>(to) : Pid();
   if (const auto* name = std::get_if<std::string_view>(&to))
     actor = internal::receiver_by_name(*this, *name);
@@ -115,7 +117,7 @@ void ActorSystem::ask_with_callback(const AskTarget& to, Message message,
   else
     runtime.ask(*actor, std::move(message), {}, limit, ask);
   // The system may have stopped before the ask was open.
-  if (origin != 0 && system_->callback_asks.is_closed())
+  if (origin != 0 && remotes_of(*system_).callback_asks.is_closed())
     internal::complete_with_error(origin, Error(ErrorCode::system_shutting_down));
 }
 

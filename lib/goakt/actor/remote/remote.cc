@@ -1,6 +1,5 @@
 #include "goakt/actor/remote/remote.h"
 
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/internal/cell/name_table.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -25,81 +24,6 @@ namespace goakt {
 
 using internal::Cell;
 
-namespace internal {
-
-namespace {
-
-// The actor object of a cell with the flag kRemote. The cell has no children, so its
-// System::children_lock guards this object and the end of the cell.
-struct RemoteHandle final : Actor {
-  explicit RemoteHandle(RemoteActor target)
-      : actor(std::make_shared<const RemoteActor>(std::move(target))) {}
-
-  const std::shared_ptr<const RemoteActor> actor;
-  std::size_t watches = 0;
-  bool is_used = false;
-};
-
-// Calls `visit` under the lock, unless the handle is not remote or has been evicted.
-template <class Visit>
-void visit_handle(const Pid& pid, Visit visit) {
-  Cell* const cell = PidAccess::cell(pid);
-  if (cell == nullptr || !cell->has(kRemote)) return;
-  SpinLockGuard lock(cell->system->children_lock(*cell));
-  if (cell->is(PidAccess::generation(pid))) visit(*static_cast<RemoteHandle*>(cell->actor));
-}
-
-}  // namespace
-
-std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid) {
-  std::shared_ptr<const RemoteActor> actor;
-  visit_handle(pid, [&](RemoteHandle& handle) {
-    handle.is_used = true;
-    actor = handle.actor;
-  });
-  return actor;
-}
-
-Status deliver_to_remote(const Pid& pid, Envelope* message) {
-  const auto remote = remote_actor(pid);
-  if (GOAKT_UNLIKELY(!remote)) {
-    delete_envelope(message);
-    return fail(ErrorCode::dead);
-  }
-  // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
-  __builtin_prefetch(remote->address.text().data());
-  return remote->route->deliver(remote->address, message);
-}
-
-void mark_used(const Pid& pid) {
-  visit_handle(pid, [](RemoteHandle& handle) { handle.is_used = true; });
-}
-
-void count_watch(const Pid& pid) {
-  visit_handle(pid, [](RemoteHandle& handle) { ++handle.watches; });
-}
-
-void uncount_watch(const Pid& pid) {
-  visit_handle(pid, [](RemoteHandle& handle) {
-    --handle.watches;
-    handle.is_used = true;  // Terminated is about to be sent or handled
-  });
-}
-
-bool release_if_unused(const Pid& pid) {
-  std::unique_ptr<Actor> released;  // destroyed without the lock
-  visit_handle(pid, [&](RemoteHandle& handle) {
-    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.actor.use_count() > 1)
-      return;
-    Cell& cell = *PidAccess::cell(pid);
-    released.reset(std::exchange(cell.actor, nullptr));
-    cell.system->cells.release(cell);
-  });
-  return released != nullptr;
-}
-
-}  // namespace internal
-
 RemoteAccess::RemoteAccess(ActorSystem& system)
     : facade_(system), system_(internal::System::of(system)) {}
 
@@ -120,7 +44,7 @@ Pid RemoteAccess::system_guardian() const {
 }
 
 void RemoteAccess::set_placer(std::shared_ptr<Placer> placer) const {
-  system_.placer = std::move(placer);
+  remotes_of(system_).placer = std::move(placer);
 }
 
 const SystemOptions& RemoteAccess::options() const {
@@ -155,10 +79,6 @@ Pid RemoteAccess::find_starting(std::string_view name) const {
   return internal::is_starting(actor) ? actor : Pid();
 }
 
-Pid RemoteAccess::find_moved(std::string_view name) const {
-  return system_.forwarders.find(name);
-}
-
 Result<bool> RemoteAccess::has_actor(std::string_view name) const {
   // In the order in which an actor passes these states.
   if (find_starting(name)) return fail(ErrorCode::relocation_in_progress);
@@ -171,14 +91,7 @@ Result<Pid> RemoteAccess::make_pid(Address address, std::shared_ptr<RemoteRoute>
   const std::string_view name = address.name();
   if (name.empty() || name.size() > names::kMaxLength)
     return fail(ErrorCode::invalid_argument, "no actor can be called " + address.text());
-  Cell& cell = system_.cells.allocate(name);
-  cell.system = &system_;
-  cell.actor = new internal::RemoteHandle({std::move(address), std::move(route)});
-  // A remote actor has no turns: its control queue drops all tasks.
-  cell.control.store(nullptr, std::memory_order_relaxed);
-  internal::close_control(cell);
-  cell.flags.store(internal::kRunning | internal::kRemote, std::memory_order_release);
-  return internal::pid_of(cell);
+  return internal::make_remote_handle(system_, {std::move(address), std::move(route)});
 }
 
 std::shared_ptr<const RemoteActor> RemoteAccess::pin(const Pid& pid) {
@@ -204,7 +117,7 @@ void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
 void RemoteAccess::tell(const GrainId& to, Message message, const Pid& from) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
-  static_cast<void>(system_.grains.send(to, std::move(message)));
+  static_cast<void>(system_.hooks.grains->send(to, std::move(message)));
 }
 
 void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
@@ -223,7 +136,7 @@ void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoin
 
 void RemoteAccess::ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
                        RemoteAskHandler& handler) const {
-  open_ask(from, limit, handler, [&, &grains = system_.grains](std::uint64_t origin) {
+  open_ask(from, limit, handler, [&, &grains = *system_.hooks.grains](std::uint64_t origin) {
     message.get()->origin = origin;
     const internal::NonBlockingScope non_blocking;
     static_cast<void>(grains.send(to, std::move(message)));  // An error is the reply.
@@ -291,20 +204,6 @@ void RemoteAccess::reject(std::string to, Message message, const Error& error) c
   internal::dead_letter(system_, std::move(to), message.release(), error.message());
 }
 
-void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration timeout,
-                           std::function<void(Status)> done) const {
-  if (const auto remote = internal::remote_actor(actor))
-    return remote->route->command(remote->address, command, timeout, std::move(done));
-  if (command == RemoteCommand::flush)
-    return internal::flush_local(actor, timeout, std::move(done));
-  run_in(ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
-    Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
-                     : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
-                                                         : actor.reinstate();
-    if (done) done(std::move(outcome));
-  });
-}
-
 std::vector<Pid> RemoteAccess::top_level_actors() const {
   std::vector<Pid> actors;
   system_.names.scan(0, SIZE_MAX, [&](Cell& cell) {
@@ -353,31 +252,12 @@ void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view 
   internal::dead_letter(system_, sender.empty() ? no_sender : sender, receiver, type, reason);
 }
 
-std::size_t RemoteAccess::subscribers(std::string_view topic) const {
-  return system_.topics.subscribers(topic);
-}
-
-bool RemoteAccess::is_first_publication(std::initializer_list<std::string_view> identity) const {
-  return system_.topics.is_first(identity);
-}
-
-Status RemoteAccess::deliver_published(std::string_view topic, Message message) const {
-  GOAKT_CHECK(internal::check_publishable(message));
-  system_.topics.deliver(topic, std::move(message));
-  return {};
-}
-
 void RemoteAccess::watch(const Pid& actor, const Pid& watcher) const {
   internal::send_watch(actor, watcher);
 }
 
-void RemoteAccess::node_left(const std::string& node) const {
-  if (const auto& directory = system_.ports.directory) directory->forget_node(node);
-  system_.remote_watches.end(node, system_.clock.wall());
-}
-
 std::size_t RemoteAccess::remote_watchers() const {
-  return system_.remote_watches.remote_watchers();
+  return remotes_of(system_).watches.remote_watchers();
 }
 
 void RemoteAccess::unwatch(const Pid& actor, const Pid& watcher) const {

@@ -1,10 +1,9 @@
 #include "goakt/actor/remote/remote_watches.h"
 
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
-#include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/watch.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/limits.h"
@@ -32,35 +31,6 @@ bool is_silence(const Error& error) {
   return error.is(ErrorCode::unreachable) || error.is(ErrorCode::request_timeout);
 }
 
-// Answers a watch of an actor that does not exist.
-void notify_missing(const Pid& actor, const Pid& watcher) {
-  const System& system = *PidAccess::cell(watcher)->system;
-  if (system.options.notify_watch_of_dead)
-    notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
-}
-
-// A control task that registers a watcher. If the target has stopped, the task is destroyed without
-// running; its destructor then notifies the watcher.
-class WatchRequest {
- public:
-  WatchRequest(const Pid& watcher, const Pid& target) : watcher_(watcher), target_(target) {}
-
-  WatchRequest(WatchRequest&& other) noexcept
-      : watcher_(std::exchange(other.watcher_, Pid())), target_(other.target_) {}
-
-  WatchRequest& operator=(WatchRequest&&) = delete;
-
-  ~WatchRequest() {
-    if (watcher_) notify_missing(target_, watcher_);
-  }
-
-  void operator()(Cell& target) { add_watcher(target, std::exchange(watcher_, Pid())); }
-
- private:
-  Pid watcher_;
-  Pid target_;
-};
-
 // Nothing would report the end of the actor, so it counts as ended, as when its node has failed.
 void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
   if (error.is(ErrorCode::actor_not_found)) return notify_missing(actor, watcher);
@@ -74,11 +44,13 @@ void on_watch_failed(const Pid& actor, const Pid& watcher, const Error& error) {
 
 void RemoteWatches::add(const Pid& watcher) {
   MutexLock lock(mutex_);
-  watchers_.insert(watcher);
+  if (watch_counts_[watcher]++ == 0) watchers_.insert(watcher);
 }
 
 void RemoteWatches::remove(const Pid& watcher) {
   MutexLock lock(mutex_);
+  if (--watch_counts_.at(watcher) != 0) return;
+  watch_counts_.erase(watcher);
   watchers_.erase(watcher);
 }
 
@@ -139,8 +111,7 @@ void RemoteWatches::drop_watchers_of(const std::string& node) const {
       CellExtension* x = extension_or_null(cell);
       if (x == nullptr) return;
       for (const Pid& watcher : x->watchers.list())
-        if (remote_node_of(watcher) == node && x->watchers.erase(watcher))
-          release_watcher(cell, watcher);
+        if (remote_node_of(watcher) == node) remove_watcher(cell, watcher);
     });
   }
 }
@@ -171,7 +142,7 @@ void RemoteWatches::probe_nodes(System& system) {
   system.timers.after(kWatcherProbeInterval, [this, &system] { probe_nodes(system); });
   for (const auto& receiver : receivers) {
     const std::string node(receiver->address.host_port());
-    if (const auto& directory = system.ports.directory; directory && directory->is_member(node)) {
+    if (is_member_(node)) {
       on_probed(node, true);
       continue;
     }
@@ -200,18 +171,9 @@ std::string remote_node_of(const Pid& actor) {
   return remote ? std::string(remote->address.host_port()) : std::string();
 }
 
-void release_watcher(Cell& cell, const Pid& watcher) {
-  if (!watcher.is_local())
-    cell.system->remote_watches.remove_remote_watcher(pid_of(cell), remote_node_of(watcher));
-  uncount_watch(watcher);
-}
-
 void send_watch(const Pid& actor, const Pid& watcher) {
   const auto remote = remote_actor(actor);
-  if (!remote) {
-    post(actor, WatchRequest(watcher, actor));
-    return;
-  }
+  if (!remote) return post_watch(actor, watcher);
   remote->route->watch(remote->address, watcher, [actor, watcher](const Status& watched) {
     if (!watched) on_watch_failed(actor, watcher, watched.error());
   });
@@ -220,17 +182,7 @@ void send_watch(const Pid& actor, const Pid& watcher) {
 void send_unwatch(const Pid& actor, const Pid& watcher) {
   if (const auto remote = remote_actor(actor))
     return remote->route->unwatch(remote->address, watcher);
-  post(actor, [watcher](Cell& cell) {
-    CellExtension* x = extension_or_null(cell);
-    if (x != nullptr && x->watchers.erase(watcher)) release_watcher(cell, watcher);
-  });
-}
-
-bool end_watch(Cell& cell, const Pid& ended) {
-  CellExtension* x = extension_or_null(cell);
-  const bool was_watched = x != nullptr && x->watched.erase(ended);
-  if (was_watched) uncount_watch(ended);
-  return was_watched || remote_actor(ended) == nullptr;
+  post_unwatch(actor, watcher);
 }
 
 }  // namespace goakt::internal

@@ -6,9 +6,12 @@
 #include "goakt/base/mutex.h"
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_map>
+#include <utility>
 
 namespace goakt {
 struct RemoteActor;
@@ -16,7 +19,6 @@ struct RemoteActor;
 
 namespace goakt::internal {
 
-struct Cell;
 class System;
 
 // The actors of this node that watch actors of other nodes, and those that are watched from other
@@ -28,8 +30,13 @@ class RemoteWatches {
   static constexpr std::size_t kMaxRemoteWatchers = 1'000'000;
   static constexpr std::size_t kMaxWatchersPerNode = 250'000;
 
+  // Returns true if the node, HOST:PORT, is a member of the cluster now.
+  using IsMember = std::function<bool(std::string_view node)>;
+
+  explicit RemoteWatches(IsMember is_member) : is_member_(std::move(is_member)) {}
+
+  // Count a watch that an actor of this node has on a remote one.
   void add(const Pid& watcher);
-  // Call it when the watcher has ended.
   void remove(const Pid& watcher);
 
   // Notifies all watchers of actors at that node, HOST:PORT, that these have ended.
@@ -58,8 +65,10 @@ class RemoteWatches {
   // Ends the watches that the actors of that node have begun here, without a notification.
   void drop_watchers_of(const std::string& node) const;
 
+  const IsMember is_member_;
   mutable Mutex mutex_;
-  PidSet watchers_ GOAKT_GUARDED_BY(mutex_);
+  PidSet watchers_ GOAKT_GUARDED_BY(mutex_);  // the keys of watch_counts_, in a repeatable order
+  std::unordered_map<Pid, std::size_t> watch_counts_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<std::string, NodeWatchers> by_node_ GOAKT_GUARDED_BY(mutex_);
   std::size_t remote_watchers_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool is_probe_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
@@ -72,12 +81,5 @@ std::string remote_node_of(const Pid& actor);
 // watcher gets Terminated.
 void send_watch(const Pid& actor, const Pid& watcher);
 void send_unwatch(const Pid& actor, const Pid& watcher);
-
-// Call it when `watcher` has been removed from the watchers of `cell`.
-void release_watcher(Cell& cell, const Pid& watcher);
-
-// Ends the watch of `cell` for an actor whose end was reported. Returns false if the actor belongs
-// to another node and is not watched (any longer), so that the report must be ignored.
-bool end_watch(Cell& cell, const Pid& ended);
 
 }  // namespace goakt::internal

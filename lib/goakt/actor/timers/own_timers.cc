@@ -4,11 +4,30 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/base/checked_time.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 namespace goakt::internal {
+
+namespace {
+
+// Returns null if the actor has never set a timer.
+OwnTimers* timers_or_null(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x == nullptr ? nullptr : static_cast<OwnTimers*>(x->timers.get());
+}
+
+OwnTimers& timers_of(Cell& cell) {
+  CellExtension& x = extension_of(cell);
+  if (!x.timers) x.timers = std::make_unique<OwnTimers>();
+  return *timers_or_null(cell);
+}
+
+}  // namespace
 
 void OwnTimers::set(Cell& cell, OwnTimer timer) {
   cancel(cell, timer.reference);
@@ -34,8 +53,7 @@ void OwnTimers::arm(Cell& cell, std::uint64_t id, OwnTimer& timer) {
   const TimePoint due = timer.times ? timer.times->next_check(cell.system->clock) : timer.due;
   timer.pending = cell.system->timers.at(due, [pid = pid_of(cell), id] {
     post(pid, [id](Cell& c) {
-      CellExtension* x = extension_or_null(c);
-      if (x != nullptr && x->timers) x->timers->fire(c, id);
+      if (OwnTimers* const timers = timers_or_null(c)) timers->fire(c, id);
     });
   });
 }
@@ -85,3 +103,44 @@ Message OwnTimers::take(Cell& cell, TimerFired& fired) {
 }
 
 }  // namespace goakt::internal
+
+namespace goakt {
+
+void ReceiveContext::set_timer(std::string_view reference, Message message,
+                               std::chrono::nanoseconds time, bool is_repeated) {
+  if (!message) return err(Error(ErrorCode::invalid_message));
+  if (is_repeated) {
+    if (time.count() <= 0) return err(Error(ErrorCode::invalid_timer_interval));
+    if (auto copy = message.copy(); !copy) return err(std::move(copy).error());
+  }
+  internal::Cell& cell = *internal::PidAccess::cell(self_);
+  internal::OwnTimer timer;
+  timer.reference = reference;
+  timer.message = std::move(message);
+  timer.due = time_after(cell.system->clock.now(), std::max(time, Duration::zero()));
+  if (is_repeated) timer.interval = time;
+  internal::timers_of(cell).set(cell, std::move(timer));
+}
+
+Status ReceiveContext::set_cron(std::string_view reference, Message message,
+                                std::string_view expression, Zone zone) {
+  GOAKT_TRY(CronExpression parsed, CronExpression::parse(expression));
+  if (!message) return goakt::fail(ErrorCode::invalid_message);
+  if (auto copy = message.copy(); !copy) return unexpected(std::move(copy).error());
+  internal::Cell& cell = *internal::PidAccess::cell(self_);
+  internal::OwnTimer timer;
+  GOAKT_TRY(timer.times,
+            internal::CronSchedule::start(std::move(parsed), zone, cell.system->clock));
+  timer.reference = reference;
+  timer.message = std::move(message);
+  internal::timers_of(cell).set(cell, std::move(timer));
+  return {};
+}
+
+void ReceiveContext::cancel_schedule(std::string_view reference) {
+  internal::Cell& cell = *internal::PidAccess::cell(self_);
+  if (internal::OwnTimers* const timers = internal::timers_or_null(cell))
+    timers->cancel(cell, reference);
+}
+
+}  // namespace goakt

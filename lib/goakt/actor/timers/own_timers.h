@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
 #include "goakt/message/envelope.h"
@@ -17,13 +18,6 @@
 // functions are for the thread that runs the actor's turn.
 namespace goakt::internal {
 
-// What the mailbox contains for a timer that has fired. The actor handles `message` in its turn,
-// unless the timer has been cancelled or replaced by then.
-struct TimerFired {
-  std::uint64_t timer;
-  Message message;
-};
-
 struct OwnTimer {
   std::string reference;
   Message message;
@@ -35,7 +29,7 @@ struct OwnTimer {
   bool is_repeated() const { return interval.count() != 0 || times; }
 };
 
-class OwnTimers {
+class OwnTimers final : public TimerHooks {
  public:
   OwnTimers() = default;
   OwnTimers(const OwnTimers&) = delete;
@@ -44,17 +38,13 @@ class OwnTimers {
   // Sets a timer. It replaces the one with the same reference.
   void set(Cell& cell, OwnTimer timer);
   void cancel(Cell& cell, std::string_view reference);
-  void cancel_all(Cell& cell);
+  void cancel_all(Cell& cell) override;
 
-  bool empty() const { return by_id_.empty(); }
+  bool empty() const override { return by_id_.empty(); }
 
-  // If the actor has handled nothing but timers lately, returns the time of the first of them, as
-  // System::now_ms.
-  std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const;
-
-  // Returns the message of a timer whose turn has come, and sets the next time of a repeated one.
-  // Returns an empty message if the timer has been cancelled or replaced.
-  Message take(Cell& cell, TimerFired& fired);
+  std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const override;
+  // Also sets the next time of a repeated timer.
+  Message take(Cell& cell, TimerFired& fired) override;
 
  private:
   void arm(Cell& cell, std::uint64_t id, OwnTimer& timer);

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/system.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>
@@ -25,12 +26,12 @@ bool is_alive(const Pid& pid) {
 
 }  // namespace
 
-void Scheduler::start() {
+void Scheduler::on_start() {
   MutexLock lock(mutex_);
   running_ = true;
 }
 
-void Scheduler::stop() {
+void Scheduler::on_stopping() {
   MutexLock lock(mutex_);
   running_ = false;
   for (const auto& [reference, job] : by_reference_) {
@@ -265,4 +266,50 @@ void Scheduler::forget_target(const Pid& target) {
     for (const JobPtr& job : jobs.mapped()) erase(job);
 }
 
+Scheduler& scheduler_of(const System& system) {
+  return static_cast<Scheduler&>(*system.hooks.schedules);
+}
+
 }  // namespace goakt::internal
+
+namespace goakt {
+
+Result<std::string> ActorSystem::schedule_once(const Pid& to, Message message,
+                                               std::chrono::nanoseconds delay,
+                                               ScheduleOptions options) {
+  return scheduler_of(*system_).once(to, std::move(message), delay, std::move(options));
+}
+
+Result<std::string> ActorSystem::schedule(const Pid& to, Message message,
+                                          std::chrono::nanoseconds interval,
+                                          ScheduleOptions options) {
+  return scheduler_of(*system_).every(to, std::move(message), interval, std::move(options));
+}
+
+Result<std::string> ActorSystem::schedule_cron(const Pid& to, Message message,
+                                               std::string_view expression,
+                                               ScheduleOptions options) {
+  return scheduler_of(*system_).cron(to, std::move(message), expression, std::move(options));
+}
+
+Status ActorSystem::cancel_schedule(std::string_view reference) {
+  return scheduler_of(*system_).cancel(reference);
+}
+
+Status ActorSystem::pause_schedule(std::string_view reference) {
+  return scheduler_of(*system_).pause(reference);
+}
+
+Status ActorSystem::resume_schedule(std::string_view reference) {
+  return scheduler_of(*system_).resume(reference);
+}
+
+Result<ScheduleInfo> ActorSystem::find_schedule(std::string_view reference) const {
+  return scheduler_of(*system_).info(reference);
+}
+
+std::vector<ScheduleInfo> ActorSystem::list_schedules() const {
+  return scheduler_of(*system_).list();
+}
+
+}  // namespace goakt

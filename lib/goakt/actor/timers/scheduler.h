@@ -2,6 +2,7 @@
 
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/scheduler.h"
 #include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
@@ -28,17 +29,19 @@ struct RemoteActor;
 
 namespace goakt::internal {
 
+class System;
+
 // Sends messages later: once, at an interval, or at the times of a cron expression. Each schedule
 // has one timer and ends with its target. Thread-safe.
-class Scheduler {
+class Scheduler final : public ScheduleHooks {
  public:
   // `directory` is null without a cluster.
   Scheduler(Clock& clock, Timers& timers, std::shared_ptr<Directory> directory)
       : clock_(clock), timers_(timers), directory_(std::move(directory)) {}
 
-  void start();
+  void on_start() override;
   // Removes all schedules.
-  void stop();
+  void on_stopping() override;
 
   // Return the reference of the new schedule. Errors: scheduler_not_started, undefined_actor, dead,
   // remoting_disabled, schedule_already_exists, schedule_reference_empty; invalid_message if a
@@ -58,11 +61,6 @@ class Scheduler {
   // Error: schedule_reference_not_found.
   Result<ScheduleInfo> info(std::string_view reference) const;
   std::vector<ScheduleInfo> list() const;
-
-  // Call when an actor has stopped. Costs one load if there are no schedules.
-  void target_stopped(const Pid& target) {
-    if (count_.load(std::memory_order_seq_cst) != 0) forget_target(target);
-  }
 
  private:
   using Kind = ScheduleInfo::Kind;
@@ -102,16 +100,17 @@ class Scheduler {
   static void send(const Job& job, Message message);
   // Sets the next time of a schedule. Returns false if there is none.
   bool advance(Job& job) GOAKT_REQUIRES(mutex_);
-  void forget_target(const Pid& target);
+  void forget_target(const Pid& target) override;
 
   Clock& clock_;
   Timers& timers_;
   const std::shared_ptr<Directory> directory_;
-  std::atomic<std::size_t> count_{0};
   mutable Mutex mutex_;  // also guards all jobs
   bool running_ GOAKT_GUARDED_BY(mutex_) = false;
   std::map<std::string, JobPtr, std::less<>> by_reference_ GOAKT_GUARDED_BY(mutex_);
   std::unordered_map<Pid, std::unordered_set<JobPtr>> by_target_ GOAKT_GUARDED_BY(mutex_);
 };
+
+Scheduler& scheduler_of(const System& system);
 
 }  // namespace goakt::internal

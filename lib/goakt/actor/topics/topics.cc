@@ -1,14 +1,19 @@
 #include "goakt/actor/topics/topics.h"
 
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/system.h"
 #include "goakt/actor/topics/topic_relay.h"
 #include "goakt/base/names.h"
 
 #include <functional>
+#include <memory>
 #include <utility>
 
 namespace goakt::internal {
@@ -24,7 +29,32 @@ bool is_subscriber_ready(const Pid& pid) {
   return cell.is(PidAccess::generation(pid)) && !cell.has(kStarting | kStopping);
 }
 
+// Gets the messages that are published on other nodes. Those of this node do not pass it.
+struct TopicActor final : Actor {
+  void receive(ReceiveContext& ctx) override {
+    if (TopicRelay* const relay = System::of(ctx.system()).ports.topic_relay.get())
+      relay->receive(ctx);
+    else
+      ctx.unhandled();
+  }
+};
+
 }  // namespace
+
+// The topics of one actor, in CellExtension::subscriptions.
+struct Topics::Subscriptions final : Attachment {
+  std::vector<std::string> names;
+
+  void on_detach(Cell& cell) override {
+    Topics& topics = topics_of(*cell.system);
+    MutexLock lock(topics.mutex_);
+    for (const std::string& name : names) topics.remove(pid_of(cell), name);
+  }
+};
+
+Topics& topics_of(const System& system) {
+  return static_cast<Topics&>(*system.hooks.topics);
+}
 
 Status check_publishable(const Message& message) {
   if (!message) return fail(ErrorCode::invalid_message);
@@ -36,6 +66,11 @@ Status check_publishable(const Message& message) {
 Topics::Topics(System& system)
     : system_(system), recent_(system.options.message_retention, kMaxRecentMessages) {}
 
+void Topics::on_start() {
+  actor_ = &system_.add_system_actor(names::kTopicActor, std::make_unique<TopicActor>(),
+                                     behaviour_of<TopicActor>());
+}
+
 void Topics::subscribe(Cell& cell, std::string_view topic) {
   {
     MutexLock lock(mutex_);
@@ -43,22 +78,17 @@ void Topics::subscribe(Cell& cell, std::string_view topic) {
     if (found == subscribers_.end()) found = subscribers_.emplace(topic, PidSet()).first;
     if (!found->second.insert(pid_of(cell))) return;
   }
-  extension_of(cell).topics.emplace_back(topic);
+  std::shared_ptr<Attachment>& own = extension_of(cell).subscriptions;
+  if (!own) own = std::make_shared<Subscriptions>();
+  static_cast<Subscriptions&>(*own).names.emplace_back(topic);
 }
 
 void Topics::unsubscribe(Cell& cell, std::string_view topic) {
   CellExtension* const x = extension_or_null(cell);
-  if (x == nullptr || std::erase(x->topics, topic) == 0) return;
+  if (x == nullptr || !x->subscriptions) return;
+  if (std::erase(static_cast<Subscriptions&>(*x->subscriptions).names, topic) == 0) return;
   MutexLock lock(mutex_);
   remove(pid_of(cell), topic);
-}
-
-void Topics::forget(const Cell& cell) {
-  CellExtension* const x = extension_or_null(cell);
-  if (x == nullptr || x->topics.empty()) return;
-  const Pid pid = PidAccess::make(const_cast<Cell*>(&cell), cell.generation);
-  MutexLock lock(mutex_);
-  for (const std::string& topic : std::exchange(x->topics, {})) remove(pid, topic);
 }
 
 void Topics::remove(const Pid& subscriber, std::string_view topic) {
@@ -90,8 +120,7 @@ void Topics::publish_now(const Pid& publisher, std::string_view topic, Message m
   // another node, which has failed before it could send it to all others.
   const bool is_repeated = !options.id.empty() && !is_first({identity, topic, options.id});
   if (TopicRelay* const relay = system_.ports.topic_relay.get())
-    relay->publish({topic, options.id, identity, message, is_repeated},
-                   pid_of(*system_.topic_actor));
+    relay->publish({topic, options.id, identity, message, is_repeated}, pid_of(*actor_));
   if (!is_repeated) deliver(topic, std::move(message));
 }
 
@@ -104,7 +133,7 @@ void Topics::deliver(std::string_view topic, Message message) {
     receivers = found->second.list();
   }
   std::erase_if(receivers, [](const Pid& pid) { return !is_subscriber_ready(pid); });
-  const std::uint64_t origin = origin_of_actor(pid_of(*system_.topic_actor));
+  const std::uint64_t origin = origin_of_actor(pid_of(*actor_));
   // One subscriber with a full mailbox must not hold up the others.
   const NonBlockingScope non_blocking;
   for (std::size_t i = 0; i < receivers.size(); ++i) {
@@ -138,3 +167,64 @@ std::vector<TopicInfo> Topics::list() const {
 }
 
 }  // namespace goakt::internal
+
+namespace goakt {
+
+void Context::subscribe(std::string_view topic) const {
+  internal::Cell& cell = *internal::PidAccess::cell(self_);
+  topics_of(*cell.system).subscribe(cell, topic);
+}
+
+void ReceiveContext::unsubscribe(std::string_view topic) {
+  internal::Cell& cell = *internal::PidAccess::cell(self_);
+  topics_of(*cell.system).unsubscribe(cell, topic);
+}
+
+void ReceiveContext::publish_message(std::string_view topic, Message message,
+                                     const PublishOptions& options) {
+  internal::System& runtime = *internal::PidAccess::cell(self_)->system;
+  const std::string type(message ? message.type_name() : goakt::message_type<NoMessage>().name);
+  if (message) address(*message.get());
+  const Status published = topics_of(runtime).publish(self_, topic, std::move(message), options);
+  if (!published)
+    internal::dead_letter(runtime, self_.path(), path_of(topics_of(runtime).actor()), type,
+                          published.error().message());
+}
+
+Status ActorSystem::publish_message(std::string_view topic, Message message,
+                                    const PublishOptions& options) {
+  if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
+  return topics_of(*system_).publish(no_sender(), topic, std::move(message), options);
+}
+
+std::vector<TopicInfo> ActorSystem::topics() const {
+  return topics_of(*system_).list();
+}
+
+Result<TopicStats> ActorSystem::topic_stats(std::string_view topic,
+                                            std::chrono::nanoseconds timeout) const {
+  if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
+  TopicStats stats;
+  if (TopicRelay* const relay = system_->ports.topic_relay.get()) {
+    GOAKT_TRY(stats.nodes, relay->count_nodes(topic, timeout));
+  }
+  stats.subscribers = topics_of(*system_).subscribers(topic);
+  if (stats.subscribers != 0) ++stats.nodes;
+  return stats;
+}
+
+std::size_t RemoteAccess::subscribers(std::string_view topic) const {
+  return topics_of(system_).subscribers(topic);
+}
+
+bool RemoteAccess::is_first_publication(std::initializer_list<std::string_view> identity) const {
+  return topics_of(system_).is_first(identity);
+}
+
+Status RemoteAccess::deliver_published(std::string_view topic, Message message) const {
+  GOAKT_CHECK(internal::check_publishable(message));
+  topics_of(system_).deliver(topic, std::move(message));
+  return {};
+}
+
+}  // namespace goakt

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/pid_set.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/topic.h"
@@ -23,15 +24,18 @@ class System;
 // The subscriptions of a node's actors, and the delivery of published messages to them. A publisher
 // delivers on its own thread, so that its messages stay in order. Thread-safe, except where a
 // method says otherwise.
-class Topics {
+class Topics final : public Feature {
  public:
   explicit Topics(System& system);
+
+  void on_start() override;
+
+  // The system actor that is the sender of published messages.
+  Cell& actor() const { return *actor_; }
 
   // For the thread that runs the actor's turn or spawns it.
   void subscribe(Cell& cell, std::string_view topic);
   void unsubscribe(Cell& cell, std::string_view topic);
-  // Ends all subscriptions of an actor that has stopped or could not start.
-  void forget(const Cell& cell);
 
   // Sends a message to the subscribers on this and all other nodes. Errors: those of
   // ActorSystem::publish.
@@ -47,15 +51,20 @@ class Topics {
   std::vector<TopicInfo> list() const;
 
  private:
+  struct Subscriptions;
+
   void publish_now(const Pid& publisher, std::string_view topic, Message message,
                    const PublishOptions& options);
   void remove(const Pid& subscriber, std::string_view topic) GOAKT_REQUIRES(mutex_);
 
   System& system_;
+  Cell* actor_ = nullptr;  // set by on_start()
   mutable Mutex mutex_;
   std::map<std::string, PidSet, std::less<>> subscribers_ GOAKT_GUARDED_BY(mutex_);
   RecentKeys recent_ GOAKT_GUARDED_BY(mutex_);
 };
+
+Topics& topics_of(const System& system);
 
 // Error: invalid_message if the message is empty or cannot be copied.
 Status check_publishable(const Message& message);

@@ -1,6 +1,7 @@
 #include "goakt/maintenance/internal/waiting_tells.h"
 
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/members/io/membership.h"

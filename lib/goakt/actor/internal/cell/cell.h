@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/inbox.h"
-#include "goakt/actor/pid.h"
 #include "goakt/message/envelope.h"
 
 #include <atomic>
@@ -162,18 +161,10 @@ static_assert(sizeof(Cell) == 192);
 // A turn of a plain actor touches the first two lines and the actor's object.
 static_assert(offsetof(Cell, inbox) == 64 && offsetof(Cell, last_activity_ms) < 128);
 
-inline Pid pid_of(Cell& cell) {
-  return PidAccess::make(&cell, cell.generation.load(std::memory_order_relaxed));
-}
-
 // Returns true if the address of the actor has no parent.
 inline bool is_top_level(const Cell& cell) {
   return !cell.has(kGrain) &&
          (cell.parent == nullptr || cell.parent->has(kSystemActor) || cell.has(kSystemActor));
 }
-
-// Destroys the actor's object and its factory.
-void delete_object(Cell& cell);
-std::string path_of(const Cell& cell);
 
 }  // namespace goakt::internal

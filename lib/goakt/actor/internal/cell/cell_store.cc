@@ -1,8 +1,5 @@
 #include "goakt/actor/internal/cell/cell_store.h"
 
-#include "goakt/actor/actor.h"
-#include "goakt/actor/internal/extension.h"
-
 #include <cstdlib>
 #include <cstring>
 #include <new>
@@ -33,8 +30,7 @@ CellStore::~CellStore() {
   for (const Slab& slab : slabs_) {
     for (Cell* cell = slab.cells; cell != slab.cells + slab.used; ++cell) {
       forget_name(*cell);
-      if (cell->has(kRemote)) delete cell->actor;
-      delete cell->extension.load(std::memory_order_relaxed);
+      clear_(*cell);
       cell->~Cell();
     }
     std::free(slab.cells);
@@ -77,7 +73,7 @@ Cell& CellStore::allocate(std::string_view name) {
   }
   // Stale handles may be used at any time: set the atomics instead of constructing the cell again.
   cell->flags.store(0, std::memory_order_relaxed);
-  delete cell->extension.exchange(nullptr, std::memory_order_acq_rel);
+  if (cell->extension.load(std::memory_order_relaxed) != nullptr) clear_(*cell);
   cell->behaviour = nullptr;
   cell->parent = nullptr;
   cell->kind = nullptr;

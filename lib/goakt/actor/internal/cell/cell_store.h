@@ -17,6 +17,9 @@ class CellStore {
  public:
   static constexpr std::size_t kQuarantine = 16'384;
 
+  // `clear` destroys what a cell that is no longer used still owns.
+  explicit CellStore(void (*clear)(Cell&)) : clear_(clear) {}
+
   ~CellStore();
 
   // Returns an empty cell with a generation that no handle has.
@@ -26,10 +29,9 @@ class CellStore {
   // Calls `read` unless the cell of a running or stopped actor has been reused, which it cannot be
   // during the call. `read` must be short.
   template <class Read>
-  void unless_reused(const Pid& actor, const Read& read) {
+  void unless_reused(const Cell& cell, std::uint32_t generation, const Read& read) {
     SpinLockGuard lock(lock_);
-    const std::uint32_t now = PidAccess::cell(actor)->generation.load(std::memory_order_acquire);
-    if (now - PidAccess::generation(actor) <= 1) read();
+    if (cell.generation.load(std::memory_order_acquire) - generation <= 1) read();
   }
 
  private:
@@ -41,6 +43,7 @@ class CellStore {
 
   void add_slab() GOAKT_REQUIRES(lock_);
 
+  void (*const clear_)(Cell&);
   SpinLock lock_;
   std::vector<Slab> slabs_ GOAKT_GUARDED_BY(lock_);
   // Released cells, linked through Cell::next_free from the oldest to the newest.

@@ -11,7 +11,15 @@ struct Envelope;
 struct MessageType;
 }  // namespace goakt
 
+// The dispatcher decides which thread runs which cell. What a turn does is the business of
+// internal/runner.cc, which defines the functions of this file; they are the dispatcher's only
+// calls into the rest of the runtime. They are not virtual, because every message passes them.
+//
+// Invariant: a cell is in at most one run queue or turn, namely that of the thread that has
+// activated its inbox.
 namespace goakt::internal {
+
+struct Worker;
 
 // What a turn left behind.
 enum class TurnEnd : std::uint8_t {
@@ -19,14 +27,22 @@ enum class TurnEnd : std::uint8_t {
   yielded,  // The turn has used up its budget: schedule the actor again.
 };
 
-// Runs one turn of an active actor on the calling thread, possibly within the turn of another actor
-// (runner.cc).
+// Runs the turns that the worker's pool has for it, until the pool stops.
+void run_turns(Worker& worker);
+// Runs one turn of an active actor on the calling thread, possibly within the turn of another
+// actor.
 TurnEnd run_turn(Cell& cell);
 // Handles the message of an ask, which the calling thread has sent to an idle actor and waits for
 // until `timeout`, and leaves all others to the workers. Takes ownership.
 void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds timeout);
 // Ends a turn: makes the actor idle, or schedules it if something waits.
 void release_turn(Cell& cell);
+
+// Appends a chain of `count` messages, linked from the oldest to the newest, to the mailbox of an
+// actor that the caller has activated. They bypass its inbox.
+void enqueue_received(Cell& cell, Envelope* first, Envelope* last, std::int64_t count);
+// Makes a dead letter of a message for an earlier generation of the cell. Takes ownership.
+void undeliverable(Cell& cell, Envelope* message);
 
 // The turn that a thread is running. Only that thread writes; the watchdog and tools read the
 // atomic members and what they point to, so pointers are stored with release order.

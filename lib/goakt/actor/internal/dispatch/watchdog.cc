@@ -73,7 +73,7 @@ void Watchdog::check(Clock::time_point now) {
     if (now - observed.since < kPeriod / 2) continue;
     pool_.redistribute(i);
     if (limit.count() == 0 || now - observed.since < limit || observed.reported) continue;
-    Stall stall{PidAccess::make(cell, cell->generation.load(std::memory_order_acquire)),
+    Stall stall{cell, cell->generation.load(std::memory_order_acquire),
                 worker.turn.handling.load(std::memory_order_acquire),
                 std::chrono::duration_cast<std::chrono::milliseconds>(now - observed.since)};
     // Skip the report if the turn has ended meanwhile.

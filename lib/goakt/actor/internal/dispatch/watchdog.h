@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/internal/dispatch/worker_pool.h"
-#include "goakt/actor/pid.h"
 #include "goakt/base/mutex.h"
 
 #include <atomic>
@@ -21,7 +20,8 @@ class Watchdog {
  public:
   // A turn that exceeds the limit, and the message that it is handling.
   struct Stall {
-    Pid actor;
+    Cell* cell;
+    std::uint32_t generation;
     const MessageType* message;
     std::chrono::milliseconds age;
   };

@@ -2,7 +2,6 @@
 
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
-#include "goakt/actor/internal/runner.h"
 #include "goakt/base/thread_role.h"
 
 #include <algorithm>
@@ -101,13 +100,7 @@ void WorkerPool::run(Worker& worker) {
   this_thread.worker = &worker;
   ensure_signal_stack();
   worker.busy.store(true, std::memory_order_relaxed);
-  Runner runner(worker.turn);
-  while (!stopping_.load(std::memory_order_relaxed)) {
-    Cell* cell = next(worker);
-    if (cell == nullptr) break;
-    worker.turns.store(worker.turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
-    if (runner.turn(*cell) == TurnEnd::yielded) requeue(worker, *cell);
-  }
+  run_turns(worker);
   this_thread.worker = nullptr;
   worker.ended.store(true, std::memory_order_release);
 }

@@ -94,6 +94,16 @@ class WorkerPool {
       schedule_behind(cell);
   }
 
+  // Waits for the actor whose turn the worker runs next. Returns null when the pool stops. Call on
+  // the worker's thread only.
+  Cell* next_turn(Worker& worker) {
+    Cell* const cell = stopping_.load(std::memory_order_relaxed) ? nullptr : next(worker);
+    if (cell != nullptr)
+      worker.turns.store(worker.turns.load(std::memory_order_relaxed) + 1,
+                         std::memory_order_relaxed);
+    return cell;
+  }
+
   // Queues an actor behind all others of the worker. Call on the worker's thread only.
   void requeue(Worker& worker, Cell& cell);
 

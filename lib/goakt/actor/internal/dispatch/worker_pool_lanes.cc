@@ -1,7 +1,6 @@
 #include "goakt/actor/internal/cell/spin.h"
-#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/dispatch/turn.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
-#include "goakt/actor/internal/runner.h"
 
 #include <algorithm>
 #include <array>
@@ -53,7 +52,7 @@ Cell* deliver_chain(Cell* cell, std::uint64_t generation16, Envelope* oldest, En
   }
   for (std::uint32_t i = 0; i < count; ++i) {
     Envelope* next = oldest->next;
-    undeliverable(*cell, generation16, oldest);
+    undeliverable(*cell, oldest);
     oldest = next;
   }
   return nullptr;

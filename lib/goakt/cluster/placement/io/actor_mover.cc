@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"

@@ -1,0 +1,97 @@
+#include "goakt/actor/cluster/cluster_names.h"
+#include "goakt/actor/cluster/departure.h"
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/extension.h"
+#include "goakt/actor/grains/grains.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/system.h"
+#include "goakt/actor/timers/scheduler.h"
+#include "goakt/actor/topics/topics.h"
+#include "goakt/base/names.h"
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+// Creates an actor system: the core, with the features behind its hooks. Only this file knows all
+// of them.
+
+namespace goakt {
+
+namespace {
+
+Status check_options(const SystemOptions& o) {
+  const auto invalid = [](const char* text) { return fail(ErrorCode::invalid_argument, text); };
+  if (o.throughput_budget == 0) return invalid("throughput budget must be greater than zero");
+  if (o.actor_init_max_retries <= 0)
+    return invalid("actor init max retries must be greater than zero");
+  if (o.state.connections == 0) return invalid("state connections must be greater than zero");
+  if (o.blocking_threads == 0) return invalid("blocking threads must be greater than zero");
+  for (const std::chrono::nanoseconds timeout :
+       {o.actor_init_timeout, o.shutdown_timeout, o.ask_timeout, o.eviction_interval,
+        o.message_retention, o.state.timeout})
+    if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
+  if (o.passivation_timeout.count() < 0 || o.stall_warning.count() < 0)
+    return fail(ErrorCode::invalid_timeout);
+  const MemoryPressure& pressure = o.memory_pressure;
+  if (pressure.percent < 0 || pressure.percent > 100 || pressure.evicted_percent < 0 ||
+      pressure.evicted_percent > 100)
+    return invalid("memory pressure is given in percent");
+  if (pressure.policy > EvictionPolicy::mru) return fail(ErrorCode::invalid_eviction_policy);
+  for (const auto& extension : o.extensions) {
+    if (!extension) return invalid("extension must not be null");
+    GOAKT_CHECK(names::check_id(extension->id()));
+  }
+  for (const auto& hook : o.shutdown_hooks)
+    if (!hook) return invalid("shutdown hook must not be null");
+  return {};
+}
+
+// `system` owns the result.
+internal::Hooks features_of(internal::System& system) {
+  Directory* const directory = system.ports.directory.get();
+  const auto is_member = [directory](std::string_view node) {
+    return directory != nullptr && directory->is_member(node);
+  };
+  internal::Hooks hooks;
+  hooks.remote = std::make_unique<internal::Remotes>(system, is_member);
+  if (directory != nullptr)
+    hooks.names = std::make_unique<internal::ClusterNames>(system, *directory);
+  hooks.moves = std::make_unique<internal::Moves>(system);
+  hooks.grains = std::make_unique<internal::Grains>(system);
+  hooks.schedules =
+      std::make_unique<internal::Scheduler>(system.clock, system.timers, system.ports.directory);
+  hooks.topics = std::make_unique<internal::Topics>(system);
+  return hooks;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ActorSystem>> ActorSystem::create(std::string_view name,
+                                                         SystemOptions options) {
+  return RemoteAccess::create_system(name, std::move(options), {});
+}
+
+Result<std::unique_ptr<ActorSystem>> RemoteAccess::create_system(std::string_view name,
+                                                                 SystemOptions options,
+                                                                 ClusterPorts ports) {
+  GOAKT_CHECK(names::check_system(name));
+  GOAKT_CHECK(names::check_host_port(options.host, options.port));
+  GOAKT_CHECK(check_options(options));
+  // Of several extensions with one id, the last one counts.
+  std::map<std::string, const Extension*> last;
+  for (const auto& extension : options.extensions) last[extension->id()] = extension.get();
+  std::erase_if(options.extensions, [&](const auto& one) { return last[one->id()] != one.get(); });
+  auto system =
+      std::make_unique<internal::System>(std::string(name), std::move(options),
+                                         std::make_shared<const ClusterPorts>(std::move(ports)));
+  system->hooks = features_of(*system);
+  return std::unique_ptr<ActorSystem>(new ActorSystem(std::move(system)));
+}
+
+}  // namespace goakt

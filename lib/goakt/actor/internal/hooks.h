@@ -1,0 +1,223 @@
+#pragma once
+
+#include "goakt/actor/internal/completion.h"
+#include "goakt/actor/pid.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt {
+struct Arrival;
+}
+
+// All that the core knows of its features (docs/design/034-the-core-and-its-features.md). A feature
+// implements these interfaces in its own folder, and actor/assembly installs it.
+//
+// Invariants: A message to a plain local actor passes no hook; the comment of each interface names
+// the flag or pointer that leads to it. A function that takes a Cell is called by the thread that
+// runs the actor's turn or spawns it. One that takes a Pid, an id or a name is thread-safe.
+namespace goakt::internal {
+
+struct Cell;
+
+// -- The life of the system
+
+// The part of a feature that exists once for each actor system.
+class Feature {
+ public:
+  Feature() = default;
+  Feature(const Feature&) = delete;
+  Feature& operator=(const Feature&) = delete;
+  virtual ~Feature() = default;
+
+  // The guardians exist, and no user actor does.
+  virtual void on_start() {}
+
+  // The system begins to stop. Its shutdown hooks follow.
+  virtual void on_stopping() {}
+
+  // The user actors have stopped, or their time is up. May block until the deadline.
+  virtual void on_actors_stopped(TimePoint /*deadline*/) {}
+
+  // The shutdown hooks have ended, and timers no longer fire.
+  virtual void on_stopped() {}
+
+  // The threads have ended. Call discard_unstopped() for cells that are not in the table of names.
+  virtual void on_destroy() {}
+};
+
+// -- The life of an actor
+
+// Why an actor is being stopped.
+enum class StopMode : std::uint8_t {
+  stop,
+  passivate,  // as stop, but published as ActorPassivated
+  restart,    // the actor starts again when it has stopped
+  move,       // as restart, but on another node
+};
+
+// What a feature keeps for one actor, behind a pointer of CellExtension.
+class Attachment {
+ public:
+  virtual ~Attachment() = default;
+
+  // The actor has stopped, has moved away or could not start. The core then drops its pointer.
+  virtual void on_detach(Cell& cell) = 0;
+};
+
+// What the mailbox contains for a timer of the actor that has fired.
+struct TimerFired {
+  std::uint64_t timer;
+  Message message;
+};
+
+// The timers that one actor has set for itself: CellExtension::timers.
+class TimerHooks {
+ public:
+  virtual ~TimerHooks() = default;
+
+  // Returns the message to handle, or an empty one if the timer has been cancelled or replaced.
+  virtual Message take(Cell& cell, TimerFired& fired) = 0;
+  // The actor's object ends, by a stop, a restart or a move.
+  virtual void cancel_all(Cell& cell) = 0;
+
+  // For passivation. If the actor has handled nothing but timers lately, the second returns the
+  // time of the first of them, as System::now_ms.
+  virtual bool empty() const = 0;
+  virtual std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const = 0;
+};
+
+// Schedules end with their receivers.
+class ScheduleHooks : public Feature {
+ public:
+  // The handle no longer leads to an actor. Costs one load if there are no schedules.
+  void target_stopped(const Pid& target) {
+    if (count_.load(std::memory_order_seq_cst) != 0) forget_target(target);
+  }
+
+ protected:
+  virtual void forget_target(const Pid& target) = 0;
+
+  std::atomic<std::size_t> count_{0};  // of the schedules
+};
+
+// -- Grains: messages to a GrainId, and cells with the flag kGrain
+
+class GrainHooks : public Feature {
+ public:
+  // Returns the activation if it is on this node and accepts messages, else an empty handle.
+  virtual Pid find_active(const GrainId& id) const = 0;
+  // Sends a message whose origin is set, and activates the grain if necessary. After an error, the
+  // message has become a dead letter, and its ask has failed.
+  virtual Status send(const GrainId& id, Message message) = 0;
+  // As send(), for a grain that was not found to be active. Never blocks.
+  virtual Status route(const GrainId& id, Message message) = 0;
+
+  // The grain has got a PoisonPill.
+  virtual void deactivate(Cell& cell) = 0;
+  // The activation ends. Its mailbox, and the chain `closed_inbox`, are for the next one.
+  virtual void take_mailbox(Cell& cell, Envelope* closed_inbox) = 0;
+  // Then this takes the cell out of the table of names.
+  virtual void release(Cell& cell) = 0;
+};
+
+// -- Actors on other nodes: handles whose cells have the flag kRemote
+
+// What happens to a message that its receiver does not accept.
+enum class Refused : std::uint8_t { destroyed, dead_letter };
+
+// A handle may have been evicted. It then behaves like that of an actor that has stopped.
+class RemoteHooks : public Feature {
+ public:
+  enum class Command : std::uint8_t { stop, restart, reinstate };
+
+  // Keeps the handle from being evicted while the result exists. Returns null if it is too late.
+  virtual std::shared_ptr<const void> pin(const Pid& actor) = 0;
+  virtual std::string address_of(const Pid& actor) = 0;
+
+  // Takes ownership. Errors: dead, and those of the connection.
+  virtual Status deliver(const Pid& to, Envelope* message, Refused then) = 0;
+  // Requires a pinned handle. `completion` may be null.
+  virtual void command(const Pid& actor, Command command, Duration timeout,
+                       CompletionPtr completion) = 0;
+
+  // A local actor begins and ends to watch a remote one. `has_ended`: it has got Terminated.
+  virtual void watch(Cell& watcher, const Pid& actor) = 0;
+  virtual void unwatch(Cell& watcher, const Pid& actor, bool has_ended) = 0;
+  // A remote actor begins and ends to watch a local one. The first returns false at a limit.
+  virtual bool add_watcher(Cell& actor, const Pid& watcher) = 0;
+  virtual void remove_watcher(Cell& actor, const Pid& watcher) = 0;
+};
+
+// -- Names that are unique in a cluster: Hooks::names is not null
+
+// What the handle for a name is needed for.
+enum class NameUse : std::uint8_t {
+  lookup,  // The actor's node confirms it. May block.
+  tell,    // A cached address will do. May block.
+  ask,     // As tell, but the name is resolved again if that address is outdated.
+  route,   // Never blocks: messages wait, in order with those of deliver(), for the address.
+};
+
+class NameHooks : public Feature {
+ public:
+  // Errors: actor_not_found, and those of the store of names.
+  virtual Result<Pid> find(std::string_view name, NameUse use) = 0;
+  // Sends a message whose origin is set. Never blocks. After an error, `message` is unchanged.
+  virtual Status deliver(std::string_view name, Message& message) = 0;
+
+  // The life of a cell with has_cluster_name(). It starts only if its claim succeeds.
+  virtual void claim(Cell& cell, CompletionPtr claimed) = 0;
+  virtual void on_started(Cell& cell, bool has_moved_here) = 0;
+  virtual void release(Cell& cell) = 0;
+  // An actor that was to move here has not started. Returns true if the feature has taken over the
+  // cell and its turn, to send the messages back.
+  virtual bool on_arrival_failed(Cell& cell, const Arrival& arrival) = 0;
+};
+
+// -- Actors that move between nodes: StopMode::move, the flag kMoved, and CellExtension::arrival
+
+class MoveHooks : public Feature {
+ public:
+  // post_stop has run for the move. The feature continues with leave_after_move(), begin_start() or
+  // end_stopped() of lifecycle.h.
+  virtual void on_stopped_for_move(Cell& cell) = 0;
+  // Takes the place of begin_stop() for an actor that stops for a move, or has moved.
+  virtual void stop(Cell& cell, StopMode mode, CompletionPtr completion) = 0;
+  // Returns where an actor with the flag kMoved runs now.
+  virtual const std::string& new_address(const Cell& cell) const = 0;
+  // Gives the new object what the former one has saved. May throw.
+  virtual Status restore(Cell& cell, const Arrival& arrival) = 0;
+};
+
+// The features of one actor system: System::hooks. Constant after its creation.
+struct Hooks {
+  std::unique_ptr<RemoteHooks> remote;
+  std::unique_ptr<NameHooks> names;  // null without a cluster
+  std::unique_ptr<MoveHooks> moves;
+  std::unique_ptr<GrainHooks> grains;
+  std::unique_ptr<ScheduleHooks> schedules;
+  std::unique_ptr<Feature> topics;
+  std::unique_ptr<Feature> durability;
+
+  // Calls a function of Feature for each of them, in this order.
+  template <class... Args>
+  void notify(void (Feature::*event)(Args...), Args... args) const {
+    for (Feature* const feature :
+         std::array<Feature*, 7>{remote.get(), names.get(), moves.get(), grains.get(),
+                                 schedules.get(), topics.get(), durability.get()})
+      if (feature != nullptr) (feature->*event)(args...);
+  }
+};
+
+}  // namespace goakt::internal
