@@ -1,6 +1,6 @@
 #include "goakt/admin/service.h"
 
-#include "goakt/admin/pipeline/forwarded_requests.h"
+#include "goakt/admin/forwarding/forwarded_requests.h"
 #include "goakt/admin/pipeline/request_pipeline.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/forwarding/forwarder.h"
 #include "goakt/admin/pipeline/idempotency.h"
-#include "goakt/admin/pipeline/node_router.h"
 #include "goakt/admin/pipeline/rate_limit.h"
 #include "goakt/admin/pipeline/request_audit.h"
 #include "goakt/admin/rest.h"

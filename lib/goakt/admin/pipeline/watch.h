@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/pipeline/node_router.h"
+#include "goakt/admin/forwarding/forwarder.h"
 #include "goakt/admin/rest.h"
 
 namespace goakt::admin {

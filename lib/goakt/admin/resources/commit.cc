@@ -1,6 +1,6 @@
 #include "goakt/admin/resources/commit.h"
 
-#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
 #include "goakt/node/node.h"

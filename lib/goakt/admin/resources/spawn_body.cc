@@ -1,7 +1,7 @@
 #include "goakt/admin/resources/spawn_body.h"
 
-#include "goakt/admin/pipeline/node_router.h"
-#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/forwarding/forwarder.h"
+#include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"

@@ -1,7 +1,7 @@
 #include "goakt/admin/resources/spawn_plan.h"
 
+#include "goakt/admin/forwarding/peer_actor.h"
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/resources/peer_actor.h"
 #include "goakt/admin/resources/spawn_body.h"
 #include "goakt/base/address.h"
 #include "goakt/datacenter/selection.h"

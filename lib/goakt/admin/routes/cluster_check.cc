@@ -1,7 +1,7 @@
 #include "goakt/admin/findings/duplicates.h"
 #include "goakt/admin/findings/monitor.h"
+#include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/resources/member_request.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"

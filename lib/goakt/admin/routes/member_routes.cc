@@ -1,7 +1,7 @@
 #include "goakt/admin/routes/member_routes.h"
 
 #include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/node/node.h"

@@ -1,6 +1,6 @@
 #include "goakt/rest/gateway/message_body.h"
 
-#include "goakt/admin/resources/peer_actor.h"
+#include "goakt/admin/forwarding/peer_actor.h"
 #include "goakt/base/address.h"
 #include "goakt/base/text.h"
 #include "goakt/node/remoting.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/admin/resources/peer_actor.h"
+#include "goakt/admin/forwarding/peer_actor.h"
 #include "goakt/admin/rest.h"
 
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "goakt/admin/resources/member_request.h"
+#include "goakt/admin/forwarding/member_request.h"
 
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/base/errors.h"

@@ -1,4 +1,4 @@
-#include "goakt/admin/pipeline/forwarded_requests.h"
+#include "goakt/admin/forwarding/forwarded_requests.h"
 
 #include "goakt/admin/pipeline/request_pipeline.h"
 #include "goakt/base/host_port.h"

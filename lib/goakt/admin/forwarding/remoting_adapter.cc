@@ -1,8 +1,8 @@
-#include "goakt/admin/routes/peer_routes.h"
+#include "goakt/admin/forwarding/remoting_adapter.h"
 
+#include "goakt/admin/forwarding/member_request.h"
+#include "goakt/admin/forwarding/peer_actor.h"
 #include "goakt/admin/resources/cursor.h"
-#include "goakt/admin/resources/member_request.h"
-#include "goakt/admin/resources/peer_actor.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/spawn_body.h"
 #include "goakt/admin/resources/spawn_plan.h"

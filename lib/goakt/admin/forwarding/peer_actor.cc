@@ -1,7 +1,7 @@
-#include "goakt/admin/resources/peer_actor.h"
+#include "goakt/admin/forwarding/peer_actor.h"
 
+#include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/resources/member_request.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/datacenter/datacenters.h"

@@ -1,4 +1,4 @@
-#include "goakt/admin/pipeline/datacenter_routing.h"
+#include "goakt/admin/forwarding/datacenter_routing.h"
 
 #include "goakt/admin/rest.h"
 #include "goakt/base/address.h"
